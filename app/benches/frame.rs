@@ -127,7 +127,7 @@ fn arrows_100000_while_it_grows(bencher: Bencher<'_, '_>, spacing: &str) {
     let more = support::busy(9, 200_000, Time::millis(20_000));
     let mut timeline = Timeline::default();
     if spacing == "events" {
-        timeline.set_axis_spacing(AxisSpacing::ByEvent);
+        timeline.set_axis_spacing(AxisSpacing::ByMessageCount);
     }
     frames(bencher, |ui| {
         let grown = story.arrows.len();

@@ -113,7 +113,7 @@ fn top_line(ui: &mut Ui) {
 }
 
 fn lesson(ui: &mut Ui) {
-    ui.label(theme::overline_text(ui, "One leader · 2"));
+    ui.label(theme::uppercase_label_text(ui, "One leader · 2"));
     ui.label(theme::title_text("The isolated leader"));
     w::step_progress_dots(ui, 2, 6);
     ui.add_space(spacing::STANDARD_GAP);
@@ -144,7 +144,7 @@ fn lesson(ui: &mut Ui) {
         w::glossary_term_pill(ui, "majority", "More than half of the nodes.");
         w::glossary_term_pill(ui, "term", "A number that grows with each election.");
     });
-    w::waiting_hint_row(ui, "Waiting for: c2 reads again");
+    w::lesson_waiting_hint_row(ui, "Waiting for: c2 reads again");
     w::checkbox_row(ui, true, "Single-key shortcuts");
     w::checkbox_row(ui, false, "Reduced motion (only the clock is animated)");
     ui.horizontal(|ui| {
@@ -223,8 +223,11 @@ fn colours(ui: &mut Ui) {
             (NodeRole::Down, "n4"),
         ] {
             let (rect, _) = ui.allocate_exact_size(Vec2::splat(64.0), egui::Sense::hover());
-            let width =
-                if role == NodeRole::Leader { spacing::LARGE_RING_STROKE_WIDTH } else { spacing::LINE_WIDTH };
+            let width = if role == NodeRole::Leader {
+                spacing::LARGE_ROLE_RING_STROKE_WIDTH
+            } else {
+                spacing::LINE_WIDTH
+            };
             ui.painter().circle(
                 rect.center(),
                 27.0,

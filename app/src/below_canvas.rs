@@ -42,14 +42,14 @@ impl WidgetsBelowCanvas {
     /// Keeps the timeline's visible range in step with shareable URLs. If a URL that was just opened specifies a range, both this
     /// timeline and `compared`'s show it. The range that the user chose in this timeline is stored in `state` for new URLs.
     pub(crate) fn sync_time_range_with_url(&mut self, compared: &mut WidgetsBelowCanvas, state: &mut State) {
-        let viewing = &mut state.linkable_view;
+        let viewing = &mut state.linkable_view_state;
         if let (true, Some(range)) =
-            (std::mem::take(&mut viewing.is_linked_range_pending), viewing.timeline_range)
+            (std::mem::take(&mut viewing.is_timeline_range_unapplied), viewing.timeline_range)
         {
             self.timeline.request_visible_range(range);
             compared.timeline.request_visible_range(range);
         }
-        viewing.timeline_range = self.timeline.user_chosen_range();
+        viewing.timeline_range = self.timeline.user_chosen_visible_range();
     }
 
     /// The time range visible in the timeline, or `None` before its first frame.
@@ -156,7 +156,8 @@ pub fn playback_timeline_ui(
     actions: &mut Vec<UiAction>,
 ) {
     // The markers for explanations and comparisons belong to the main run.
-    let markers = if is_main_playback(state, playback) { state.timeline_markers() } else { Vec::new() };
+    let markers =
+        if is_main_playback(state, playback) { state.analysis_timeline_markers() } else { Vec::new() };
     widgets.timeline.set_displayed_run(playback, state.timeline_auto_fit_target(), state.is_beginner_mode());
     actions.extend(widgets.timeline.show_with_playback(
         ui,
@@ -180,11 +181,12 @@ fn timeline_inputs_for<'a>(
     markers: &'a [(Time, String)],
 ) -> timeline::TimelineInputs<'a> {
     let is_main = is_main_playback(state, playback);
-    let proof: &[OperationId] = match (playback.main_verdict(), playback.counterexample()) {
+    let proof: &[OperationId] = match (playback.first_checked_guarantee_verdict(), playback.counterexample())
+    {
         (LiveVerdict::Broken { .. }, Some(evidence)) => &evidence.operations,
         _ => &[],
     };
-    let broken_at = match playback.main_verdict() {
+    let broken_at = match playback.first_checked_guarantee_verdict() {
         LiveVerdict::Broken { at, .. } => Some(*at),
         _ => None,
     };

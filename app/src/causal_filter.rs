@@ -14,7 +14,7 @@ pub enum CausalVisibility {
     /// Dimmed, because it is concurrent with the selected event.
     Dimmed,
     /// The observing actor knows that the message was sent or the operation was invoked, but not how it ended.
-    StartedButOutcomeUnseen,
+    OnlyStartKnownToObserver,
     /// Hidden, because the observer cannot know about it.
     Hidden,
 }
@@ -64,7 +64,7 @@ impl CausalFilter<'_> {
                 match (Self::is_in_causal_past(cone, arrow.sent_by), arrived) {
                     (false, _) => CausalVisibility::Hidden,
                     (true, true) => CausalVisibility::Normal,
-                    (true, false) => CausalVisibility::StartedButOutcomeUnseen,
+                    (true, false) => CausalVisibility::OnlyStartKnownToObserver,
                 }
             }
         }
@@ -85,7 +85,7 @@ impl CausalFilter<'_> {
                 match (Self::is_in_causal_past(cone, operation.invoked_by), answered) {
                     (false, _) => CausalVisibility::Hidden,
                     (true, true) => CausalVisibility::Normal,
-                    (true, false) => CausalVisibility::StartedButOutcomeUnseen,
+                    (true, false) => CausalVisibility::OnlyStartKnownToObserver,
                 }
             }
         }

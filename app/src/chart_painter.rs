@@ -167,7 +167,7 @@ impl<'a> ChartPainter<'a> {
 }
 
 /// The vertices of a marker centred on `centre`. `shape_index` cycles through diamond, triangle and square.
-pub fn marker_vertices(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> {
+pub fn series_marker_vertices(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> {
     match shape_index % 3 {
         0 => vec![
             centre + vec2(0.0, -half_size),

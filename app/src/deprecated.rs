@@ -9,14 +9,14 @@ macro_rules! aliases {
         use Page => AppPage;
         use Stage => WindowLayoutMode;
         use Tab => SidePanelTab;
-        use Aside => RecoveryBackupAction;
+        use Aside => AppStateBackupAction;
         use Beside => ComparisonAction;
-        use Change => ComparedRunDifference;
+        use Change => ComparisonVariation;
         use Edit => RunEdit;
         use Export => ExportRequest;
         use FigureForm => CustomFigureForm;
         use Figures => FiguresAction;
-        use Futures => AlternativeRunsAction;
+        use Futures => WhatIfAnalysisAction;
         use History => ImportedHistoryAction;
         use Lecture => LectureAction;
         use Lesson => LessonAction;
@@ -27,7 +27,7 @@ macro_rules! aliases {
     (action::layout) => { sim::renamed! {
         impl WindowLayoutMode { Desk => AllPanels; Embed => Embedded; Present => Presentation; }
         impl AppPage {
-            FieldGuide => ViolationsCausedByLearner;
+            FieldGuide => UserViolationList;
             Words => Glossary;
             Models => ConsistencyModels;
             Gallery => FailureGallery;
@@ -45,26 +45,26 @@ macro_rules! aliases {
         }
     } };
     (action::panel_actions) => { sim::renamed! {
-        impl LectureAction { Next => PlayToNextStop; Back => GoToPreviousStop; }
+        impl LectureAction { Next => PlayToNextPausePoint; Back => GoToPreviousPausePoint; }
         impl LessonAction {
             Answer => SubmitAnswer;
             Next => NextStep;
             Back => PreviousStep;
             TakeMeBack => RestartStep;
-            DoIt => PerformStepForLearner;
+            DoIt => PerformStepAutomatically;
             Leave => CloseLesson;
         }
         impl FigureChoice { First => LabDefault; Free => CustomFigure; }
         impl ComparisonAction { Picture => SavePicture; Stop => EndComparison; }
-        impl RunSummaryAction { Write => EditCaption; Try => RewindToFirstCause; }
+        impl RunSummaryAction { Write => EditCaption; Try => RewindBeforeFailureCause; }
         impl ViolationSearchAction {
             Begin => StartSearch;
             Show => OpenFoundRun;
             Play => PlayFoundRun;
             Stop => StopSearch;
         }
-        impl AlternativeRunsAction { Back => ReturnToOriginalRun; Stop => StopForecast; }
-        impl RecoveryBackupAction { Save => SaveToFile; Open => OpenBackedUpRun; }
+        impl WhatIfAnalysisAction { Back => ReturnToOriginalRun; Stop => StopFailureForecast; }
+        impl AppStateBackupAction { Save => SaveToFile; Open => OpenBackedUpRun; }
         impl FiguresAction { Cancel => CancelComputation; }
     } };
     (action::selection) => { sim::renamed! {
@@ -125,18 +125,18 @@ macro_rules! aliases {
     } };
     (canvas::actor_layout) => { sim::renamed! {
         struct Spot => ActorPosition;
-        struct Region => FramedActorRegion;
+        struct Region => ActorGroupFrame;
         struct Arrangement => ActorLayout;
-        const RADIUS_NAME: f32 => MIN_DISC_RADIUS_FOR_NAME;
-        const RADIUS_CROWN: f32 => MIN_RADIUS_FOR_CROWN_ABOVE;
+        const RADIUS_NAME: f32 => MIN_RADIUS_TO_FIT_NAME;
+        const RADIUS_CROWN: f32 => MIN_RADIUS_FOR_RAISED_CROWN;
         fn reach(radius: f32) -> f32 => radius_with_status_rings;
         fn crown_size(radius: f32) -> f32 => leader_crown_width;
         impl ActorLayout {
-            fn or_together(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self => or_default_if_cramped;
+            fn or_together(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self => or_ungrouped_if_cramped;
             fn columns(actors: &[ActorId], columns: &[Vec<ActorId>], size: Vec2, reserved_top: f32) -> Self => in_columns;
             fn column(&self, actor: ActorId) -> u16 => column_index_of;
             fn spot(&self, actor: ActorId) -> Option<&ActorPosition> => position_of;
-            fn lists(&self) -> Vec<ActorPosition> => item_lists_as_link_obstacles;
+            fn lists(&self) -> Vec<ActorPosition> => stored_items_as_link_obstacles;
         }
     } };
     (canvas::camera) => { sim::renamed! {
@@ -172,7 +172,7 @@ macro_rules! aliases {
             fn galley(&mut self, painter: &Painter, style: LabelStyle, text: &str) -> Arc<Galley> => cached_galley;
             fn place(&mut self, painter: &Painter, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> (Shape, Rect) => anchored_text_shape;
             fn set(&self, top_left: Pos2, galley: Arc<Galley>, colour: Color32) -> Shape => galley_shape;
-            fn laid_out(&self) -> u64 => text_layout_count;
+            fn laid_out(&self) -> u64 => cache_miss_count;
         }
     } };
     (canvas::link_path) => { sim::renamed! {
@@ -207,7 +207,7 @@ macro_rules! aliases {
         }
     } };
     (canvas::network_geometry) => { sim::renamed! {
-        const PILLS_MOST: usize => MAX_MESSAGE_PILLS;
+        const PILLS_MOST: usize => MAX_LABELLED_MESSAGES;
         const LOSS_FADE: Span => LOSS_MARKER_FADE_DURATION;
         struct Frontier => PartitionBoundary;
         fn is_cut(fault: &ActiveFault) -> bool => is_partition;
@@ -220,7 +220,7 @@ macro_rules! aliases {
         struct Placed => NetworkGeometry;
         use Scene => NetworkGeometryInputs;
         struct Talked => FirstMessageTimeByLink;
-        use Told => GeometryDebugDump;
+        use Told => NetworkGeometryDump;
         impl PartitionBoundary { fn stops(&self, from: ActorId, to: ActorId) -> bool => blocks_messages; }
         impl LinkFault { Poor => Degraded; Held => HoldsMessages; }
         impl DeliveryState { Moving => InFlight; }
@@ -231,7 +231,7 @@ macro_rules! aliases {
         struct Marks => ActorHighlights;
         use Brush => CanvasPainter;
         fn spoken(actor: &ActorView, version_word: &str) -> String => accessible_name;
-        fn details(actor: &ActorView) -> String => tooltip_details;
+        fn details(actor: &ActorView) -> String => actor_tooltip_body;
         impl<'a> CanvasPainter<'a> {
             fn flush(&mut self) => flush_shapes;
             fn node(&mut self, position: &ActorPosition, actor: &ActorView, highlights: ActorHighlights) => paint_node;
@@ -269,7 +269,7 @@ macro_rules! aliases {
     } };
     (canvas::partition) => { sim::renamed! {
         use Pair => ActorPair;
-        fn crossing(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> => segment_intersection;
+        fn crossing(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> => segment_intersection_fractions;
         fn meets(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> => first_intersection;
         fn distance(point: Pos2, argument1: [Pos2; 2]) -> f32 => distance_to_segment;
         fn commands(links: &[ActorPair], crossed_links: &[ActorPair]) -> Vec<Command> => partition_commands;
@@ -305,7 +305,7 @@ macro_rules! aliases {
         fn places(view: &ClusterView) -> Vec<SiteGroup> => site_groups;
         fn named(view: &ClusterView, selectors: &[ActorSelector]) -> Vec<ActorId> => actors_matching_selectors;
         fn arrange(actors: &[ActorId], sites: &[SiteGroup], canvas_size: Vec2, reserved_top: f32) -> ActorLayout => arrange_by_site;
-        fn paint(painter: &mut CanvasPainter<'_>, regions: &[FramedActorRegion]) => paint_region_backgrounds;
+        fn paint(painter: &mut CanvasPainter<'_>, regions: &[ActorGroupFrame]) => paint_region_backgrounds;
     } };
     (canvas::text_layout) => { sim::renamed! {
         const STACK: (Vec2, f32, u32) => QUEUE_INDICATOR_GEOMETRY;
@@ -323,7 +323,7 @@ macro_rules! aliases {
         impl CausalVisibility {
             Full => Normal;
             Dim => Dimmed;
-            Begun => StartedButOutcomeUnseen;
+            Begun => OnlyStartKnownToObserver;
             Out => Hidden;
         }
         impl CausalFilter<'_> {
@@ -337,7 +337,7 @@ macro_rules! aliases {
     } };
     (chart_painter) => { sim::renamed! {
         use Paint => ChartPainter;
-        fn mark(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> => marker_vertices;
+        fn mark(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> => series_marker_vertices;
         impl<'a> ChartPainter<'a> {
             fn flush(&mut self) => flush_shapes;
             fn clip(&mut self, area: Rect) => clip_to;
@@ -438,9 +438,9 @@ macro_rules! aliases {
         #[cfg(not(target_arch = "wasm32"))] fn taken(context: &Context) -> Vec<DroppedFileContents> => take_dropped_files;
     } };
     (export) => { sim::renamed! {
-        fn title(run: &Run) -> String => export_title;
+        fn title(run: &Run) -> String => title_for_export;
         fn bytes(source: &ExportSource<'_>, part: &ExportSelection, format: ExportFormat, theme: Theme) -> Result<Vec<u8>, String> => render_export;
-        fn of_state(state: &State, export: &ExportRequest) -> Result<Vec<u8>, String> => export_open_run;
+        fn of_state(state: &State, export: &ExportRequest) -> Result<Vec<u8>, String> => export_current_run;
     } };
     (files) => { sim::renamed! {
         struct Here => PlatformCapabilities;
@@ -463,7 +463,7 @@ macro_rules! aliases {
     } };
     (lesson_files) => { sim::renamed! {
         const LOOK_EVERY: f64 => POLL_INTERVAL_SECONDS;
-        fn files(path: &Path) -> Result<Vec<(String, String)>, String> => read_file_or_folder;
+        fn files(path: &Path) -> Result<Vec<(String, String)>, String> => read_lesson_texts_by_name;
         fn read(path: &Path) -> Result<Option<UserLessonContent>, String> => load_lesson_content;
         struct Watched => FileWatcher;
         impl FileWatcher {
@@ -507,8 +507,8 @@ macro_rules! aliases {
             fn ask(&mut self, query: &str) => start_search;
             fn is_idle(&self) -> bool => is_query_blank;
             fn field_ui(&mut self, ui: &mut Ui, state: &State, hint: &str) => show_field;
-            fn list_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool => show_results_and_check_activated;
-            fn focus(&mut self, typed_events: &[Event]) => focus_and_type;
+            fn list_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool => pick_from_results;
+            fn focus(&mut self, typed_events: &[Event]) => focus_with_early_input;
         }
     } };
     (panels::commands) => { sim::renamed! { struct Commands => CommandListPanel; } };
@@ -523,7 +523,7 @@ macro_rules! aliases {
     } };
     (panels::export) => { sim::renamed! { struct Export => ExportDialog; } };
     (panels::failure_forecast) => { sim::renamed! {
-        fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_point_of_no_return;
+        fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_failure_inevitability_analysis;
     } };
     (panels::figures) => { sim::renamed! {
         const WIDEST: f32 => MAX_PAGE_WIDTH;
@@ -547,13 +547,13 @@ macro_rules! aliases {
     } };
     (panels::lesson) => { sim::renamed! {
         fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_lesson_panel;
-        fn sheet_ui(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_lesson_sheet;
+        fn sheet_ui(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_lesson_in_bottom_sheet;
         fn wanted_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> => needed_bottom_sheet_height;
         fn place_ui(ui: &mut Ui, active_lesson: &ActiveLesson) => show_title_and_step;
     } };
     (panels::pages) => { sim::renamed! {
         struct Pages => ModalPages;
-        fn show(ui: &mut Ui, state: &State, pages: &mut ModalPages, actions: &mut Vec<UiAction>) -> Option<Preferences> => show_open_page;
+        fn show(ui: &mut Ui, state: &State, pages: &mut ModalPages, actions: &mut Vec<UiAction>) -> Option<Preferences> => show_current_modal_page;
     } };
     (panels::run_summary) => { sim::renamed! {
         fn show(ui: &mut Ui, state: &State, story: &RunSummaryState, actions: &mut Vec<UiAction>) => show_run_summary_panel;
@@ -562,11 +562,11 @@ macro_rules! aliases {
     (panels::run_until) => { sim::renamed! { struct RunUntil => RunUntilDialog; } };
     (panels::settings) => { sim::renamed! {
         struct Settings => SettingsPanel;
-        fn turned(state: &State, pothole_setting: &str) -> Option<RunEdit> => pothole_toggle_edit;
+        fn turned(state: &State, pothole_setting: &str) -> Option<RunEdit> => edit_to_toggle_pothole;
     } };
     (panels::shopping_lists) => { sim::renamed! {
-        fn picture_rect(area: Rect) -> Rect => cluster_and_shopping_lists_rect;
-        fn canvas_rect(area: Rect) -> Rect => area_without_list_margin;
+        fn picture_rect(area: Rect) -> Rect => capped_drawing_area;
+        fn canvas_rect(area: Rect) -> Rect => area_left_of_shopping_lists;
         fn show(ui: &mut Ui, lists: &[ShoppingList], area: Rect, locate_actor: impl Fn(ActorId) -> Option<(Pos2, f32)>) => show_shopping_lists;
     } };
     (panels::submission) => { sim::renamed! {
@@ -591,7 +591,7 @@ macro_rules! aliases {
     (panels::verdict) => { sim::renamed! {
         fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_verdict_panel;
         fn summary_ui(ui: &mut Ui, state: &State) => show_verdict_summary;
-        fn promise_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response => guarantee_row;
+        fn promise_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response => show_guarantee_status_row;
         fn told(status: &GuaranteeStatus) -> Option<String> => describe_guarantee_status;
         fn operation_ui(ui: &mut Ui, state: &State, id: OperationId, actions: &mut Vec<UiAction>) => show_operation_details;
     } };
@@ -606,8 +606,8 @@ macro_rules! aliases {
         struct Begin => StartupState;
         const STOPPED: &str => CRASH_RECOVERY_MESSAGE;
         impl StatePersister {
-            fn dare(&mut self) => increment_crash_counter;
-            fn rest(&mut self) => undo_crash_counter_increment;
+            fn dare(&mut self) => record_startup_attempt;
+            fn rest(&mut self) => clear_startup_attempt;
             fn painted(&mut self) -> bool => record_painted_frame;
             fn goes_on(&mut self) -> bool => try_recover_from_panic;
             fn set_aside(&mut self, saved: &SavedState) -> String => back_up_state_after_panic;
@@ -631,7 +631,7 @@ macro_rules! aliases {
             fn bars(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> => bar_rects;
             fn is_numbered(&self) -> bool => curves_need_number_badges;
             fn ticks(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) => y_and_x_ticks;
-            fn names(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> => category_labels;
+            fn names(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> => lay_out_category_labels;
             fn height_tick(&self, value: f64) -> String => y_tick_label;
             fn axis_words(&self) -> (String, String) => axis_titles;
             fn summary(&self) -> String => accessible_summary;
@@ -683,7 +683,7 @@ macro_rules! aliases {
     } };
     (raster::kittest) => { sim::renamed! { fn snapshot(name: &str, image: &ColorImage) => assert_matches_snapshot; } };
     (screenshot) => { sim::renamed! {
-        const FIRST_MOMENT: Time => WELCOME_SCREENSHOT_TIME;
+        const FIRST_MOMENT: Time => WELCOME_SCREENSHOT_SIMULATED_TIME;
         fn window(state: State, shot: ScreenshotOptions) -> ColorImage => render_window;
         use FRAMES => SCREENSHOT_SETTLE_FRAMES;
     } };
@@ -745,7 +745,7 @@ macro_rules! aliases {
             fn futures(&self) -> Option<&background::BackgroundFailureForecast> => failure_forecast;
             fn futures_are_of_this_run(&self) -> bool => forecast_matches_current_run;
             fn compared(&self) -> Option<(&str, Option<&TraceDivergence>)> => branch_comparison_status;
-            fn notches(&self) -> Vec<(Time, String)> => timeline_markers;
+            fn notches(&self) -> Vec<(Time, String)> => analysis_timeline_markers;
         }
     } };
     (state::apply) => { sim::renamed! {
@@ -778,10 +778,10 @@ macro_rules! aliases {
     (state::comparison) => { sim::renamed! {
         struct Difference => FirstDifferenceBetweenRuns;
         struct Beside => SideBySideComparison;
-        fn derived(run: &Run, variation: &ComparedRunDifference) -> Result<(Run, usize), String> => derive_variant_run;
-        fn name(variation: &ComparedRunDifference, variant_lab: &'static dyn Lab) -> String => variant_title;
+        fn derived(run: &Run, variation: &ComparisonVariation) -> Result<(Run, usize), String> => derive_compared_run;
+        fn name(variation: &ComparisonVariation, variant_lab: &'static dyn Lab) -> String => compared_run_title;
         impl SideBySideComparison {
-            fn change(&self) -> &ComparedRunDifference => variation;
+            fn change(&self) -> &ComparisonVariation => variation;
             fn other(&self) -> &Playback => variant_playback;
             fn left_out(&self) -> usize => unsupported_command_count;
             fn inside(&self) -> Option<&FirstDifferenceBetweenRuns> => first_trace_difference;
@@ -799,7 +799,7 @@ macro_rules! aliases {
         impl State {
             fn model_map(&self) -> Option<&ModelStatusMap> => model_status_map;
             fn models_share(&self) -> f32 => model_check_progress;
-            fn models_scope(&self) -> ModelHistoryKind => displayed_history_kind;
+            fn models_scope(&self) -> OperationGranularity => displayed_history_kind;
             fn model_chosen(&self) -> Option<&ConsistencyModelWithStatus> => selected_model_entry;
             fn model_proof(&self) -> Vec<OperationId> => selected_model_counterexample;
         }
@@ -808,7 +808,7 @@ macro_rules! aliases {
         const SLOW: u32 => DEFAULT_SLOWDOWN_FACTOR;
         const CLOCK_STEP: Span => DEFAULT_CLOCK_JUMP;
         const CLOCK_DRIFT: i64 => DEFAULT_CLOCK_DRIFT_PPB;
-        const NOBODY: &str => NO_SELECTION_MESSAGE;
+        const NOBODY: &str => FAULT_NEEDS_SELECTION_MESSAGE;
         fn who(actor: ActorId) -> ActorSelector => actor_selector;
         fn of_key(key: Key, selection: &Selection, view: &ClusterView, lab: &dyn Lab) -> Result<Vec<Command>, String> => commands_for_fault_key;
         fn one(key: Key, actor: &ActorView, lab: &dyn Lab) -> Option<Command> => toggle_fault_command;
@@ -818,13 +818,13 @@ macro_rules! aliases {
         struct Choice => FaultMenuItem;
         fn clock_choices(actor: ActorId) -> Vec<FaultMenuItem> => clock_fault_menu;
         fn disk_choices(actor: ActorId) -> Vec<FaultMenuItem> => disk_fault_menu;
-        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => misc_fault_menu;
+        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => advanced_actor_fault_menu;
         fn link_choices(from: ActorId, to: ActorId) -> Vec<FaultMenuItem> => link_fault_menu;
         fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
         fn message_choices(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> => message_fault_menu;
     } };
     (state::figures) => { sim::renamed! {
-        const RUNS: [u64; 4] => SELECTABLE_RUN_COUNTS;
+        const RUNS: [u64; 4] => CUSTOM_FIGURE_RUN_COUNT_OPTIONS;
         const SUMMARIES: [Statistic; 2] => PLOTTED_STATISTICS;
         struct Computed => FigureResult;
         struct Figures => FiguresPageState;
@@ -884,14 +884,14 @@ macro_rules! aliases {
             fn format(&self) -> &'static str => format_name;
             fn story(&self) -> &TimelineData => timeline_data;
             fn is_timed(&self) -> bool => has_timestamps;
-            fn moment(&self) -> RunPosition => current_moment;
+            fn moment(&self) -> RunPosition => playhead_position;
             fn judged(&self) -> Option<&IncrementalHistoryCheck> => consistency_check;
-            fn why_not_judged(&self) -> Option<&str> => check_error;
+            fn why_not_judged(&self) -> Option<&str> => uncheckable_reason;
             fn finish(&mut self) => run_check_to_completion;
-            fn scope(&self) -> ModelHistoryKind => history_kind;
+            fn scope(&self) -> OperationGranularity => history_kind;
             fn plays(&self) -> bool => is_playing;
             fn operation_at(&self, history_index: u64) -> Option<OperationId> => timeline_operation_id;
-            fn is_asked(&self, guarantee: Guarantee) -> bool => is_guarantee_expected;
+            fn is_asked(&self, guarantee: Guarantee) -> bool => is_expected_to_satisfy;
             fn chosen(&self) -> Option<Guarantee> => selected_guarantee;
             fn proof(&self) -> Vec<OperationId> => counterexample_operation_ids;
             fn broken_at(&self) -> Option<Time> => violated_at;
@@ -912,7 +912,7 @@ macro_rules! aliases {
         struct Path => LearningPath;
         fn paths() -> Vec<LearningPath> => learning_paths;
         fn after(lesson: &Lesson, saved: &SavedState) -> Option<&'static Lesson> => next_lesson_after;
-        fn troubles() -> Vec<(&'static str, Vec<&'static dyn Lab>)> => labs_by_problem;
+        fn troubles() -> Vec<(&'static str, Vec<&'static dyn Lab>)> => labs_by_problem_topic;
         use Reached => LessonCompletion;
         impl LessonCompletion { Nothing => NotStarted; }
         impl State {
@@ -928,11 +928,11 @@ macro_rules! aliases {
         struct Lecture => ActiveLecture;
         impl LectureLinkParams {
             fn is_any(&self) -> bool => is_any_param_set;
-            fn show(&mut self, parts: &str) => set_view_names;
+            fn show(&mut self, parts: &str) => set_lower_panel_view_names;
             fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_stop;
         }
         impl State {
-            fn staged_parts(&self) -> [bool; 2] => shows_lab_view_and_timeline;
+            fn staged_parts(&self) -> [bool; 2] => lower_panel_visibility;
             fn has_stops(&self) -> bool => has_lecture_stops;
             fn captions(&self) -> impl Iterator<Item = &str> => lecture_captions;
             fn caption(&self) -> &str => current_lecture_caption;
@@ -961,7 +961,7 @@ macro_rules! aliases {
             fn pass(&mut self, seconds: f64) => add_learner_idle_seconds;
             fn woke(&mut self) => reset_idle_time;
             fn advance(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => play_until;
-            fn advance_to_what_matters(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => play_until_significant_message;
+            fn advance_to_what_matters(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => play_until_non_routine_message;
             fn observe(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> => check_goal;
             fn apply(&mut self, action: &action::LessonAction, playback: &mut Playback, saved: &mut SavedState) -> Result<bool, String> => apply_action;
         }
@@ -977,18 +977,18 @@ macro_rules! aliases {
     } };
     (state::link_params) => { sim::renamed! {
         struct Linked => ParsedLinkParams;
-        fn change(text: &str) -> Option<ComparedRunDifference> => parse_run_variation;
+        fn change(text: &str) -> Option<ComparisonVariation> => parse_compared_run_difference;
         use encoded => percent_encode;
         impl ParsedLinkParams {
-            fn has_words(&self) -> bool => has_params_for_open_run;
+            fn has_words(&self) -> bool => can_apply_to_current_run;
             fn read(link: &str) -> ParsedLinkParams => parse;
         }
         impl State {
             fn of_link(link: &str, max_events: u64) -> Result<State, String> => from_link;
-            fn work_out(&mut self) => finish_background_work;
+            fn work_out(&mut self) => run_frames_until_idle;
             fn set_stage(&mut self, mode: WindowLayoutMode) => set_window_mode;
             fn address(&self) -> Option<String> => url_fragment;
-            fn take_address(&mut self) -> Option<String> => save_and_return_url_fragment;
+            fn take_address(&mut self) -> Option<String> => remember_url_fragment;
         }
     } };
     (state::narration) => { sim::renamed! { impl State { fn story_line(&self) -> String => narration_line; } } };
@@ -997,28 +997,28 @@ macro_rules! aliases {
     } };
     (state::palette_search) => { sim::renamed! {
         use Kind => SearchEntryKind;
-        use Chosen => SearchEntryEffect;
+        use Chosen => SearchEntryAction;
         struct Entry => SearchEntry;
         fn found(state: &State, query: &str, entries: &[SearchEntry]) -> Vec<SearchEntry> => search_entries;
         fn labs(query: &str) -> Vec<&'static dyn Lab> => matching_labs;
         use entries => all_entries;
         impl SearchEntryKind {
             Command => TypedCommand;
-            Failure => GalleryFailure;
-            Window => WindowCommand;
+            Failure => FailureGalleryEntry;
+            Window => AppCommand;
             Word => GlossaryTerm;
             Select => SelectActor;
             Mistake => Pothole;
             const fn name(self) -> &'static str => display_name;
         }
-        impl SearchEntryEffect { Explains => NoAction; }
+        impl SearchEntryAction { Explains => NoAction; }
     } };
     (state::playback_speed) => { sim::renamed! {
         use Motion => PlaybackDirection;
         const FACTORS: &[f32] => SPEED_FACTORS;
         struct Pace => PlaybackSpeed;
         fn wanted_rate(view: &ClusterView, next_event_at: Option<Time>) -> f64 => target_playback_rate;
-        fn matters(view: &ClusterView) -> bool => has_deliverable_non_routine_message;
+        fn matters(view: &ClusterView) -> bool => is_significant_message_in_flight;
         impl PlaybackDirection { Still => Paused; }
         impl PlaybackSpeed {
             fn moves(&self) -> bool => is_playing;
@@ -1031,9 +1031,9 @@ macro_rules! aliases {
         }
     } };
     (state::pothole_demos) => { sim::renamed! {
-        struct Mistake => PotholeDemo;
-        fn of(lab: &dyn Lab) -> Vec<&'static PotholeDemo> => demos_for_lab;
-        impl PotholeDemo {
+        struct Mistake => InjectedBugDemo;
+        fn of(lab: &dyn Lab) -> Vec<&'static InjectedBugDemo> => demos_for_lab;
+        impl InjectedBugDemo {
             fn is_open(&self, run: &Run) -> bool => is_demo_run;
             fn is_done(&self, run: &Run) -> bool => has_user_added_command;
         }
@@ -1043,7 +1043,7 @@ macro_rules! aliases {
             fn place(&self) -> u32 => run_navigation_index;
             fn left_link(&self) -> Option<String> => previous_run_link;
             fn begin_with(&mut self, link: &str, has_restored_run: bool) => open_startup_link;
-            fn go_to(&mut self, run_index: u32) -> bool => go_to_run_index;
+            fn go_to(&mut self, run_index: u32) -> bool => navigate_to_history_index;
         }
     } };
     (state::run_summary) => { sim::renamed! {
@@ -1059,7 +1059,7 @@ macro_rules! aliases {
             fn because(&self) -> impl Iterator<Item = &str> => cause_sentences;
             fn found(&self) -> &RunSummary => generated_summary;
             fn said(&self) -> &str => link_caption;
-            fn is_told(&self) -> bool => has_content;
+            fn is_told(&self) -> bool => should_be_shown;
             fn is_of(&self, run: &Run) -> bool => is_summary_of;
             fn others(&self) -> Vec<WhatIfAlternative> => what_if_alternatives;
             fn went(&self, playback: &Playback) -> EditedRunOutcome => outcome_of_edited_run;
@@ -1071,15 +1071,15 @@ macro_rules! aliases {
     } };
     (state::saved_state) => { sim::renamed! {
         const KEY: &str => STATE_STORAGE_KEY;
-        const KEY_UNREAD: &str => BACKUP_STORAGE_KEY;
-        const KEY_STOPS: &str => CRASH_COUNT_STORAGE_KEY;
+        const KEY_UNREAD: &str => STATE_BACKUP_STORAGE_KEY;
+        const KEY_STOPS: &str => STARTUP_CRASH_COUNT_KEY;
         struct Layout => PanelLayout;
         struct Shelf => LabTabSelection;
         const PLOTS: usize => MAX_CHARTS_SHOWN;
         struct FieldNote => UserCausedViolation;
-        struct Written => SavedProgram;
+        struct Written => SavedUserProgram;
         struct Saved => SavedState;
-        const FIELD_NOTES: usize => MAX_FIELD_GUIDE_ENTRIES;
+        const FIELD_NOTES: usize => MAX_USER_CAUSED_VIOLATIONS;
         impl Preferences {
             fn is_still(&self, system_prefers_reduced: bool) -> bool => is_motion_reduced;
             fn set_still(&mut self, is_reduced: bool, system_prefers_reduced: bool) => set_reduced_motion;
@@ -1101,7 +1101,7 @@ macro_rules! aliases {
         fn goals(run: &Run) -> Vec<(SearchGoal, &'static str, &'static str)> => available_search_goals;
         impl ViolationSearch {
             fn is_on(&self) -> bool => is_running;
-            fn found(&self) -> Option<(&Run, &FoundViolation, ShrinkStats)> => best_failure;
+            fn found(&self) -> Option<(&Run, &FoundViolation, ShrinkStats)> => smallest_failing_run;
             fn told(&self) -> String => describe_progress;
         }
         impl SearchPanelState {
@@ -1129,7 +1129,7 @@ macro_rules! aliases {
         impl ToastQueue {
             fn say(&mut self, text: impl Into<String>) => show_message;
             fn offer(&mut self, text: impl Into<String>, buttons: Vec<(&'static str, UiAction)>) => show_with_buttons;
-            fn pass(&mut self, seconds: f64) -> Option<f64> => advance_time;
+            fn pass(&mut self, seconds: f64) -> Option<f64> => count_down_toasts;
             fn shown(&self) -> &[Toast] => visible_toasts;
         }
     } };
@@ -1202,7 +1202,7 @@ macro_rules! aliases {
         use heading => heading_text;
         use lead_in => accent_text;
         use name => subtitle_text;
-        use overline => overline_text;
+        use overline => uppercase_label_text;
         use secondary => secondary_text;
         use sentence => headline_text;
         use soft => muted_text;
@@ -1249,7 +1249,7 @@ macro_rules! aliases {
         const HAIRLINE: f32 => HAIRLINE_WIDTH;
         const LINE: f32 => LINE_WIDTH;
         const RING: f32 => HIGHLIGHT_RING_STROKE_WIDTH;
-        const RING_LARGE: f32 => LARGE_RING_STROKE_WIDTH;
+        const RING_LARGE: f32 => LARGE_ROLE_RING_STROKE_WIDTH;
         const ICON_SMALL: f32 => SMALL_ICON_SIZE;
         const ICON: f32 => ICON_SIZE;
         const ICON_LARGE: f32 => LARGE_ICON_SIZE;
@@ -1276,13 +1276,13 @@ macro_rules! aliases {
         }
     } };
     (timeline::arrows) => { sim::renamed! {
-        const DIM: u16 => DIMMED_ARROW_FADE_AMOUNT;
+        const DIM: u16 => CAUSAL_FILTER_FADE_OF_255;
         use Detail => ArrowDetailLevel;
         struct Drawn => ArrowFilter;
         fn causes(story: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> => causal_chain;
         impl ArrowDetailLevel {
             All => AllMessages;
-            Some => SignificantOrHighlightedMessages;
+            Some => NonBackgroundOrHighlighted;
             Asked => HighlightedOnly;
         }
         impl ArrowFilter { fn has(&self, viewport: &TimelineViewport<'_>, arrow: &MessageArrow) -> bool => includes; }
@@ -1296,7 +1296,7 @@ macro_rules! aliases {
         use Spacing => AxisSpacing;
         struct Window => VisibleRange;
         use Axis => TimeAxis;
-        impl AxisSpacing { Time => ByTime; Events => ByEvent; }
+        impl AxisSpacing { Time => ByTime; Events => ByMessageCount; }
         impl TimeAxis<'_> {
             fn position(&self, time: Time) -> f64 => time_to_axis_position;
             fn time_at(&self, position: f64) -> Time => axis_position_to_time;
@@ -1326,7 +1326,7 @@ macro_rules! aliases {
         struct Crowd => MessageRateChart;
         impl MessageRateChart {
             fn count(viewport: &TimelineViewport<'_>, story: &TimelineData, x_range: Rangef) -> Self => from_timeline_data;
-            fn shape(&self, area: Rect, playhead_x: f32, colour: Color32) -> Shape => area_shape;
+            fn shape(&self, area: Rect, playhead_x: f32, colour: Color32) -> Shape => to_area_chart_shape;
         }
     } };
     (timeline::operations) => { sim::renamed! {
@@ -1341,13 +1341,13 @@ macro_rules! aliases {
             fn flush(&mut self) => flush_shapes_and_icons;
             fn clipped(&mut self, clip: Rect, paint: impl FnOnce(&mut TimelinePainter<'_>)) => with_clip;
             fn is_free(&self, rect: Rect) -> bool => is_area_free;
-            fn text_if_free(&mut self, kind: PaintedElementKind, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> bool => paint_text_if_clear;
+            fn text_if_free(&mut self, kind: PaintedElementKind, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> bool => paint_text_unless_overlapping;
             fn ticks(&mut self, y: f32, bottom: f32) => paint_time_ticks;
             fn names(&mut self, story: &TimelineData, right_x: f32, is_simplified: bool, is_selected: impl Fn(sim::ActorId) -> bool) => paint_lane_names;
             fn lane(&mut self, lane: &TimelineLane, end: Time) => paint_lane;
-            fn veils(&mut self, story: &TimelineData) => paint_causal_filter_dimming;
-            fn flags<'m>(&mut self, marks: &'m [ExecutedCommand], y: f32, bottom: f32) -> Vec<(Rect, &'m ExecutedCommand)> => paint_command_flags;
-            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_playhead_and_violation_space;
+            fn veils(&mut self, story: &TimelineData) => dim_causally_filtered_lanes;
+            fn flags<'m>(&mut self, marks: &'m [ExecutedCommand], y: f32, bottom: f32) -> Vec<(Rect, &'m ExecutedCommand)> => paint_command_markers;
+            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_header_marker_space;
             fn playhead(&mut self, at: Time, top: f32, bottom: f32) => paint_playhead;
             fn notches(&mut self, labelled_times: &[(Time, String)], top: f32, bottom: f32) => paint_time_marker_lines;
             fn notch_words(&mut self, labelled_times: &[(Time, String)], bottom: f32) => paint_time_marker_captions;
@@ -1391,7 +1391,7 @@ macro_rules! aliases {
         use moment_row => timed_event_row;
         use promise_row => guarantee_status_row;
         use verdict_line => verdict_heading;
-        use waiting_row => waiting_hint_row;
+        use waiting_row => lesson_waiting_hint_row;
     } };
     (widgets::button) => { sim::renamed! {
         impl<'a> Button<'a> {

@@ -2,7 +2,7 @@
 //! search keywords and the glossary's definitions. The desktop program has all of it built in.
 //!
 //! `cargo web build` puts these texts into one file (`web/tool/src/deferred_text.rs` describes it), and `page.js` downloads that file
-//! and passes it to [`receive_text_download`]. Until then the texts are empty, so anything that is computed from them may be cached only once
+//! and passes it to [`receive_text_bundle`]. Until then the texts are empty, so anything that is computed from them may be cached only once
 //! [`are_downloaded_texts_ready`] is true. The labs' source code is downloaded separately, and only on demand ([`sources`]).
 
 pub mod sources;
@@ -19,7 +19,7 @@ use sim::rules::RuleCard;
 pub enum LoadState<T> {
     Ready(T),
     Loading,
-    /// The download failed. [`retry_text_download`] starts it again.
+    /// The download failed. [`retry_text_bundle_download`] starts it again.
     Failed,
 }
 
@@ -36,7 +36,7 @@ impl<T> LoadState<T> {
 const IS_WEB: bool = cfg!(target_arch = "wasm32");
 
 /// The lessons and other texts that the web app has downloaded, as `(path, text)` pairs. Unset until the download succeeds.
-static DOWNLOADED_TEXTS: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
+static DOWNLOADED_TEXTS_BY_PATH: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
 
 thread_local! {
     static DOWNLOAD_STATUS: Cell<LoadState<()>> = const { Cell::new(if IS_WEB { LoadState::Loading } else { LoadState::Ready(()) }) };
@@ -44,34 +44,34 @@ thread_local! {
 }
 
 /// Returns the status of the web app's download of the lessons and other texts. It is always `Ready` on the desktop.
-pub fn download_status() -> LoadState<()> {
+pub fn text_bundle_download_status() -> LoadState<()> {
     DOWNLOAD_STATUS.get()
 }
 
 /// Whether the lessons and other texts that the web app downloads are available. Always true on the desktop, where they are built
 /// in.
 pub fn are_downloaded_texts_ready() -> bool {
-    download_status() == LoadState::Ready(())
+    text_bundle_download_status() == LoadState::Ready(())
 }
 
 /// Retries the download of the lessons and other texts if it failed.
-pub fn retry_text_download() {
-    if download_status() == LoadState::Failed {
+pub fn retry_text_bundle_download() {
+    if text_bundle_download_status() == LoadState::Failed {
         DOWNLOAD_STATUS.set(LoadState::Loading);
     }
 }
 
 /// Parses and stores the downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
 /// failed download.
-pub fn receive_text_download(contents: String) {
+pub fn receive_text_bundle(contents: String) {
     if are_downloaded_texts_ready() {
         return;
     }
     let Some(texts) = parse_text_bundle(contents) else {
         return DOWNLOAD_STATUS.set(LoadState::Failed);
     };
-    DOWNLOADED_TEXTS.get_or_init(|| texts);
-    lessons::set_lesson_text_lookup(|id| downloaded_text("lesson/", id));
+    DOWNLOADED_TEXTS_BY_PATH.get_or_init(|| texts);
+    lessons::set_lesson_text_lookup(|id| find_downloaded_text("lesson/", id));
     DOWNLOAD_STATUS.set(LoadState::Ready(()));
 }
 
@@ -89,22 +89,22 @@ pub(crate) fn mock_pending_download() {
     DOWNLOAD_STATUS.set(LoadState::Loading);
 }
 
-fn downloaded_text(folder: &str, name: &str) -> Option<&'static str> {
+fn find_downloaded_text(folder: &str, name: &str) -> Option<&'static str> {
     let (_, text) =
-        DOWNLOADED_TEXTS.get()?.iter().find(|(path, _)| path.strip_prefix(folder) == Some(name))?;
+        DOWNLOADED_TEXTS_BY_PATH.get()?.iter().find(|(path, _)| path.strip_prefix(folder) == Some(name))?;
     Some(text)
 }
 
 /// Returns `built_in`, unless it is empty because the web build leaves it out. In that case, returns the downloaded text whose
 /// path is `folder` followed by `name`, or an empty string if there is none yet.
 fn built_in_or_downloaded_text(built_in: &'static str, folder: &str, name: &str) -> &'static str {
-    if built_in.is_empty() { downloaded_text(folder, name).unwrap_or_default() } else { built_in }
+    if built_in.is_empty() { find_downloaded_text(folder, name).unwrap_or_default() } else { built_in }
 }
 
 /// Returns a lab's rule card, the summary of its protocol's roles, state and rules. The card is parsed once and cached. A lab
 /// without a valid card gets an empty one.
 pub fn rule_card(lab: &dyn Lab) -> LoadState<&'static RuleCard> {
-    match download_status() {
+    match text_bundle_download_status() {
         LoadState::Ready(()) => LoadState::Ready(
             PARSED_RULE_CARDS_BY_LAB.with_borrow_mut(|cache| parse_rule_card_cached(lab, cache)),
         ),
@@ -175,18 +175,18 @@ pub(crate) mod tests {
         mock_pending_download();
         assert_eq!(rule_card(lab), LoadState::Loading);
         for wrong in ["", "<!doctype html>", &FILE[..FILE.len() - 9]] {
-            receive_text_download(wrong.to_owned());
+            receive_text_bundle(wrong.to_owned());
             assert_eq!(rule_card(lab), LoadState::Failed);
-            retry_text_download();
-            assert_eq!(download_status(), LoadState::Loading);
+            retry_text_bundle_download();
+            assert_eq!(text_bundle_download_status(), LoadState::Loading);
         }
-        receive_text_download(FILE.to_owned());
+        receive_text_bundle(FILE.to_owned());
         assert!(rule_card(lab).into_ready().is_some());
         assert_eq!(glossary_definition("quorum", ""), "Enough nodes.");
         assert_eq!(glossary_definition("quorum", "A lab's own definition."), "A lab's own definition.");
         assert_eq!(DownloadableText { path_in_app_folder: "a.txt", built_in_text: "" }.text(), "one\ntwo\n");
-        receive_text_download(String::new());
-        retry_text_download();
+        receive_text_bundle(String::new());
+        retry_text_bundle_download();
         assert!(are_downloaded_texts_ready(), "texts that have arrived stay available");
     }
 }

@@ -23,7 +23,7 @@ const PNG_PIXELS_PER_POINT: f32 = 2.0;
 const MAX_PNG_HEIGHT_POINTS: f32 = 4_000.0;
 
 /// The title of an export, such as `Raft, seed 7`.
-pub fn export_title(run: &Run) -> String {
+pub fn title_for_export(run: &Run) -> String {
     format!("{}, seed {}", run.lab().about().title, run.seed)
 }
 
@@ -53,7 +53,7 @@ pub fn render_export(
 ///
 /// # Errors
 /// Fails like [`render_export`], and also if the time range is invalid.
-pub fn export_open_run(state: &State, export: &ExportRequest) -> Result<Vec<u8>, String> {
+pub fn export_current_run(state: &State, export: &ExportRequest) -> Result<Vec<u8>, String> {
     let playback = &state.playback;
     let window = export.window.parse::<TimeRange>().map_err(|error| error.to_string())?;
     // While a prediction question is open, later events would give away the answer.
@@ -70,7 +70,7 @@ pub fn export_open_run(state: &State, export: &ExportRequest) -> Result<Vec<u8>,
     };
     part.cone = state.highlighted_causal_cone().filter(|_| export.causes).cloned();
     let evidence = playback.counterexample().filter(|evidence| evidence.at <= to);
-    let title = export_title(playback.run());
+    let title = title_for_export(playback.run());
     let source = ExportSource {
         version: playback.lab().about().version,
         proof: evidence.map_or(&[][..], |evidence| &evidence.operations[..]),
@@ -128,7 +128,12 @@ fn render_timeline_png(
         version_word: source.version,
         lens: selection.cone.as_ref().map(CausalFilter::Causes),
         bare: true,
-        ..timeline::TimelineInputs::new(story, RunPosition::end_of(selection.to), selection.to, &Selection::None)
+        ..timeline::TimelineInputs::new(
+            story,
+            RunPosition::end_of(selection.to),
+            selection.to,
+            &Selection::None,
+        )
     };
     let mut timeline = Timeline::default();
     timeline.set_lab_names(source.trace.names());

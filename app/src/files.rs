@@ -25,7 +25,7 @@ mod inner {
     }
 
     /// The highest number that is appended to a file name to make it unique.
-    const MAX_COPY_NUMBER: u32 = 1_000;
+    const MAX_FILE_NAME_SUFFIX_NUMBER: u32 = 1_000;
 
     /// The directory for relative file names: the downloads directory if there is one, or else the current directory.
     pub fn download_folder() -> PathBuf {
@@ -50,8 +50,8 @@ mod inner {
             if Path::new(name).is_absolute() { PathBuf::from(name) } else { download_folder().join(name) };
         let cannot =
             |path: &Path, error: &std::io::Error| format!("Could not write {}: {error}", path.display());
-        for number in 1..=MAX_COPY_NUMBER {
-            let path = with_copy_number(&requested_path, number);
+        for number in 1..=MAX_FILE_NAME_SUFFIX_NUMBER {
+            let path = with_numbered_file_name(&requested_path, number);
             match OpenOptions::new().write(true).create_new(true).open(&path) {
                 Ok(mut file) => {
                     let written = file.write_all(bytes).and_then(|()| file.sync_all());
@@ -63,14 +63,14 @@ mod inner {
             }
         }
         Err(format!(
-            "{} and {MAX_COPY_NUMBER} numbered copies already exist. Choose another name",
+            "{} and {MAX_FILE_NAME_SUFFIX_NUMBER} numbered copies already exist. Choose another name",
             requested_path.display()
         ))
     }
 
     /// Adds a number to a file name: `raft.svg`, then `raft-2.svg`. The number goes before the first dot, which keeps extensions
     /// such as `.perfetto.json` intact.
-    fn with_copy_number(path: &Path, number: u32) -> PathBuf {
+    fn with_numbered_file_name(path: &Path, number: u32) -> PathBuf {
         let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
         if number < 2 || name.is_empty() {
             return path.to_owned();

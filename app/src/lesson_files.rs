@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use lessons::file::MAX_FILE_BYTES;
 use lessons::folder::COURSE_FILE_NAME;
-use lessons::{LessonFolder, TeachingFileKind};
+use lessons::{CourseFileKind, LessonFolder};
 
 use crate::state::user_lessons::UserLessonContent;
 
@@ -19,7 +19,7 @@ const MAX_COURSE_FILES: usize = 300;
 ///
 /// # Errors
 /// Returns a message that names the file that could not be read.
-pub fn read_file_or_folder(path: &Path) -> Result<Vec<(String, String)>, String> {
+pub fn read_lesson_texts_by_name(path: &Path) -> Result<Vec<(String, String)>, String> {
     let mut found = Vec::new();
     for file in list_source_files(path)? {
         let name = file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -67,14 +67,14 @@ pub fn load_lesson_content(path: &Path) -> Result<Option<UserLessonContent>, Str
     if path.is_dir() {
         let whole = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         let named = whole.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-        let folder = LessonFolder::from_course_files(&named, &read_file_or_folder(path)?)
+        let folder = LessonFolder::from_course_files(&named, &read_lesson_texts_by_name(path)?)
             .map_err(|error| error.to_string())?;
         return Ok(Some(UserLessonContent::Lessons(folder)));
     }
     // A file that is not text cannot be a lesson. The caller tries the other formats.
-    let Ok(files) = read_file_or_folder(path) else { return Ok(None) };
+    let Ok(files) = read_lesson_texts_by_name(path) else { return Ok(None) };
     match files.first() {
-        Some((name, text)) if TeachingFileKind::detect(name, text).is_some() => {
+        Some((name, text)) if CourseFileKind::detect(name, text).is_some() => {
             UserLessonContent::parse(name, text)
         }
         _ => Ok(None),

@@ -11,7 +11,7 @@ pub use crate::shell::SCREENSHOT_SETTLE_FRAMES;
 
 /// The default simulated time for a screenshot of the welcome screen. At this time the demo's write of "milk" is on its way to
 /// the followers.
-pub const WELCOME_SCREENSHOT_TIME: Time = Time::millis(520);
+pub const WELCOME_SCREENSHOT_SIMULATED_TIME: Time = Time::millis(520);
 
 /// Renders the window for `state`, with playback paused.
 pub fn render_window(state: State, shot: ScreenshotOptions) -> ColorImage {

@@ -92,7 +92,7 @@ struct PanelStates {
     code_editor: ProgramPanel,
     language_reference: LanguageReferencePage,
     /// While the language reference is open, the index of the run that was current when it opened. Opening another run closes it.
-    run_index_when_reference_opened: Option<u32>,
+    language_reference_opened_in_run: Option<u32>,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
     run_until_dialog: RunUntilDialog,
@@ -100,13 +100,13 @@ struct PanelStates {
     modal_pages: pages::ModalPages,
     export_dialog: ExportDialog,
     source_viewer: source::SourceViewer,
-    branch_picker: BranchMenu,
+    run_branch_menu: BranchMenu,
     history_view: history::HistoryViewer,
     comparison_panel: comparison::ComparisonPanel,
     comparison_canvas: Canvas,
     comparison_lower_panes: WidgetsBelowCanvas,
     /// Identifies the run that was painted last. See [`State::run_navigation_index`].
-    last_painted_run_index: u32,
+    last_painted_navigation_index: u32,
     divider_offsets: center_column::PaneDividerOffsets,
     /// Whether everything that names the lab or gives away the verdict is hidden, as in a picture for a quiz.
     hides_spoilers: bool,
@@ -115,8 +115,8 @@ struct PanelStates {
 impl PanelStates {
     /// Resets zoom and scrolling when a different run has been opened.
     fn reset_view_if_new_run(&mut self, run_index: u32) {
-        self.run_index_when_reference_opened.take_if(|opened_over| *opened_over != run_index);
-        if std::mem::replace(&mut self.last_painted_run_index, run_index) != run_index {
+        self.language_reference_opened_in_run.take_if(|opened_over| *opened_over != run_index);
+        if std::mem::replace(&mut self.last_painted_navigation_index, run_index) != run_index {
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
             self.lower_panes.reset_timeline();
@@ -148,10 +148,10 @@ const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
 const PHONE_BOTTOM_BAR_HEIGHT: f32 = 60.0;
 /// The height, in points, below which a layout is too cramped to show everything. While the learner answers a prediction
 /// question, it then hides the panes or tabs that the question does not need.
-const MIN_FULL_LAYOUT_HEIGHT: f32 = 420.0;
+const CRAMPED_LAYOUT_HEIGHT_BREAKPOINT: f32 = 420.0;
 
 /// The height, in points, of the row above the cluster diagram that shows a chip for each active fault. It includes the margins.
-fn chip_row_height(ui: &Ui) -> f32 {
+fn fault_status_row_height(ui: &Ui) -> f32 {
     theme::control_height(ui) + 16.0
 }
 
@@ -166,9 +166,9 @@ impl App {
         theme::install_theme(&cc.egui_ctx);
         cc.egui_ctx.options_mut(|options| options.quit_shortcuts.clear());
         let had_run = startup.saved.has_open_run();
-        persister.increment_crash_counter();
+        persister.record_startup_attempt();
         let mut state = State::restore(startup.saved);
-        persister.undo_crash_counter_increment();
+        persister.clear_startup_attempt();
         if let Some(link) = link {
             state.open_startup_link(link, had_run);
         }
@@ -267,14 +267,14 @@ impl App {
     /// Runs one frame: handles input, advances time, paints and applies the resulting actions.
     pub fn run_frame(&mut self, ui: &mut Ui) {
         let context = ui.ctx().clone();
-        self.panel_states.code_editor.defer_keys_after_click(&context);
+        self.panel_states.code_editor.defer_keys_after_editor_click(&context);
         self.handle_presenter_remote_keys(&context);
         self.handle_shortcuts(&context);
         self.exit_presentation_on_escape(&context);
         self.open_incoming_files(&context);
         #[cfg(not(target_arch = "wasm32"))]
         self.reload_watched_file(&context);
-        self.advance_frame_time(&context);
+        self.advance_playback_and_timers(&context);
         let mut actions = Vec::new();
         self.paint_window(ui, &mut actions);
         self.apply_actions(&context, actions);
@@ -310,7 +310,7 @@ impl App {
         }
     }
 
-    fn advance_frame_time(&mut self, context: &Context) {
+    fn advance_playback_and_timers(&mut self, context: &Context) {
         // A press and its release can each be seen a frame late. Allow for that, so that slow frames do not turn a click into a
         // long press.
         let frame = context.input(|input| f64::from(input.stable_dt));
@@ -321,7 +321,7 @@ impl App {
         let seconds = self.last_frame_at_seconds.map_or(0.0, |last| (now - last).max(0.0));
         self.last_frame_at_seconds = Some(now);
         let needs_repaint = self.state.tick(seconds);
-        let toast = self.state.toasts.advance_time(seconds);
+        let toast = self.state.toasts.count_down_toasts(seconds);
         if needs_repaint {
             context.request_repaint();
             return;
@@ -339,7 +339,7 @@ impl App {
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
             self.panel_states.request_form.request_focus();
         }
-        self.update_reference_visibility(&action);
+        self.update_language_reference_visibility(&action);
         self.state.apply_action(action);
     }
 
@@ -356,13 +356,13 @@ impl App {
         for request in std::mem::take(&mut self.state.requests) {
             match request {
                 AppShellRequest::Copy(text) => context.copy_text(text),
-                AppShellRequest::OpenPalette => self.focus_search_or_palette(&[]),
+                AppShellRequest::OpenPalette => self.focus_page_search(&[]),
                 AppShellRequest::OpenRunUntilDialog => self.panel_states.run_until_dialog.open(),
                 AppShellRequest::OpenExportDialog => self
                     .panel_states
                     .export_dialog
                     .open(&self.state, self.panel_states.lower_panes.visible_time_range()),
-                AppShellRequest::Export(part) => match export::export_open_run(&self.state, &part) {
+                AppShellRequest::Export(part) => match export::export_current_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
                 },
@@ -412,7 +412,7 @@ impl App {
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
         let shows_editor =
             is_desk && shows_run && self.has_editor_column() && self.state.is_inspector_shown();
-        if self.panel_states.run_index_when_reference_opened.is_some() && !shows_editor {
+        if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
         }
@@ -467,7 +467,7 @@ impl App {
     /// Shows the overlays: modal pages, dialogs and toasts.
     fn overlays_ui(&mut self, ui: &mut Ui, bottom_bar_height: f32, actions: &mut Vec<UiAction>) {
         if let Some(preferences) =
-            pages::show_open_page(ui, &self.state, &mut self.panel_states.modal_pages, actions)
+            pages::show_current_modal_page(ui, &self.state, &mut self.panel_states.modal_pages, actions)
         {
             self.state.saved.preferences = preferences;
             self.state.requests.push(AppShellRequest::ApplyPreferences);
@@ -522,7 +522,7 @@ impl App {
         let inspector = self.state.is_inspector_shown();
         let workbench = self.has_editor_column();
         let is_wide_enough = if workbench {
-            ui.available_width() >= editor_column::MIN_WIDTH_FOR_LESSON_COLUMN
+            ui.available_width() >= editor_column::LESSON_COLUMN_WIDTH_BREAKPOINT
         } else {
             width_class >= WidthClass::Medium
         };
@@ -570,9 +570,9 @@ impl App {
 
 impl App {
     /// Runs a frame with crash detection, and saves any changes that it made.
-    fn run_frame_detecting_crashes(&mut self, ui: &mut Ui) {
+    fn run_frame_with_persistence(&mut self, ui: &mut Ui) {
         if let Some(persister) = &mut self.persister {
-            persister.increment_crash_counter();
+            persister.record_startup_attempt();
         }
         self.run_frame_catching_panics(ui, App::run_frame);
         if let Some(persister) = &mut self.persister {
@@ -602,7 +602,7 @@ impl App {
         let backup = persister.back_up_state_after_panic(&self.state.to_saved_state());
         let saved = std::mem::take(&mut self.state.saved).without_run(false);
         let message = panic_recovery_message(self.state.lab());
-        self.state.reset_to_welcome_screen(saved);
+        self.state.replace_with_welcome_screen(saved);
         self.panel_states = PanelStates::default();
         self.state.offer_backup_recovery(&message, backup);
         ui.ctx().request_repaint();
@@ -623,7 +623,7 @@ fn panic_recovery_message(lab: &dyn sim::Lab) -> String {
 
 impl eframe::App for App {
     fn ui(&mut self, ui: &mut Ui, _: &mut eframe::Frame) {
-        self.run_frame_detecting_crashes(ui);
+        self.run_frame_with_persistence(ui);
     }
 
     fn save(&mut self, _: &mut dyn eframe::Storage) {
@@ -694,7 +694,7 @@ mod tests {
             Some(panic_recovery_message(run.lab()).as_str())
         );
         paint(&mut app, App::run_frame);
-        app.state.apply_action(UiAction::Aside(crate::action::RecoveryBackupAction::OpenBackedUpRun));
+        app.state.apply_action(UiAction::Aside(crate::action::AppStateBackupAction::OpenBackedUpRun));
         assert_eq!(app.state.playback.run(), &run);
         let again = catch_unwind(AssertUnwindSafe(|| paint(&mut app, |_, _| panic!("on purpose"))));
         assert!(again.is_err());

@@ -105,7 +105,7 @@ fn waits_are_short_and_explained() {
         if course(&window).phase() != StepPhase::Done {
             let step = course(&window).step_index() + 1;
             assert!(
-                course(&window).session().step_waiting_message().is_some(),
+                course(&window).session().current_step_status_message().is_some(),
                 "step {step} does not say for what"
             );
             assert_eq!(main(&window), None, "step {step}: nothing is to be pressed while it waits");

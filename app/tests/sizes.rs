@@ -138,7 +138,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         AppPage::Home,
         AppPage::Lessons,
         AppPage::Labs,
-        AppPage::ViolationsCausedByLearner,
+        AppPage::UserViolationList,
         AppPage::Glossary,
         AppPage::Settings,
         AppPage::FailureGallery,
@@ -279,8 +279,7 @@ fn every_lab_shows_its_parts_and_groups() {
                 continue;
             }
             let has_cast = *playback.actor_roles() != sim::roster::Roster::default();
-            let (named, all) =
-                (canvas.actors_labelled_with_component_name().len(), playback.view().actors.len());
+            let (named, all) = (canvas.actors_labelled_with_kind().len(), playback.view().actors.len());
             if has_cast && size == LOOKED_AT[0] && named < all {
                 complain(format!("only {named} of {all} actors show their part"));
             }
@@ -288,7 +287,7 @@ fn every_lab_shows_its_parts_and_groups() {
             for group in
                 playback.actor_roles().groups().iter().filter(|group| !has_sites && !group.members.is_empty())
             {
-                if !canvas.framed_regions().iter().any(|region| *region.name == group.name) {
+                if !canvas.actor_group_frames().iter().any(|region| *region.name == group.name) {
                     complain(format!("“{}” has no frame", group.name));
                 }
             }

@@ -12,7 +12,7 @@ use egui_kittest::kittest::Queryable;
 use lessons::StepPhase;
 use potholes::App;
 use potholes::action::{
-    AlternativeRunsAction, AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction,
+    AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction, WhatIfAnalysisAction,
 };
 use potholes::command::Command;
 use potholes::state::State;
@@ -365,7 +365,7 @@ fn finish(name: &str) {
                 window
                     .state_mut()
                     .state_mut()
-                    .apply_action(UiAction::Lesson(LessonAction::PerformStepForLearner));
+                    .apply_action(UiAction::Lesson(LessonAction::PerformStepAutomatically));
             }
             (_, None) => {}
         }
@@ -404,7 +404,7 @@ fn a_lesson_puts_a_strip_in_front_and_then_the_learner_chooses() {
                 state.apply_action(UiAction::Lesson(LessonAction::SubmitAnswer));
             }
             StepPhase::AwaitingLearnerAction if !course.session().is_solution_playback_in_progress() => {
-                state.apply_action(UiAction::Lesson(LessonAction::PerformStepForLearner))
+                state.apply_action(UiAction::Lesson(LessonAction::PerformStepAutomatically))
             }
             _ => {}
         }

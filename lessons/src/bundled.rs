@@ -19,7 +19,7 @@ pub fn register_lessons(texts: &[(&str, &str)]) -> Result<(), LessonFileError> {
     let Some((first, _)) = texts.first() else { return Ok(()) };
     BUNDLED_LESSONS
         .set(parse_lessons(texts)?)
-        .map_err(|_| lesson_file_error(first, "lessons can be bundled only once"))
+        .map_err(|_| error_at_first_line(first, "lessons can be bundled only once"))
 }
 
 /// The lessons that were added with [`register_lessons`].
@@ -38,7 +38,7 @@ fn parse_lessons(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError>
         // Links use dots and tildes to separate a lesson's ID from its step.
         let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if id.is_empty() || !id.chars().all(is_allowed) {
-            return Err(lesson_file_error(
+            return Err(error_at_first_line(
                 id,
                 "a lesson's ID must consist of lowercase letters, digits and hyphens",
             ));
@@ -47,7 +47,7 @@ fn parse_lessons(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError>
             || catalog::lab(id).is_some()
             || lessons.iter().any(|other| other.id == *id)
         {
-            return Err(lesson_file_error(
+            return Err(error_at_first_line(
                 id,
                 "there is already a lesson or a lab with this ID. Choose another ID",
             ));
@@ -65,7 +65,7 @@ fn parse_lessons(texts: &[(&str, &str)]) -> Result<Vec<Lesson>, LessonFileError>
     Ok(lessons)
 }
 
-fn lesson_file_error(id: &str, reason: &str) -> LessonFileError {
+fn error_at_first_line(id: &str, reason: &str) -> LessonFileError {
     LessonFileError { file: display_file_name(id), line: 1, reason: reason.to_owned() }
 }
 

@@ -5,7 +5,7 @@
 //! prose matches the run. It also checks that every name in a condition exists in the lab.
 
 use crate::condition::validation::ConditionValidator;
-use crate::condition::{Condition, EventsVisibleToCondition};
+use crate::condition::{Condition, ConditionEventWindow};
 use crate::file::{Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::prose::Paragraph;
@@ -51,23 +51,23 @@ impl LessonCheckReport {
 /// Replays a lesson's recorded solution and reports every problem found, such as an unknown name, a step that cannot be
 /// completed, an unnecessary action or a wrong value in the text.
 pub fn check_lesson(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), RedundantActionCheck::Enabled)
+    check_steps(lesson.into(), RedundantActionDetection::Enabled)
 }
 
 /// Like [`check_lesson`], but skips the slow check that every action of a step's solution is necessary, so the lesson is replayed
 /// only once.
-pub fn check_lesson_without_redundancy_check(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), RedundantActionCheck::Disabled)
+pub fn check_lesson_allowing_redundant_actions(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
+    check_steps(lesson.into(), RedundantActionDetection::Disabled)
 }
 
 /// Whether to check that a step's solution needs every one of its actions.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum RedundantActionCheck {
+enum RedundantActionDetection {
     Enabled,
     Disabled,
 }
 
-fn check_steps(lesson: LessonHandle, redundancy: RedundantActionCheck) -> LessonCheckReport {
+fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> LessonCheckReport {
     let mut checked = LessonCheckReport {
         lesson: lesson.id.clone(),
         wrong: check_referenced_names(&lesson),
@@ -94,7 +94,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionCheck) -> Lesson
             checked.wrong.push(error(wrong));
             break;
         }
-        checked.wrong.extend(missing_view_problem(step, &playback));
+        checked.wrong.extend(check_requested_panel_exists(step, &playback));
         match session.advance_to_next_step(&mut playback) {
             Ok(true) => {}
             Ok(false) => break,
@@ -116,7 +116,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionCheck) -> Lesson
 const VIEW_NAMES_IN_EVERY_LAB: [&str; 2] = ["overview", "rules"];
 
 /// Returns a problem if the step's `show: strip=NAME` selects a view that the lab does not have.
-fn missing_view_problem(step: &LessonStep, playback: &Playback) -> Option<LessonProblem> {
+fn check_requested_panel_exists(step: &LessonStep, playback: &Playback) -> Option<LessonProblem> {
     let wanted = step.strip.as_ref()?;
     let strips = &playback.view().strips;
     let title = |id| playback.lab().names().title(sim::names::NameKind::StatePanel, id).to_lowercase();
@@ -148,22 +148,22 @@ fn failed_instruction_line(lesson: &Lesson, error: &SolutionReplayError) -> usiz
 pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
     let mut wrong = Vec::new();
     for target in &lesson.next {
-        if let Err(reason) = check_next_link_target(target) {
+        if let Err(reason) = check_suggested_follow_up_exists(target) {
             wrong.push(LessonProblem {
                 line: 1,
                 reason: format!("“next: {target}” is not a valid target: {reason}"),
             });
         }
     }
-    wrong.extend(unknown_continue_target_problems(lesson));
-    wrong.extend(crate::multi_lab::split_by_lab(lesson).iter().flat_map(unknown_name_problems));
+    wrong.extend(find_continuations_of_unknown_steps(lesson));
+    wrong.extend(crate::multi_lab::split_by_lab(lesson).iter().flat_map(find_unknown_names_in_conditions));
     wrong
 }
 
 /// Reports the `continue` actions that name a step that does not exist. A step in another file cannot be checked from here.
-fn unknown_continue_target_problems(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
+fn find_continuations_of_unknown_steps(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
     lesson.steps.iter().filter_map(move |step| {
-        let (source, id) = step.continued_lesson_and_step_ids(lesson)?;
+        let (source, id) = step.step_supplying_starting_program(lesson)?;
         let exists = match crate::find(source) {
             _ if source == lesson.id => lesson.step_index(id).is_some(),
             Some(built_in) => built_in.step_index(id).is_some(),
@@ -179,7 +179,7 @@ fn unknown_continue_target_problems(lesson: &Lesson) -> impl Iterator<Item = Les
 }
 
 /// Reports unknown names in the conditions of a lesson that uses only one lab.
-fn unknown_name_problems(lesson: &Lesson) -> Vec<LessonProblem> {
+fn find_unknown_names_in_conditions(lesson: &Lesson) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let names = ConditionValidator::new(Some(&run));
     let mut wrong = Vec::new();
@@ -230,7 +230,7 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
     for paragraph in step.prose.iter().chain(&step.then).chain(choices.map(|choice| &choice.reply)) {
         found.extend(
             paragraph
-                .live_expressions()
+                .embedded_expressions()
                 .map(|(_, is)| (paragraph.line, is, RequiredExpressionType::AnyValue)),
         );
     }
@@ -238,7 +238,7 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
 }
 
 /// Checks that an entry of `next` is a built-in lesson, a gallery failure or a lab with valid settings.
-fn check_next_link_target(target: &str) -> Result<(), String> {
+fn check_suggested_follow_up_exists(target: &str) -> Result<(), String> {
     if target.starts_with("failure ") || crate::lesson_exists(target) {
         return Ok(());
     }
@@ -253,7 +253,7 @@ fn check_step(
     session: &mut LessonSession,
     playback: &mut Playback,
     step: &LessonStep,
-    redundancy: RedundantActionCheck,
+    redundancy: RedundantActionDetection,
     problems: &mut Vec<LessonProblem>,
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem {
@@ -271,17 +271,17 @@ fn check_step(
                 "the step's “until:” condition already holds before the learner does anything",
             ));
         }
-        if redundancy == RedundantActionCheck::Enabled {
+        if redundancy == RedundantActionDetection::Enabled {
             check_no_redundant_solution_action(session, playback, step, problems);
         }
     } else if !step.solution.is_empty() {
         // Without a condition, the step would pass even if the learner skipped the actions.
         problems.push(problem(step.lines.solution, "the step has a “do:” line but no “until:” condition"));
     }
-    check_prose_values_match_run(&step.prose, playback, step, problems);
+    check_embedded_values_match_run(&step.prose, playback, step, problems);
     let actions: Vec<&StepAction> = step.solution.iter().collect();
     session.perform_actions(&actions, playback)?;
-    check_prose_values_match_run(&step.then, playback, step, problems);
+    check_embedded_values_match_run(&step.then, playback, step, problems);
     if let Some(prediction) = &step.predict {
         let scope = session.events_visible_to_step_conditions();
         let right: Vec<&str> = prediction
@@ -297,7 +297,7 @@ fn check_step(
             problems.push(problem(step.lines.predict, &reason));
         }
         for choice in &prediction.choices {
-            check_prose_values_match_run(std::slice::from_ref(&choice.reply), playback, step, problems);
+            check_embedded_values_match_run(std::slice::from_ref(&choice.reply), playback, step, problems);
             let jumps = choice.see.as_ref().map(|see| session.evaluate_jump_time(see, playback));
             if jumps.is_some_and(|value| !value.is_truthy()) {
                 let reason = format!("the choice “{}” jumps to an event that never happens", choice.text);
@@ -337,15 +337,15 @@ fn check_no_redundant_solution_action(
 
 /// Adds a problem for each computed value in `paragraphs`, such as `[1.4 s](= …)`, whose written text differs from what its
 /// expression evaluates to in the run.
-fn check_prose_values_match_run(
+fn check_embedded_values_match_run(
     paragraphs: &[Paragraph],
     playback: &Playback,
     step: &LessonStep,
     problems: &mut Vec<LessonProblem>,
 ) {
     for paragraph in paragraphs {
-        for (written, is) in paragraph.live_expressions() {
-            let value = is.evaluate(playback, EventsVisibleToCondition::default()).to_string();
+        for (written, is) in paragraph.embedded_expressions() {
+            let value = is.evaluate(playback, ConditionEventWindow::default()).to_string();
             if value != written {
                 let reason = format!(
                     "step “{}”: the text says “{written}”, but the expression {is} evaluates to {value}",

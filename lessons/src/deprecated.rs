@@ -6,21 +6,21 @@ macro_rules! aliases {
     (assignment) => { sim::renamed! {
         struct Given => AssignmentStartingRun;
         use alike => similarity;
-        use ASKS => REQUIREMENT_KEYS;
+        use ASKS => ASSIGNMENT_REQUIREMENT_KEYS;
         use Judging => Grader;
         use Mark => Grade;
         use faults_of => fault_count;
         struct Solution => ReferenceSolution;
         impl Assignment {
-            fn of_words(task: &str, goal: &str, max_faults: Option<u32>, run: Option<&Run>) -> Result<Self, String> => from_task_and_goal;
-            fn write(run: &Run, task: &str, goal: &str, max_faults: Option<u32>) -> String => generate_file_text;
+            fn of_words(task: &str, goal: &str, max_faults: Option<u32>, run: Option<&Run>) -> Result<Self, String> => from_legacy_link_fields;
+            fn write(run: &Run, task: &str, goal: &str, max_faults: Option<u32>) -> String => generate_assignment_file_text;
             fn asks(&self) -> Vec<String> => describe_requirements;
         }
     } };
     (assignment::grading) => { sim::renamed! {
         impl Grader { fn mark(&self) -> &Grade => grade; fn judge(self) -> Grade => grade_to_completion; }
         impl Assignment {
-            fn seems_done(&self, playback: &Playback) -> bool => is_run_worth_grading;
+            fn seems_done(&self, playback: &Playback) -> bool => appears_to_meet_requirements;
             fn check_goal(&self) -> Result<(), String> => check_not_already_solved;
             fn mark_of_the_solution(&self) -> Option<Grade> => grade_solution;
         }
@@ -41,15 +41,15 @@ macro_rules! aliases {
         impl LessonCheckReport { fn holds(&self) -> bool => has_passed; }
     } };
     (condition) => { sim::renamed! {
-        use Scope => EventsVisibleToCondition;
-        use Seen => NamesSeenInSampleRuns;
+        use Scope => ConditionEventWindow;
+        use Seen => ObservedProtocolNames;
         use seen => collect_names_from_sample_runs;
         use BadCondition => ConditionSyntaxError;
         use Value => ConditionValue;
         impl Condition {
-            fn value(&self, playback: &Playback, scope: EventsVisibleToCondition) -> ConditionValue => evaluate;
+            fn value(&self, playback: &Playback, scope: ConditionEventWindow) -> ConditionValue => evaluate;
             fn check(&self, run: Option<&Run>) -> Result<(), String> => validate_as_boolean;
-            fn check_value(&self, run: Option<&Run>) -> Result<(), String> => validate_as_any_type;
+            fn check_value(&self, run: Option<&Run>) -> Result<(), String> => validate_as_value_expression;
         }
     } };
     (condition::eval) => { sim::renamed! { impl ConditionValue { Nothing => Missing; fn truth(&self) -> bool => is_truthy; } } };
@@ -63,7 +63,7 @@ macro_rules! aliases {
         use Prediction => PredictionQuestion;
         use Step => LessonStep;
         use Folder => LessonFolder;
-        use Form => TeachingFileKind;
+        use Form => CourseFileKind;
         use Held => LessonHandle;
         use meant => closest_match;
         use unknown => unknown_word_message;
@@ -80,7 +80,7 @@ macro_rules! aliases {
         const SIZE_LIMIT: usize => MAX_FILE_BYTES;
         const PARTS: &[&str] => REVEALABLE_UI_ELEMENTS;
         struct Step => LessonStep;
-        struct Lines => InstructionLineNumbers;
+        struct Lines => StepInstructionLineNumbers;
         struct Prediction => PredictionQuestion;
         struct Choice => AnswerChoice;
         use Action => StepAction;
@@ -92,12 +92,12 @@ macro_rules! aliases {
         const LIST: &str => COURSE_FILE_NAME;
         const MOST_FILES: usize => MAX_COURSE_LESSONS;
         const LONGEST: usize => MAX_COURSE_BYTES;
-        use Form => TeachingFileKind;
+        use Form => CourseFileKind;
         fn is_beside(name: &str) -> bool => is_sibling_markdown_name;
         struct File => LessonFile;
         struct Folder => LessonFolder;
         struct List => CourseManifest;
-        impl TeachingFileKind { fn of(name: &str, text: &str) -> Option<TeachingFileKind> => detect; }
+        impl CourseFileKind { fn of(name: &str, text: &str) -> Option<CourseFileKind> => detect; }
         impl LessonFile { fn lesson(&self) -> Result<Lesson, LessonFileError> => parse; }
         impl LessonFolder {
             fn alone(name: &str, text: &str) -> LessonFolder => from_single_lesson;
@@ -118,8 +118,8 @@ macro_rules! aliases {
         impl Paragraph {
             fn words(&self) -> usize => word_count;
             fn plain(&self) -> String => plain_text;
-            fn shown(&self, playback: &Playback, scope: EventsVisibleToCondition) -> Vec<RenderedProseSpan> => render;
-            fn values(&self) -> impl Iterator<Item = (&str, &Condition)> => live_expressions;
+            fn shown(&self, playback: &Playback, scope: ConditionEventWindow) -> Vec<RenderedProseSpan> => render;
+            fn values(&self) -> impl Iterator<Item = (&str, &Condition)> => embedded_expressions;
         }
     } };
     (session) => { sim::renamed! {
@@ -140,23 +140,23 @@ macro_rules! aliases {
         impl LessonSession {
             fn finished(&self) -> bool => is_finished;
             fn asks(&self) -> bool => is_awaiting_prediction;
-            fn shows(&self, element: &str) -> bool => is_element_visible;
+            fn shows(&self, element: &str) -> bool => is_ui_element_visible;
             fn panels(&self) -> Vec<&str> => ui_elements_revealed_so_far;
             fn press(&mut self, playback: &mut Playback) => queue_solution;
             fn is_untouched(&self, playback: &Playback) -> bool => is_run_unchanged_this_step;
             fn is_doing(&self) -> bool => is_solution_playback_in_progress;
-            fn wants_search(&self) -> bool => is_next_action_a_search;
+            fn wants_search(&self) -> bool => is_waiting_for_program_tests;
             fn observe(&mut self, playback: &Playback) -> Option<StepPhaseChange> => update_phase;
             fn answer(&mut self, answer: LearnerAnswer) => record_answer;
             fn answered(&self) -> Option<LearnerAnswer> => current_answer;
             fn reply(&self, playback: &Playback) -> Option<AnswerFeedback> => answer_feedback;
             fn next(&mut self, playback: &mut Playback) -> Result<bool, SolutionReplayError> => advance_to_next_step;
-            fn back(&mut self, playback: &mut Playback) -> bool => return_to_previous_step;
+            fn back(&mut self, playback: &mut Playback) -> bool => try_return_to_previous_step;
             fn take_back(&mut self, playback: &mut Playback) => restart_step;
             fn hints(&self, idle_time: Span) -> impl Iterator<Item = &HintKind> => due_hints;
             fn prose(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> => render_intro;
             fn then(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> => render_closing_text;
-            fn waiting_for(&self) -> Option<&str> => step_waiting_message;
+            fn waiting_for(&self) -> Option<&str> => current_step_status_message;
             fn do_it(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => apply_recorded_step_solution;
             fn skip(&mut self, playback: &mut Playback) => skip_step;
             fn play_up(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => play_until_learner_must_act;

@@ -14,16 +14,16 @@ const MAX_DRAFTED_STEPS: usize = 20;
 const WAIT_AFTER_LAST_COMMAND: Span = Span::secs(5);
 /// The maximum number of calls to `Playback::advance_pending_work` while waiting for the consistency checkers to decide whether
 /// the run violated a guarantee.
-const MAX_CHECKER_ROUNDS_FOR_VERDICT: u32 = 200;
+const MAX_CONSISTENCY_CHECKER_POLLS: u32 = 200;
 /// The event budget for each call to `Playback::advance_pending_work` while waiting for the consistency checkers.
-const EVENTS_PER_CHECKER_ROUND: u64 = 100_000;
+const EVENTS_PER_CHECKER_POLL: u64 = 100_000;
 
 /// The placeholder sentences that the teacher should replace.
 const PLACEHOLDER_SENTENCES: [&str; 4] =
-    [TAKEAWAY_PLACEHOLDER, INTRO_PLACEHOLDER, RESULT_PLACEHOLDER, WRONG_ANSWER_PLACEHOLDER];
+    [TAKEAWAY_PLACEHOLDER, INTRO_PLACEHOLDER, STEP_OUTCOME_PLACEHOLDER, WRONG_ANSWER_PLACEHOLDER];
 const TAKEAWAY_PLACEHOLDER: &str = "Write the lesson's one-sentence takeaway here.";
 const INTRO_PLACEHOLDER: &str = "Describe what the learner sees and why this step matters.";
-const RESULT_PLACEHOLDER: &str = "Describe the result here.";
+const STEP_OUTCOME_PLACEHOLDER: &str = "Describe the result here.";
 const WRONG_ANSWER_PLACEHOLDER: &str = "Explain why this answer is tempting but wrong.";
 
 /// Finds the placeholder sentences that remain in a lesson, each with its line number.
@@ -73,7 +73,7 @@ pub fn draft_lesson(run: &Run, file_name: &str) -> Result<String, String> {
     if number == 0 {
         return Err("none of this run's commands had any effect".to_owned());
     }
-    text.push_str(&draft_final_guarantee_question(&mut playback));
+    text.push_str(&draft_closing_question_step(&mut playback));
     Ok(text)
 }
 
@@ -129,7 +129,7 @@ fn draft_step(
     }
     let _ = write!(
         text,
-        "do: {}\nuntil: {}\nwaiting: {title}\nhint 30s: offer\nthen: {RESULT_PLACEHOLDER}\n",
+        "do: {}\nuntil: {}\nwaiting: {title}\nhint 30s: offer\nthen: {STEP_OUTCOME_PLACEHOLDER}\n",
         words.join("; "),
         until.join(" and ")
     );
@@ -147,12 +147,12 @@ fn condition_matching_issued_command(command_text: &str) -> String {
 }
 
 /// Generates the last step, which asks whether a guarantee held.
-fn draft_final_guarantee_question(playback: &mut Playback) -> String {
+fn draft_closing_question_step(playback: &mut Playback) -> String {
     let from = playback.shown_moment().at;
     let end = (from + WAIT_AFTER_LAST_COMMAND).min(playback.run().end);
     playback.seek(RunPosition::end_of(end));
-    for _ in 0..MAX_CHECKER_ROUNDS_FOR_VERDICT {
-        if playback.advance_pending_work(EVENTS_PER_CHECKER_ROUND) == run::PlaybackProgress::Done {
+    for _ in 0..MAX_CONSISTENCY_CHECKER_POLLS {
+        if playback.advance_pending_work(EVENTS_PER_CHECKER_POLL) == run::PlaybackProgress::Done {
             break;
         }
     }

@@ -41,7 +41,7 @@
 //! A step's instructions must be in this order. A line that starts with a misspelt key is reported as an error.
 
 use crate::condition::Condition;
-use crate::header::{ASSIGNMENT_HEADER_KEYS, LabHeaderLine, REQUIREMENT_KEYS, display_file_name};
+use crate::header::{ASSIGNMENT_HEADER_KEYS, ASSIGNMENT_REQUIREMENT_KEYS, LabRunSpec, display_file_name};
 use crate::prose::Paragraph;
 use crate::suggestions::closest_match;
 use sim::Span;
@@ -55,7 +55,7 @@ pub const MAX_FILE_BYTES: usize = 200_000;
 /// The maximum number of steps. Opening a link to the last step has to replay all the earlier ones.
 const MAX_STEPS_PER_LESSON: usize = 60;
 /// The largest `N` allowed in a step's `search N` action, which tests a program in `N` generated runs.
-const MAX_RUNS_PER_SEARCH: u64 = 1_000;
+const MAX_RUNS_PER_SEARCH_ACTION: u64 = 1_000;
 
 /// The UI elements that a step can reveal with `show:`. An element is hidden until the step that reveals it.
 ///
@@ -121,7 +121,7 @@ pub struct LessonStep {
     /// The line number of the heading, for error messages.
     pub line: usize,
     /// The line numbers of its instructions.
-    pub lines: InstructionLineNumbers,
+    pub lines: StepInstructionLineNumbers,
     /// The introductory text.
     pub prose: Vec<Paragraph>,
     /// The UI elements that this step reveals. See [`REVEALABLE_UI_ELEMENTS`].
@@ -153,7 +153,7 @@ pub struct LessonStep {
 
 /// The line numbers of a step's instructions, from 1. Zero means that the instruction is absent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct InstructionLineNumbers {
+pub struct StepInstructionLineNumbers {
     /// The line of `play:`.
     pub play: usize,
     /// The line of `predict:`.
@@ -207,7 +207,7 @@ pub enum StepAction {
     /// Load the lesson's program with this name, and replay the run from the start.
     Program(String),
     /// Search this many generated runs of the current program for a guarantee violation. The action succeeds if none has one. See
-    /// [`run::Playback::other_runs_without_violation_count`].
+    /// [`run::Playback::violation_free_search_run_count`].
     Search(u64),
 }
 
@@ -277,8 +277,8 @@ impl Lesson {
         let lines = text.lines().map(str::trim_end).collect();
         let mut reader = LessonParser { file_name: id, lines, line_index: 0, paragraph_start_index: 0 };
         let mut lesson = reader.parse_header()?;
-        while reader.skip_blank_lines() && reader.parse_program_block(&mut lesson)? {}
-        while reader.skip_blank_lines() {
+        while reader.seek_non_blank_line() && reader.parse_program_block(&mut lesson)? {}
+        while reader.seek_non_blank_line() {
             if lesson.steps.len() == MAX_STEPS_PER_LESSON {
                 return Err(reader.error(format!("a lesson is limited to {MAX_STEPS_PER_LESSON} steps")));
             }
@@ -351,7 +351,7 @@ impl LessonParser<'_> {
     }
 
     /// Skips blank lines. Returns whether any lines remain.
-    fn skip_blank_lines(&mut self) -> bool {
+    fn seek_non_blank_line(&mut self) -> bool {
         while self.current_line().is_some_and(|line| line.trim().is_empty()) {
             self.line_index += 1;
         }
@@ -359,7 +359,7 @@ impl LessonParser<'_> {
     }
 
     fn parse_header(&mut self) -> Result<Lesson, LessonFileError> {
-        self.skip_blank_lines();
+        self.seek_non_blank_line();
         if self.current_line() != Some("---") {
             return Err(self.error("a lesson must start with a header between two “---” lines"));
         }
@@ -383,7 +383,7 @@ impl LessonParser<'_> {
         };
         let mut seen = SortedSet::new();
         loop {
-            self.skip_blank_lines();
+            self.seek_non_blank_line();
             let Some(line) = self.current_line() else {
                 return Err(self.error("the header is not closed. End it with a “---” line"));
             };
@@ -427,9 +427,9 @@ impl LessonParser<'_> {
                     .map_err(|_| self.error("“path:” needs a path's name and a position, as in “first 1”"))?;
             }
             "lab" => {
-                let lab_spec = LabHeaderLine::parse(value).map_err(|e| self.error(e))?;
+                let lab_spec = LabRunSpec::parse(value).map_err(|e| self.error(e))?;
                 lab_spec.to_run().map_err(|e| self.error(e))?;
-                let LabHeaderLine { lab_id, revision, seed, setting_assignments } = lab_spec;
+                let LabRunSpec { lab_id, revision, seed, setting_assignments } = lab_spec;
                 (lesson.lab, lesson.seed, lesson.set) = (lab_id, seed, setting_assignments);
                 lesson.revision = revision.unwrap_or(1);
             }
@@ -439,7 +439,7 @@ impl LessonParser<'_> {
             "source" => lesson.source = value.to_owned(),
             "say" => lesson.say = value.to_owned(),
             _ if ASSIGNMENT_HEADER_KEYS.contains(&key) => {
-                let asks = REQUIREMENT_KEYS.join(":”, “");
+                let asks = ASSIGNMENT_REQUIREMENT_KEYS.join(":”, “");
                 return Err(self.error(format!(
                     "“{key}:” is only valid in an assignment, which needs one of these header keys: “{asks}:”"
                 )));
@@ -486,7 +486,7 @@ impl LessonParser<'_> {
             if strip_leading_word(&line, "##").is_some() {
                 break;
             }
-            let Some((key, value)) = self.split_instruction(&line)? else {
+            let Some((key, value)) = self.split_instruction_key_value(&line)? else {
                 if last > 0 {
                     if line.trim().is_empty() {
                         self.line_index += 1;
@@ -533,7 +533,7 @@ impl LessonParser<'_> {
     }
 
     /// Splits a line into its key and value if it is an instruction. Fails if the key looks like a misspelt instruction.
-    fn split_instruction(&self, line: &str) -> Result<Option<(String, String)>, LessonFileError> {
+    fn split_instruction_key_value(&self, line: &str) -> Result<Option<(String, String)>, LessonFileError> {
         let Some((key, value)) = line.split_once([':', '：']) else { return Ok(None) };
         let words: Vec<&str> = key.split_whitespace().collect();
         let (key, word) = (words.join(" "), words.first().copied().unwrap_or_default());
@@ -604,7 +604,7 @@ impl LessonParser<'_> {
     /// Parses an expression that evaluates to a time.
     fn parse_time_expression(&self, text: &str) -> Result<Condition, LessonFileError> {
         let moment = Condition::parse(text).map_err(|e| self.error(format!("in “{text}”: {e}")))?;
-        moment.validate_as_any_type(None).map_err(|e| self.error(e))?;
+        moment.validate_as_value_expression(None).map_err(|e| self.error(e))?;
         Ok(moment)
     }
 
@@ -670,7 +670,7 @@ impl LessonParser<'_> {
                 let kind = match strip_leading_word(value, "point") {
                     Some(name) => HintKind::Point(name.trim().to_owned()),
                     None if value == "offer" => HintKind::OfferSolution,
-                    None => HintKind::Words(self.read_hint_with_bullets(value)),
+                    None => HintKind::Words(self.append_following_bullets_to_hint(value)),
                 };
                 step.hints.push(Hint { after, kind });
             }
@@ -681,7 +681,7 @@ impl LessonParser<'_> {
 
     /// Consumes the bulleted list that follows a hint, if there is one. Returns `text` followed by the list's items, one per
     /// line.
-    fn read_hint_with_bullets(&mut self, text: &str) -> String {
+    fn append_following_bullets_to_hint(&mut self, text: &str) -> String {
         let mut lines = vec![text.to_owned()];
         while let Some(item) = self.lines.get(self.line_index + 1).and_then(|line| strip_bullet(line)) {
             lines.push(item.to_owned());
@@ -708,7 +708,9 @@ impl LessonParser<'_> {
                 Some(("look", moment)) => StepAction::Look(self.parse_time_expression(moment)?),
                 Some(("program", name)) => StepAction::Program(name.to_owned()),
                 Some(("continue", step)) => {
-                    if !is_setup || crate::staged_challenges::split_step_reference(step).is_none() {
+                    if !is_setup
+                        || crate::staged_challenges::parse_absolute_or_relative_reference(step).is_none()
+                    {
                         return Err(self.error(
                             "“continue” belongs in a “first:” line and names a step, as in “continue #elect” or \
                              “continue election.md~elect”",
@@ -720,8 +722,10 @@ impl LessonParser<'_> {
                     let wrong =
                         |_| self.error(format!("“search {runs}” needs a number of runs, as in “search 100”"));
                     let runs = runs.parse().map_err(wrong)?;
-                    if runs > MAX_RUNS_PER_SEARCH {
-                        return Err(self.error(format!("a search is limited to {MAX_RUNS_PER_SEARCH} runs")));
+                    if runs > MAX_RUNS_PER_SEARCH_ACTION {
+                        return Err(
+                            self.error(format!("a search is limited to {MAX_RUNS_PER_SEARCH_ACTION} runs"))
+                        );
                     }
                     StepAction::Search(runs)
                 }
@@ -731,7 +735,7 @@ impl LessonParser<'_> {
                             "“lab” starts a new run, so it must come at the start of a “first:” line",
                         ));
                     }
-                    LabHeaderLine::parse(lab_spec)
+                    LabRunSpec::parse(lab_spec)
                         .and_then(|lab_spec| lab_spec.to_run())
                         .map_err(|e| self.error(e))?;
                     StepAction::Command(format!("lab {lab_spec}"))
@@ -772,7 +776,7 @@ impl LessonParser<'_> {
                 self.line_index += 1;
             }
             let (reply, see) = match reply.split_once("see: ") {
-                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_see_target(moment)?),
+                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_feedback_jump_time(moment)?),
                 None => (reply, None),
             };
             if reply.is_empty() {
@@ -801,7 +805,7 @@ impl LessonParser<'_> {
 
     /// Parses the text after `see:` in an answer's feedback, as an expression for the time that "Show me" jumps to. Returns
     /// `None` for a target such as `lab raft`, which refers to further material instead of a time.
-    fn parse_see_target(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
+    fn parse_feedback_jump_time(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }
     }
 }

@@ -17,7 +17,7 @@ pub const MAX_COURSE_BYTES: usize = 5 * MAX_FILE_BYTES;
 
 /// The type of a teacher's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TeachingFileKind {
+pub enum CourseFileKind {
     /// A lesson.
     Lesson,
     /// An assignment.
@@ -26,17 +26,17 @@ pub enum TeachingFileKind {
     Course,
 }
 
-impl TeachingFileKind {
+impl CourseFileKind {
     /// Detects a file's type from its name and text. Returns `None` for any other file.
-    pub fn detect(name: &str, text: &str) -> Option<TeachingFileKind> {
+    pub fn detect(name: &str, text: &str) -> Option<CourseFileKind> {
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         if !text.starts_with("---") {
-            return (name == COURSE_FILE_NAME).then_some(TeachingFileKind::Course);
+            return (name == COURSE_FILE_NAME).then_some(CourseFileKind::Course);
         }
         let head = text.lines().skip(1).take_while(|line| line.trim_end() != "---");
         let mut keys = head.filter_map(|line| Some(line.split_once(':')?.0.trim().to_lowercase()));
-        let asks = keys.any(|key| crate::header::REQUIREMENT_KEYS.contains(&key.as_str()));
-        Some(if asks { TeachingFileKind::Assignment } else { TeachingFileKind::Lesson })
+        let asks = keys.any(|key| crate::header::ASSIGNMENT_REQUIREMENT_KEYS.contains(&key.as_str()));
+        Some(if asks { CourseFileKind::Assignment } else { CourseFileKind::Lesson })
     }
 }
 
@@ -100,7 +100,7 @@ impl LessonFolder {
         let of = |name: &str| files.iter().find(|(known, _)| known == name);
         let is_list = |(name, text): &&(String, String)| {
             name.eq_ignore_ascii_case(COURSE_FILE_NAME)
-                && TeachingFileKind::detect(COURSE_FILE_NAME, text) == Some(TeachingFileKind::Course)
+                && CourseFileKind::detect(COURSE_FILE_NAME, text) == Some(CourseFileKind::Course)
         };
         let whole = |line, reason: &str| LessonFileError {
             file: folder_name.to_owned(),
@@ -112,7 +112,7 @@ impl LessonFolder {
                 let list = CourseManifest::parse(text)?;
                 let file = |(line, name): &(usize, String)| {
                     let there = of(name).filter(|(name, text)| {
-                        TeachingFileKind::detect(name, text) == Some(TeachingFileKind::Lesson)
+                        CourseFileKind::detect(name, text) == Some(CourseFileKind::Lesson)
                     });
                     let missing = || LessonFileError {
                         file: COURSE_FILE_NAME.to_owned(),
@@ -128,7 +128,7 @@ impl LessonFolder {
             }
             None => {
                 let lessons = files.iter().filter(|(name, text)| {
-                    TeachingFileKind::detect(name, text) == Some(TeachingFileKind::Lesson)
+                    CourseFileKind::detect(name, text) == Some(CourseFileKind::Lesson)
                 });
                 let mut files: Vec<LessonFile> =
                     lessons.map(|(name, text)| LessonFile::new(name, text)).collect();

@@ -8,7 +8,7 @@ use crate::session::{LearnerAnswer, LessonSession};
 
 /// When a correct choice is long enough to give itself away, as `(percent, characters)`. Its length must exceed this percentage
 /// of the longest other choice's, and also exceed that length by more than this many characters.
-const GIVEAWAY_LENGTH_THRESHOLD: (usize, usize) = (150, 15);
+const GIVEAWAY_CHOICE_PERCENT_AND_CHARS: (usize, usize) = (150, 15);
 
 /// The order in which to show a step's answer choices, as indices into its list of choices. The shuffle is the same for every
 /// learner, so that a class can talk about "the second one". A last choice such as "Both" or "None of these" stays last.
@@ -32,7 +32,7 @@ pub fn choice_display_order(lesson: &Lesson, step: &LessonStep) -> Vec<usize> {
 pub fn correct_choices(lesson: impl Into<LessonHandle>) -> Vec<Option<usize>> {
     let mut answers = Vec::new();
     let Ok((mut session, mut playback)) = LessonSession::begin(lesson) else { return answers };
-    session.treat_solution_searches_as_passed();
+    session.skip_solution_program_tests();
     while session.play_until_learner_must_act(&mut playback).is_ok() {
         session.record_answer(LearnerAnswer::NotSure);
         if session.apply_recorded_step_solution(&mut playback).is_err() {
@@ -74,7 +74,7 @@ fn answer_giveaways(heading: &str, choices: &[&str], correct_index: usize) -> Ve
         choices[correct_index].chars().count(),
         others().map(|text| text.chars().count()).max().unwrap_or(0),
     );
-    let (percent, characters) = GIVEAWAY_LENGTH_THRESHOLD;
+    let (percent, characters) = GIVEAWAY_CHOICE_PERCENT_AND_CHARS;
     let is_in_heading =
         |text: &str| format!(" {} ", heading.to_lowercase()).contains(&format!(" {} ", text.to_lowercase()));
     let found = [

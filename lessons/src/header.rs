@@ -1,6 +1,6 @@
 //! The header syntax that lessons and assignments share, in particular the `lab:` line with its seed and settings.
 
-use crate::suggestions::{check_known_id, unknown_word_message};
+use crate::suggestions::{unknown_word_message, validate_id_or_alias};
 use run::Run;
 use sim::Parameters;
 use sim::names::NameKind;
@@ -11,11 +11,11 @@ pub(crate) const ASSIGNMENT_HEADER_KEYS: &[&str] = &[
     "goal", "waiting", "survives", "solution",
 ];
 /// A file is an assignment if its header has at least one of these keys.
-pub const REQUIREMENT_KEYS: &[&str] = &["goal", "breaks", "keeps", "survives"];
+pub const ASSIGNMENT_REQUIREMENT_KEYS: &[&str] = &["goal", "breaks", "keeps", "survives"];
 
 /// A parsed `lab:` line, such as `raft 2 seed=7 nodes=3`.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct LabHeaderLine {
+pub(crate) struct LabRunSpec {
     /// The lab's ID.
     pub(crate) lab_id: String,
     /// The lab revision whose defaults apply. `None` means the current revision.
@@ -26,12 +26,12 @@ pub(crate) struct LabHeaderLine {
     pub(crate) setting_assignments: Vec<String>,
 }
 
-impl LabHeaderLine {
+impl LabRunSpec {
     /// Parses the value of a `lab:` line.
     pub(crate) fn parse(value: &str) -> Result<Self, String> {
         let mut words = value.split_whitespace().peekable();
         let lab_id = words.next().unwrap_or_default().to_owned();
-        let mut spec = LabHeaderLine { lab_id, revision: None, seed: 1, setting_assignments: Vec::new() };
+        let mut spec = LabRunSpec { lab_id, revision: None, seed: 1, setting_assignments: Vec::new() };
         if let Some(revision) = words.next_if(|word| word.bytes().all(|b| b.is_ascii_digit())) {
             let read =
                 revision.parse().map_err(|_| format!("“{revision}” is not a valid revision number"))?;
@@ -65,13 +65,13 @@ impl LabHeaderLine {
                 ));
             }
             run.parameters =
-                Parameters::defaults_at_revision(lab.parameters(), revision).with_names(lab.names());
+                Parameters::defaults_at_revision(lab.parameters(), revision).with_name_aliases(lab.names());
         }
         run.seed = self.seed;
         for assignment in &self.setting_assignments {
             let id = assignment.split('=').next().unwrap_or_default();
             let ids: Vec<&str> = lab.parameters().iter().map(|parameter| parameter.id).collect();
-            check_known_id(&run, NameKind::Setting, "setting", id, &ids)?;
+            validate_id_or_alias(&run, NameKind::Setting, "setting", id, &ids)?;
             run.parameters.assign(assignment).map_err(|e| e.to_string())?;
         }
         Ok(run)

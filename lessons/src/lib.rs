@@ -35,7 +35,7 @@ pub use assignment::Assignment;
 pub use bundled::register_lessons;
 pub use condition::Condition;
 pub use file::{AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, PredictionQuestion};
-pub use folder::{LessonFolder, TeachingFileKind};
+pub use folder::{CourseFileKind, LessonFolder};
 pub use handle::LessonHandle;
 pub use session::{LessonSession, StepPhase, StepPhaseChange};
 pub use suggestions::{closest_match, unknown_word_message};

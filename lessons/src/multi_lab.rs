@@ -2,12 +2,12 @@
 //! header's `lab:` line.
 
 use crate::file::{Lesson, StepAction};
-use crate::header::LabHeaderLine;
+use crate::header::LabRunSpec;
 
 /// Parses an action such as `lab paxos 1 seed=3`, which switches the lesson to a new run. Returns `None` for any other action.
-pub(crate) fn parse_lab_switch_action(action: &StepAction) -> Option<Result<LabHeaderLine, String>> {
+pub(crate) fn parse_lab_switch_action(action: &StepAction) -> Option<Result<LabRunSpec, String>> {
     let StepAction::Command(text) = action else { return None };
-    Some(LabHeaderLine::parse(text.strip_prefix("lab ")?))
+    Some(LabRunSpec::parse(text.strip_prefix("lab ")?))
 }
 
 /// Splits a lesson before each step that starts a new run with a `lab` action. Returns one lesson per run, with that run's lab,
@@ -17,7 +17,7 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     let mut scenes = vec![empty.clone()];
     for step in &lesson.steps {
         let mut step = step.clone();
-        if let Some(Ok(LabHeaderLine { lab_id, revision, seed, setting_assignments })) =
+        if let Some(Ok(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
             step.first.first().and_then(parse_lab_switch_action)
         {
             step.first.remove(0);

@@ -3,7 +3,7 @@
 //! `[1.4 s](= expression)` is a live value. The app shows the expression's value in the learner's run, and the lesson check
 //! compares the written value with the recorded run.
 
-use crate::condition::{Condition, EventsVisibleToCondition};
+use crate::condition::{Condition, ConditionEventWindow};
 use run::Playback;
 
 /// A stretch of a paragraph with one kind of markup: plain text, bold text, inline code or a value computed from the run.
@@ -86,7 +86,7 @@ impl Paragraph {
 
     /// Converts the paragraph to spans for display. Embedded expressions are evaluated at the playback's current position,
     /// considering only the events in `scope`.
-    pub fn render(&self, playback: &Playback, scope: EventsVisibleToCondition) -> Vec<RenderedProseSpan> {
+    pub fn render(&self, playback: &Playback, scope: ConditionEventWindow) -> Vec<RenderedProseSpan> {
         let show = |piece: &ProseSpan| match piece {
             ProseSpan::Plain(text) => RenderedProseSpan::Plain(text.clone()),
             ProseSpan::Strong(text) => RenderedProseSpan::Strong(text.clone()),
@@ -97,7 +97,7 @@ impl Paragraph {
     }
 
     /// The paragraph's computed values, written as `[TEXT](= EXPRESSION)`, as pairs of text and expression.
-    pub fn live_expressions(&self) -> impl Iterator<Item = (&str, &Condition)> {
+    pub fn embedded_expressions(&self) -> impl Iterator<Item = (&str, &Condition)> {
         self.pieces.iter().filter_map(|piece| match piece {
             ProseSpan::Value { written, is } => Some((written.as_str(), is)),
             _ => None,
@@ -168,7 +168,7 @@ mod tests {
         )
         .unwrap();
         assert_eq!(p.pieces.len(), 7);
-        assert_eq!(p.live_expressions().count(), 1);
+        assert_eq!(p.embedded_expressions().count(), 1);
         assert_eq!(p.word_count(), 8);
         assert!(Paragraph::parse("[x](= leads(n1)").is_err());
         assert!(Paragraph::parse("[x](= and)").is_err());

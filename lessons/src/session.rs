@@ -4,10 +4,10 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 
-use crate::condition::{Condition, ConditionValue, EventsVisibleToCondition};
+use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
 use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
-use crate::header::LabHeaderLine;
+use crate::header::LabRunSpec;
 use crate::prose::{Paragraph, RenderedProseSpan};
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
 use run::{Playback, Run};
@@ -19,7 +19,7 @@ use std::collections::VecDeque;
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
 /// The maximum number of events to simulate while waiting for a condition to become true. Also the event budget for each call to
 /// `Playback::advance_pending_work`.
-const MAX_EVENTS_AWAITING_CONDITION: u64 = 300_000;
+const CONDITION_WAIT_EVENT_BUDGET: u64 = 300_000;
 
 /// The learner's phase within a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,7 +63,7 @@ struct StepStartCheckpoint {
     /// The parameters in force, which include changes made during the run.
     parameters: sim::Parameters,
     playback_position: RunPosition,
-    conditions_start_event: EventId,
+    first_event_visible_to_conditions: EventId,
 }
 
 /// The feedback on a learner's answer.
@@ -96,9 +96,9 @@ pub struct LessonSession {
     /// The time at which the `wait` action at the front of the queue ends.
     wait_action_ends_at: Option<Time>,
     /// Whether the learner has asked for this step's solution to be performed, and none of its actions has failed since.
-    is_solution_requested: bool,
-    /// Whether a recorded `search` passes without being run. See [`LessonSession::treat_solution_searches_as_passed`].
-    skips_recorded_searches: bool,
+    has_learner_requested_solution: bool,
+    /// Whether a recorded `search` passes without being run. See [`LessonSession::skip_solution_program_tests`].
+    skips_solution_program_tests: bool,
 }
 
 /// The reason a recorded solution could not be carried out.
@@ -119,7 +119,7 @@ pub struct SolutionReplayError {
 /// Fails if the lab or one of the settings does not exist.
 pub fn starting_run(lesson: &Lesson) -> Result<Run, String> {
     let Lesson { lab, revision, seed, set, .. } = lesson;
-    LabHeaderLine {
+    LabRunSpec {
         lab_id: lab.clone(),
         revision: Some(*revision),
         seed: *seed,
@@ -149,8 +149,8 @@ impl LessonSession {
             checkpoints: Vec::new(),
             queued_actions: VecDeque::new(),
             wait_action_ends_at: None,
-            is_solution_requested: false,
-            skips_recorded_searches: false,
+            has_learner_requested_solution: false,
+            skips_solution_program_tests: false,
         };
         let mut playback = playback;
         session.enter_step(&mut playback).map_err(|e| e.to_string())?;
@@ -160,8 +160,8 @@ impl LessonSession {
     /// Makes every later `search` action in a recorded solution count as passed without being run. The UI uses this when it skips
     /// a step or resumes a lesson after it, because a search could block it for a minute. The searches still run in
     /// [`crate::check`], and in the UI after [`LessonSession::queue_solution`].
-    pub fn treat_solution_searches_as_passed(&mut self) {
-        self.skips_recorded_searches = true;
+    pub fn skip_solution_program_tests(&mut self) {
+        self.skips_solution_program_tests = true;
     }
 
     /// The lesson being followed.
@@ -197,7 +197,7 @@ impl LessonSession {
     /// Whether a UI element, one of [`crate::file::REVEALABLE_UI_ELEMENTS`], is visible in the current step. An element that a
     /// `show:` line lists is visible from that step on. Any other element is visible until a step turns on beginner mode with
     /// `show: plain`, except that `plain` and `lists` are off unless listed.
-    pub fn is_element_visible(&self, element: &str) -> bool {
+    pub fn is_ui_element_visible(&self, element: &str) -> bool {
         let (before, after) = self.lesson.steps.split_at(self.step_index + 1);
         let brings = |steps: &[LessonStep], element: &str| {
             steps.iter().any(|step| step.show.iter().any(|p| p == element))
@@ -217,12 +217,15 @@ impl LessonSession {
 
     /// The events that the current step's conditions consider, which are normally those since the step began. A step without an
     /// `until:` condition only asks about the past, so it considers the whole run.
-    pub(crate) fn events_visible_to_step_conditions(&self) -> EventsVisibleToCondition {
+    pub(crate) fn events_visible_to_step_conditions(&self) -> ConditionEventWindow {
         if self.step().until.is_none() {
-            return EventsVisibleToCondition::default();
+            return ConditionEventWindow::default();
         }
-        EventsVisibleToCondition {
-            since: self.checkpoints.get(self.step_index).map_or(EventId(0), |c| c.conditions_start_event),
+        ConditionEventWindow {
+            since: self
+                .checkpoints
+                .get(self.step_index)
+                .map_or(EventId(0), |c| c.first_event_visible_to_conditions),
         }
     }
 
@@ -250,11 +253,11 @@ impl LessonSession {
             run: playback.run().clone(),
             parameters: playback.parameters().clone(),
             playback_position: playback.shown_moment(),
-            conditions_start_event: playback.view().events,
+            first_event_visible_to_conditions: playback.view().events,
         });
         self.queued_actions.clear();
         self.wait_action_ends_at = None;
-        self.is_solution_requested = false;
+        self.has_learner_requested_solution = false;
         self.answers[self.step_index] = None;
         self.phase = match (&self.step().play, &self.step().predict) {
             (Some(_), _) => StepPhase::AutoPlaying,
@@ -275,14 +278,14 @@ impl LessonSession {
             self.restore_checkpoint(self.step_index, playback);
             if self.solution_uses_learner_program() {
                 playback.set_program(program);
-                while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
                     != run::PlaybackProgress::Done
                 {}
             }
         }
         self.queued_actions = self.step().solution.iter().cloned().collect();
         self.wait_action_ends_at = None;
-        self.is_solution_requested = true;
+        self.has_learner_requested_solution = true;
     }
 
     /// The run that this step began with.
@@ -300,20 +303,22 @@ impl LessonSession {
     pub fn is_solution_playback_in_progress(&self) -> bool {
         // The learner's program may never reach the goal, so the button and the hints return once the actions are done.
         let may_have_failed = self.queued_actions.is_empty() && self.solution_uses_learner_program();
-        self.is_solution_requested && self.phase == StepPhase::AwaitingLearnerAction && !may_have_failed
+        self.has_learner_requested_solution
+            && self.phase == StepPhase::AwaitingLearnerAction
+            && !may_have_failed
     }
 
     /// Whether the current step carries over the learner's program from an earlier step (with `continue`), and its recorded
     /// solution runs that program instead of loading another.
     fn solution_uses_learner_program(&self) -> bool {
-        self.step().continued_lesson_and_step_ids(&self.lesson).is_some()
-            && !self.step().is_solved_by_program()
+        self.step().step_supplying_starting_program(&self.lesson).is_some()
+            && !self.step().is_programming_exercise()
     }
 
     /// Returns the run from which to search for failures in the learner's program, or `None` unless the step's `until:` condition
     /// calls `survived()`. The run has no commands, and has the settings that the step began with. Its program, and any setting
     /// that the step's solution changes, come from `learner_run`.
-    pub fn base_run_for_program_search(&self, learner_run: &Run) -> Option<Run> {
+    pub fn base_run_for_testing_program(&self, learner_run: &Run) -> Option<Run> {
         let checkpoint = self.checkpoints.get(self.step_index)?;
         checkpoint.run.lab().code(&checkpoint.parameters)?;
         self.step().until.as_ref().filter(|until| until.calls_function("survived"))?;
@@ -335,12 +340,12 @@ impl LessonSession {
 
     /// Whether the next queued action of the step's solution is a `search`. The session does not run that search itself, but
     /// waits for the UI to run it.
-    pub fn is_next_action_a_search(&self) -> bool {
+    pub fn is_waiting_for_program_tests(&self) -> bool {
         matches!(self.queued_actions.front(), Some(StepAction::Search(_)))
     }
 
     /// Performs the queued actions that are due at the current time.
-    fn perform_due_actions(&mut self, playback: &mut Playback) {
+    fn perform_due_step_actions(&mut self, playback: &mut Playback) {
         while let Some(action) = self.queued_actions.front().cloned() {
             match &action {
                 StepAction::Wait(span) => {
@@ -357,7 +362,7 @@ impl LessonSession {
                 }
                 // The UI runs the search and records how many runs passed.
                 StepAction::Search(runs) => {
-                    if playback.other_runs_without_violation_count() < *runs {
+                    if playback.violation_free_search_run_count() < *runs {
                         return;
                     }
                 }
@@ -368,7 +373,7 @@ impl LessonSession {
                     // If an action fails, drop the rest. The step keeps waiting, and its hints explain what is needed.
                     if self.perform_action(&action, playback).is_err() {
                         self.queued_actions.clear();
-                        self.is_solution_requested = false;
+                        self.has_learner_requested_solution = false;
                         return;
                     }
                 }
@@ -409,22 +414,22 @@ impl LessonSession {
         playback: &mut Playback,
         until: Time,
     ) -> Option<StepPhaseChange> {
-        self.perform_due_actions(playback);
+        self.perform_due_step_actions(playback);
         if let Some(signal) = self.update_phase(playback) {
             return Some(signal);
         }
         while playback.next_event_time().is_some_and(|next| next <= until) {
-            if !playback.step_one_event() {
+            if !playback.try_step_one_event() {
                 break;
             }
-            self.perform_due_actions(playback);
+            self.perform_due_step_actions(playback);
             if let Some(signal) = self.update_phase(playback) {
                 return Some(signal);
             }
         }
         if playback.shown_moment().at < until {
             playback.advance_to(until);
-            self.perform_due_actions(playback);
+            self.perform_due_step_actions(playback);
         }
         self.update_phase(playback)
     }
@@ -511,7 +516,7 @@ impl LessonSession {
     }
 
     /// Returns to the start of the previous step. Returns false if this is the first one.
-    pub fn return_to_previous_step(&mut self, playback: &mut Playback) -> bool {
+    pub fn try_return_to_previous_step(&mut self, playback: &mut Playback) -> bool {
         if self.step_index == 0 {
             return false;
         }
@@ -566,12 +571,12 @@ impl LessonSession {
     ) -> Vec<Vec<RenderedProseSpan>> {
         paragraphs
             .iter()
-            .map(|paragraph| paragraph.render(playback, EventsVisibleToCondition::default()))
+            .map(|paragraph| paragraph.render(playback, ConditionEventWindow::default()))
             .collect()
     }
 
     /// The text that tells the learner what the step is waiting for, if it has one.
-    pub fn step_waiting_message(&self) -> Option<&str> {
+    pub fn current_step_status_message(&self) -> Option<&str> {
         let text = match self.phase {
             StepPhase::AutoPlaying => self.step().meanwhile.as_str(),
             StepPhase::AwaitingLearnerAction => self.step().waiting.as_str(),
@@ -669,7 +674,7 @@ impl LessonSession {
         }
         match action {
             // Only the UI has the learner's saved programs, so it handles `continue`.
-            _ if crate::staged_challenges::step_named_by_continue_action(action).is_some() => {}
+            _ if crate::staged_challenges::parse_continue_command_target(action).is_some() => {}
             StepAction::Command(text) => {
                 let wrong = |reason: String| self.solution_error(text.clone(), &reason);
                 let command = sim::command::parse_command(text).map_err(|e| wrong(e.to_string()))?;
@@ -677,7 +682,7 @@ impl LessonSession {
                     playback
                         .set_parameter(&format!("{parameter}={value}"))
                         .map_err(|e| wrong(e.to_string()))?;
-                    while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                    while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
                         != run::PlaybackProgress::Done
                     {}
                 } else {
@@ -685,7 +690,7 @@ impl LessonSession {
                 }
             }
             StepAction::Program(name) => {
-                let code = match self.lesson.text_of_named_program(name) {
+                let code = match self.lesson.node_program_source(name) {
                     Some(text) => Some(ProgramSource::new(text)),
                     // `own` is the lab's built-in program for this workload.
                     None if name == "own" => None,
@@ -695,11 +700,11 @@ impl LessonSession {
                     }
                 };
                 playback.set_program(code);
-                while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
                     != run::PlaybackProgress::Done
                 {}
             }
-            StepAction::Search(runs) if self.skips_recorded_searches => {
+            StepAction::Search(runs) if self.skips_solution_program_tests => {
                 playback.record_violation_free_runs(&playback.parameters().clone(), *runs);
             }
             StepAction::Search(runs) => {
@@ -739,7 +744,7 @@ impl LessonSession {
                 };
                 self.restore_checkpoint(step, playback);
                 // Later events belong to the current step.
-                self.restart_condition_scope(playback);
+                self.hide_past_events_from_conditions(playback);
             }
         }
         Ok(())
@@ -747,9 +752,9 @@ impl LessonSession {
 
     /// Makes the current step's conditions ignore all events before the playback's current position. Called after the run has
     /// been rewound to an earlier step.
-    fn restart_condition_scope(&mut self, playback: &Playback) {
+    fn hide_past_events_from_conditions(&mut self, playback: &Playback) {
         if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
-            checkpoint.conditions_start_event = playback.view().events;
+            checkpoint.first_event_visible_to_conditions = playback.view().events;
         }
     }
 
@@ -768,7 +773,7 @@ impl LessonSession {
     fn run_until(&self, condition: &Condition, playback: &mut Playback) -> bool {
         let scope = self.events_visible_to_step_conditions();
         let limit = playback.shown_moment().at + MAX_CONDITION_WAIT;
-        playback.run_until(&|playback| condition.holds(playback, scope), limit, MAX_EVENTS_AWAITING_CONDITION)
+        playback.run_until(&|playback| condition.holds(playback, scope), limit, CONDITION_WAIT_EVENT_BUDGET)
     }
 
     fn solution_error(&self, action: String, reason: &str) -> SolutionReplayError {
@@ -786,7 +791,7 @@ impl LessonSession {
         if here.is_truthy() {
             here
         } else {
-            time_expression.evaluate(playback, EventsVisibleToCondition::default())
+            time_expression.evaluate(playback, ConditionEventWindow::default())
         }
     }
 }

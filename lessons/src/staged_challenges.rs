@@ -7,7 +7,7 @@ use crate::file::{Lesson, LessonStep, StepAction};
 
 /// Splits a step reference, `LESSON~STEP` or `#STEP`, into (lesson ID, step ID). The lesson ID is `None` for `#STEP`. Returns
 /// `None` if the reference has neither form.
-pub(crate) fn split_step_reference(reference: &str) -> Option<(Option<&str>, &str)> {
+pub(crate) fn parse_absolute_or_relative_reference(reference: &str) -> Option<(Option<&str>, &str)> {
     match reference.strip_prefix('#') {
         Some(step) => Some((None, step)),
         None => reference.rsplit_once('~').map(|(lesson, step)| (Some(lesson), step)),
@@ -16,32 +16,32 @@ pub(crate) fn split_step_reference(reference: &str) -> Option<(Option<&str>, &st
 
 /// If `action` is a `continue` action, returns the step that it refers to as (lesson ID, step ID). The lesson ID is `None` for a
 /// step of the same lesson.
-pub(crate) fn step_named_by_continue_action(action: &StepAction) -> Option<(Option<&str>, &str)> {
+pub(crate) fn parse_continue_command_target(action: &StepAction) -> Option<(Option<&str>, &str)> {
     let StepAction::Command(text) = action else { return None };
-    split_step_reference(text.strip_prefix("continue ")?)
+    parse_absolute_or_relative_reference(text.strip_prefix("continue ")?)
 }
 
 impl LessonStep {
     /// The IDs of the lesson and the step whose program this step continues. `lesson` is the lesson that contains this step.
-    pub fn continued_lesson_and_step_ids<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
-        let (other, step) = self.first.iter().find_map(step_named_by_continue_action)?;
+    pub fn step_supplying_starting_program<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
+        let (other, step) = self.first.iter().find_map(parse_continue_command_target)?;
         Some((other.unwrap_or(&lesson.id), step))
     }
 
     /// Whether the step's solution loads a node program, which means that the learner solves the step by editing code.
-    pub fn is_solved_by_program(&self) -> bool {
+    pub fn is_programming_exercise(&self) -> bool {
         self.solution.iter().any(|action| matches!(action, StepAction::Program(_)))
     }
 }
 
 impl Lesson {
     /// The text of one of this lesson's programs. `LESSON~NAME` names a program of a built-in lesson.
-    pub fn text_of_named_program(&self, name: &str) -> Option<&str> {
+    pub fn node_program_source(&self, name: &str) -> Option<&str> {
         if let Some((_, text)) = self.programs.iter().find(|(known, _)| known == name) {
             return Some(text);
         }
         let (lesson, name) = name.split_once('~')?;
-        crate::find(lesson)?.text_of_named_program(name)
+        crate::find(lesson)?.node_program_source(name)
     }
 }
 
@@ -65,7 +65,7 @@ mod tests {
             ("first-program~b", ("first-program", "b"), 1),
         ] {
             let lesson = lesson(&format!("continue {reference}"));
-            assert_eq!(lesson.steps[0].continued_lesson_and_step_ids(&lesson), Some(expected));
+            assert_eq!(lesson.steps[0].step_supplying_starting_program(&lesson), Some(expected));
             assert_eq!(crate::check::check_referenced_names(&lesson).len(), problems, "{reference}");
         }
     }
@@ -74,11 +74,11 @@ mod tests {
     fn a_program_can_come_from_a_built_in_lesson() {
         let lesson = lesson("wait 1s");
         assert_eq!(
-            lesson.text_of_named_program("first-program~begin"),
+            lesson.node_program_source("first-program~begin"),
             Some("fn request(r) {\n    reply(r);\n}\n")
         );
         assert_eq!(
-            (lesson.text_of_named_program("begin"), lesson.text_of_named_program("first-program~none")),
+            (lesson.node_program_source("begin"), lesson.node_program_source("first-program~none")),
             (None, None)
         );
     }

@@ -39,7 +39,7 @@ pub fn resolve_step_index(lesson: &Lesson, id: Option<&str>, legacy_position: us
 impl LessonStep {
     /// For a step of a review lesson, returns the built-in lesson and step that taught its topic. A review step names that step
     /// through its own ID, which has the form `LESSON~STEP`.
-    pub fn step_under_review(&self) -> Option<(&'static Lesson, &'static LessonStep)> {
+    pub fn original_step_being_reviewed(&self) -> Option<(&'static Lesson, &'static LessonStep)> {
         let (lesson, step) = split_lesson_and_step(&self.id);
         let lesson = crate::find(lesson)?;
         Some((lesson, lesson.steps.get(lesson.step_index(step?)?)?))

@@ -36,7 +36,7 @@ pub fn unknown_word_message(noun: &str, word: &str, known: &[&str]) -> String {
 
 /// Checks that `word` is one of `ids`, or the alias that the run's lab gives to one of them. Otherwise returns an error message
 /// that suggests a correction. `noun` says what was expected, such as `setting`.
-pub(crate) fn check_known_id(
+pub(crate) fn validate_id_or_alias(
     run: &Run,
     kind: NameKind,
     noun: &str,

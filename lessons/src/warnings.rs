@@ -4,7 +4,7 @@
 use crate::assignment::Assignment;
 use crate::check::{LessonProblem, step_expressions};
 use crate::condition::Condition;
-use crate::condition::vocabulary::LabVocabulary;
+use crate::condition::vocabulary::KnownLabNames;
 use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession, StepPhase, starting_run};
 use run::Run;
@@ -19,7 +19,7 @@ pub fn lesson_warnings(lesson: impl Into<LessonHandle>) -> Vec<LessonProblem> {
 /// Like [`lesson_warnings`], but for a lesson, or a part of one, that uses a single lab.
 fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
-    let mut vocabulary = LabVocabulary::new(&run);
+    let mut vocabulary = KnownLabNames::new(&run);
     lesson.programs.iter().for_each(|(_, text)| vocabulary.append_node_program_text(text));
     extend_vocabulary_from_solution_run(lesson, &mut vocabulary);
     let mut warnings = Vec::new();
@@ -35,9 +35,9 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
 
 /// Plays the lesson's solution and adds the names that appear in the run to `vocabulary`. Returns `None` as soon as playing
 /// cannot continue; a solution that fails is reported by `check`, not here.
-fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
+fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut KnownLabNames) -> Option<()> {
     let (mut session, mut playback) = LessonSession::begin(lesson.clone()).ok()?;
-    session.treat_solution_searches_as_passed();
+    session.skip_solution_program_tests();
     while let Some(step) = lesson.steps.get(session.step_index()) {
         session.play_until_learner_must_act(&mut playback).ok()?;
         vocabulary.add_names_from_playback(&playback);
@@ -55,7 +55,7 @@ fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut L
 /// have.
 pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
     let (Some(goal), Some(given)) = (&assignment.goal, &assignment.given) else { return Vec::new() };
-    let mut vocabulary = LabVocabulary::new(&given.run);
+    let mut vocabulary = KnownLabNames::new(&given.run);
     if let Some(solution) = &assignment.solution {
         solution
             .run
@@ -74,6 +74,6 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
 
 /// Returns a warning for each fact, message, field or role that `condition` names but that the lab of `run` does not seem to
 /// have.
-pub fn condition_unknown_name_warnings(condition: &Condition, run: &Run) -> Vec<String> {
-    LabVocabulary::new(run).unknown_name_warnings(condition)
+pub fn unknown_name_warnings_for_condition(condition: &Condition, run: &Run) -> Vec<String> {
+    KnownLabNames::new(run).unknown_name_warnings(condition)
 }

@@ -1,7 +1,7 @@
 //! Conditions, lessons and assignments accept both an ID and its alias, and both the released and the current wording of a text.
 
 use lessons::assignment::{Grade, Grader};
-use lessons::condition::EventsVisibleToCondition;
+use lessons::condition::ConditionEventWindow;
 use lessons::{Assignment, Condition, Lesson, check, warnings};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{RunPosition, Time};
@@ -32,7 +32,7 @@ fn assert_all(playback: &Playback, expected: bool, conditions: &[&str]) {
     for text in conditions {
         let condition = Condition::parse(text).unwrap_or_else(|wrong| panic!("{text}: {wrong}"));
         assert_eq!(condition.validate_as_boolean(Some(playback.run())), Ok(()), "{text}");
-        assert_eq!(condition.holds(playback, EventsVisibleToCondition::default()), expected, "{text}");
+        assert_eq!(condition.holds(playback, ConditionEventWindow::default()), expected, "{text}");
     }
 }
 
@@ -214,7 +214,7 @@ fn an_assignment_means_the_same_with_aliases_as_with_ids() {
 #[test]
 fn an_assignment_written_from_a_run_uses_aliases_and_reads_back() {
     let run = parse("lab lock 1\nset ttl=1s\nset store=blind\nat 1s cut n1 | c1\n");
-    let text = Assignment::generate_file_text(&run, "T", "down(n1)", None);
+    let text = Assignment::generate_assignment_file_text(&run, "T", "down(n1)", None);
     assert!(
         ["lock_ttl=1s", "store=unchecked", "partition n1 | c1"].iter().all(|word| text.contains(word)),
         "{text}"

@@ -5,7 +5,7 @@
 
 use crate::random as fuzz;
 
-use lessons::condition::{Condition, EventsVisibleToCondition};
+use lessons::condition::{Condition, ConditionEventWindow};
 use lessons::prose::Paragraph;
 use lessons::{Lesson, LessonSession};
 use run::{Playback, Run};
@@ -44,8 +44,8 @@ fn fuzz_conditions() {
     fuzz::texts(20_000, CONDITIONS, |text| match Condition::parse(text) {
         Ok(condition) => {
             accepted += 1;
-            let value = condition.evaluate(&playback, EventsVisibleToCondition::default());
-            assert_eq!(condition.holds(&playback, EventsVisibleToCondition::default()), value.is_truthy());
+            let value = condition.evaluate(&playback, ConditionEventWindow::default());
+            assert_eq!(condition.holds(&playback, ConditionEventWindow::default()), value.is_truthy());
             let _ = value.to_string();
             let again = Condition::parse(&condition.to_string()).unwrap();
             assert_eq!(again, condition);
@@ -60,8 +60,7 @@ fn fuzz_prose() {
     let playback = playback();
     fuzz::texts(20_000, PROSE, |text| {
         if let Ok(paragraph) = Paragraph::parse(text) {
-            let _ =
-                (paragraph.word_count(), paragraph.render(&playback, EventsVisibleToCondition::default()));
+            let _ = (paragraph.word_count(), paragraph.render(&playback, ConditionEventWindow::default()));
         }
     });
 }
@@ -110,7 +109,7 @@ fn nested_calls_are_evaluated_once() {
             let text = format!("{}n1{}", call.repeat(depth), ")".repeat(depth));
             let condition = Condition::parse(&text).unwrap();
             assert_linear_allocations(&text, || {
-                _ = condition.holds(&playback, EventsVisibleToCondition::default())
+                _ = condition.holds(&playback, ConditionEventWindow::default())
             });
         }
     }
@@ -126,7 +125,7 @@ fn long_conditions_and_long_prose_need_memory_in_proportion() {
         let text = vec!["1"; 1_990 / (1 + joint.len())].join(joint);
         if let Ok(condition) = Condition::parse(&text) {
             assert_linear_allocations(&text, || {
-                _ = condition.holds(&playback, EventsVisibleToCondition::default())
+                _ = condition.holds(&playback, ConditionEventWindow::default())
             });
         }
     }

@@ -61,7 +61,7 @@ fn every_lesson_holds() {
         let checked = if in_full {
             check::check_lesson(lesson)
         } else {
-            check::check_lesson_without_redundancy_check(with_short_searches(lesson))
+            check::check_lesson_allowing_redundant_actions(with_short_searches(lesson))
         };
         assert!(checked.events > 0 || !checked.has_passed(), "{}: nothing was replayed", lesson.id);
         checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)).collect()
@@ -181,7 +181,7 @@ fn a_log_record_is_found_by_its_released_wording() {
     let holds = |record: &str| {
         let text = include_str!("../text/undoing.md")
             .replace("if in_log(n3, \"reject book 2\")", &format!("if in_log(n3, \"{record}\")"));
-        check::check_lesson_without_redundancy_check(keep(
+        check::check_lesson_allowing_redundant_actions(keep(
             Lesson::parse("undoing.md", &text).expect("it parses"),
         ))
         .has_passed()

@@ -18,7 +18,7 @@ fn stages() -> Vec<&'static Lesson> {
 /// Follows a lesson's recorded solution to the start of a step.
 fn at(lesson: &'static Lesson, step: &str) -> (LessonSession, Playback) {
     let (mut session, mut playback) = LessonSession::begin(lesson).unwrap();
-    session.treat_solution_searches_as_passed();
+    session.skip_solution_program_tests();
     while session.step().id != step {
         session.skip_step(&mut playback);
         assert!(session.advance_to_next_step(&mut playback).unwrap());
@@ -29,7 +29,7 @@ fn at(lesson: &'static Lesson, step: &str) -> (LessonSession, Playback) {
 /// The run that a stage's search starts from, with its starter.
 fn challenge(lesson: &'static Lesson) -> Run {
     let (session, playback) = at(lesson, "implement");
-    session.base_run_for_program_search(playback.run()).unwrap()
+    session.base_run_for_testing_program(playback.run()).unwrap()
 }
 
 #[test]
@@ -37,10 +37,10 @@ fn each_stage_continues_the_one_before() {
     assert_eq!(stages().len(), 4);
     for pair in stages().windows(2) {
         let step = &pair[1].steps[pair[1].step_index("implement").unwrap()];
-        assert_eq!(step.continued_lesson_and_step_ids(pair[1]), Some((pair[0].id.as_str(), "implement")));
+        assert_eq!(step.step_supplying_starting_program(pair[1]), Some((pair[0].id.as_str(), "implement")));
         assert_eq!(
             challenge(pair[1]).parameters.code().map(ProgramSource::text),
-            pair[0].text_of_named_program("model")
+            pair[0].node_program_source("model")
         );
     }
 }
@@ -58,7 +58,7 @@ fn no_stage_is_passed_by_its_starter() {
 #[test]
 fn a_log_without_deduplication_does_not_pass() {
     let lesson = lessons::find("log-on-lin-kv").unwrap();
-    let program = lesson.text_of_named_program("model").unwrap().replace("if offset >= 0", "if false");
+    let program = lesson.node_program_source("model").unwrap().replace("if offset >= 0", "if false");
     let mut run = challenge(lesson);
     run.parameters.set_code(Some(ProgramSource::new(&program)));
     let (_, broken) =

@@ -2,7 +2,7 @@
 //! number.
 
 use lessons::folder::{CourseManifest, LessonFolder};
-use lessons::{Assignment, Condition, Lesson, TeachingFileKind, warnings};
+use lessons::{Assignment, Condition, CourseFileKind, Lesson, warnings};
 use run::{Playback, Run};
 
 const LESSON: &str = "---\ntitle: T\npath: own 2\nlab: raft nodes=3\n---\n## One {#one}\nSome prose.\nfirst: wait 1s\n\
@@ -91,7 +91,7 @@ fn spacing_does_not_change_a_lesson() {
 
 fn assignment(lab: &str, goal: &str, body: &str) -> Assignment {
     let text = format!("---\ntitle: T\nlab: {lab}\nsolution: 1s crash n1\ngoal: {goal}\n---\n{body}");
-    assert_eq!(TeachingFileKind::detect("t.md", &text), Some(TeachingFileKind::Assignment));
+    assert_eq!(CourseFileKind::detect("t.md", &text), Some(CourseFileKind::Assignment));
     Assignment::parse("t.md", &text).unwrap()
 }
 

@@ -11,7 +11,7 @@ use crate::RECORDED_RUNS_FOLDER;
 #[test]
 fn every_lab_has_recorded_runs_and_all_hashes_differ() {
     hashes::update_trace_hashes_if_requested(catalog::LABS, RECORDED_RUNS_FOLDER);
-    let recorded = hashes::recorded_runs(RECORDED_RUNS_FOLDER);
+    let recorded = hashes::read_golden_runs(RECORDED_RUNS_FOLDER);
     for lab in catalog::LABS {
         let runs = recorded.iter().filter(|run| run.is_run_of(*lab)).count();
         assert!(runs >= 10, "{}: {runs} runs", lab.about().id);

@@ -126,7 +126,7 @@ fn simulate_and_describe_operations(
     run: &run::Run,
 ) -> (Vec<sim::timeline_data::OperationRecord>, BTreeSet<String>) {
     let mut execution = run::report::RunExecution::new(run);
-    execution.advance_and_check_ended(u64::MAX);
+    execution.poll_run_ended(u64::MAX);
     let operations: Vec<_> = execution.trace().story.operations.to_vec();
     let described = |one: &sim::timeline_data::OperationRecord| {
         format!("{} {} {} {:?}", one.client, one.function, one.key, one.input)

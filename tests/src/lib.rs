@@ -76,7 +76,11 @@ macro_rules! conformance {
 
         #[test]
         fn the_monitor_agrees_with_the_scan() {
-            $crate::conformance::assert_monitor_matches_scan(&$lab, $crate::RECORDED_RUNS_FOLDER, $example);
+            $crate::conformance::assert_monitor_matches_full_scan(
+                &$lab,
+                $crate::RECORDED_RUNS_FOLDER,
+                $example,
+            );
         }
 
         #[test]

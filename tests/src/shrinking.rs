@@ -174,7 +174,7 @@ fn shrinking_preserves_the_cause() {
     let (found, broken) =
         found.into_iter().find(|(_, broken)| of_the_mistake(broken)).expect("the mistake breaks it, too");
     let mut shrink = Shrinker::new(&found, broken);
-    while !shrink.run_attempts_and_check_finished(100) {}
+    while !shrink.advance_by_attempts(100) {}
     assert!(of_the_mistake(shrink.violation()), "{:?}", shrink.violation().blame);
     assert!(shrink.smallest_run().parameters.get_switch("read_without_asking"));
 }

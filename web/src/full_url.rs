@@ -11,11 +11,11 @@ pub struct FullUrlPlugin {
     pub link_prefix: String,
     /// The slot in which copied text is left for the user to copy manually. `Some` only on pages without HTTPS, which have no
     /// clipboard access.
-    pub clipboard_fallback_text: Option<ManualCopySlot>,
+    pub clipboard_fallback_text: Option<SharedClipboardFallbackText>,
 }
 
 /// A shared slot for text that the page should show for the user to copy manually because the clipboard is unavailable.
-pub type ManualCopySlot = Arc<Mutex<Option<String>>>;
+pub type SharedClipboardFallbackText = Arc<Mutex<Option<String>>>;
 
 impl FullUrlPlugin {
     /// Returns the full URL if `text` is a bare run link, that is, an encoded run without the page's address in front. Returns
@@ -65,7 +65,7 @@ mod tests {
         copied_to(text, None)
     }
 
-    fn copied_to(text: &str, clipboard_fallback_text: Option<ManualCopySlot>) -> String {
+    fn copied_to(text: &str, clipboard_fallback_text: Option<SharedClipboardFallbackText>) -> String {
         let ctx = egui::Context::default();
         ctx.add_plugin(FullUrlPlugin { link_prefix: format!("{PAGE}#"), clipboard_fallback_text });
         let mut arrived = String::new();
@@ -96,7 +96,7 @@ mod tests {
 
     #[test]
     fn without_a_clipboard_the_page_shows_it() {
-        let by_hand = ManualCopySlot::default();
+        let by_hand = SharedClipboardFallbackText::default();
         assert_eq!(copied_to("n1 was elected", Some(Arc::clone(&by_hand))), "");
         assert_eq!(by_hand.lock().unwrap().take().as_deref(), Some("n1 was elected"));
     }

@@ -16,7 +16,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 
 use crate::accessibility::{AccessibilityPlugin, SharedAccessibilityState};
-use crate::full_url::{FullUrlPlugin, ManualCopySlot};
+use crate::full_url::{FullUrlPlugin, SharedClipboardFallbackText};
 use crate::shell::{self, WebShell};
 use crate::workbench::PotholesApp;
 use crate::{json_responses, workbench};
@@ -31,7 +31,7 @@ struct RunningApp {
 
 thread_local! {
     /// Text that the user must copy manually, because there is no clipboard.
-    static BY_HAND: ManualCopySlot = ManualCopySlot::default();
+    static BY_HAND: SharedClipboardFallbackText = SharedClipboardFallbackText::default();
     static WINDOW: RefCell<Option<Rc<RunningApp>>> = const { RefCell::new(None) };
 }
 
@@ -70,7 +70,8 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
             let is_secure = window.as_ref().is_some_and(|window| window.is_secure_context());
             cc.egui_ctx.add_plugin(FullUrlPlugin {
                 link_prefix: format!("{page}{}", if cards.is_some() { "?r=" } else { "#" }),
-                clipboard_fallback_text: (!is_secure).then(|| BY_HAND.with(ManualCopySlot::clone)),
+                clipboard_fallback_text: (!is_secure)
+                    .then(|| BY_HAND.with(SharedClipboardFallbackText::clone)),
             });
             started.replace(Some(cc.egui_ctx.clone()));
             // Read the raw fragment. eframe's copy is already decoded, so a `#` or `&` inside a text would cut it short.
@@ -159,7 +160,7 @@ pub fn go_to(place: u32, link: Option<String>) {
     if let Some(window) = running_app()
         && let Ok(mut page_state) = window.page_state.try_borrow_mut()
     {
-        page_state.pending_navigation = Some((place, link));
+        page_state.pending_back_forward_navigation = Some((place, link));
     }
     repaint();
 }
@@ -176,10 +177,10 @@ pub fn open_link(link: String) {
 }
 
 /// Returns the new URL fragment for the address bar, or `None` to leave it unchanged. The page must write it immediately; see
-/// [`WebShell::take_url_fragment`].
+/// [`WebShell::take_fragment_for_address_bar`].
 #[wasm_bindgen]
 pub fn address() -> Option<String> {
-    running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.take_url_fragment()
+    running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.take_fragment_for_address_bar()
 }
 
 /// Whether the app must wait for the lesson texts to download before it starts, because `link` or the saved state opens a lesson
@@ -192,14 +193,14 @@ pub fn start_needs_reading(link: &str) -> bool {
 /// Whether the page should download the lessons and other texts: it has not tried yet, or the user has asked it to try again.
 #[wasm_bindgen]
 pub fn wants_reading() -> bool {
-    downloads::download_status() == LoadState::Loading
+    downloads::text_bundle_download_status() == LoadState::Loading
 }
 
 /// Passes the downloaded file of lessons and other texts to the app. `file` is its contents, or empty if the download failed.
 /// Returns whether the texts are now available.
 #[wasm_bindgen]
 pub fn deliver_reading(file: String) -> bool {
-    downloads::receive_text_download(file);
+    downloads::receive_text_bundle(file);
     repaint();
     downloads::are_downloaded_texts_ready()
 }
@@ -207,7 +208,7 @@ pub fn deliver_reading(file: String) -> bool {
 /// The ID of a lab whose source code the page should download.
 #[wasm_bindgen]
 pub fn wanted_source() -> Option<String> {
-    downloads::sources::next_lab_to_download().map(str::to_owned)
+    downloads::sources::lab_awaiting_source_download().map(str::to_owned)
 }
 
 /// Passes the downloaded source code of the lab with ID `lab` to the app. `file` is the download's contents, or empty if it

@@ -41,7 +41,7 @@ pub struct StateSharedWithWebPage {
     pub browser_history_index: u32,
     /// A pending Back or Forward navigation, set by the page's JavaScript: the history index of the requested run, and a link to
     /// open instead if the app no longer has that run.
-    pub pending_navigation: Option<(u32, Option<String>)>,
+    pub pending_back_forward_navigation: Option<(u32, Option<String>)>,
 }
 
 /// A shared handle to the [`StateSharedWithWebPage`].
@@ -51,7 +51,7 @@ pub type SharedPageStateHandle = Rc<RefCell<StateSharedWithWebPage>>;
 pub struct WebShell<W> {
     workbench: W,
     page_state: SharedPageStateHandle,
-    link_saved_at_seconds: f64,
+    recovery_link_saved_at_seconds: f64,
     /// Whether the crash recovery link was saved before the latest user input took effect, so that another frame is needed to
     /// refresh it.
     is_recovery_link_stale: bool,
@@ -73,7 +73,7 @@ impl<W: Workbench> WebShell<W> {
         Self {
             workbench,
             page_state,
-            link_saved_at_seconds: 0.0,
+            recovery_link_saved_at_seconds: 0.0,
             is_recovery_link_stale: false,
             is_url_fragment_stale: true,
         }
@@ -98,10 +98,10 @@ impl<W: Workbench> WebShell<W> {
     ///
     /// The workbench saves the address that it gave out last, and after a reload it restores its saved work only if the page has
     /// that address. So the page must call this only when it is about to write the result.
-    pub fn take_url_fragment(&mut self) -> Option<String> {
+    pub fn take_fragment_for_address_bar(&mut self) -> Option<String> {
         let mut exchange = self.page_state.try_borrow_mut().ok()?;
         if exchange.link_to_open.is_some()
-            || exchange.pending_navigation.is_some()
+            || exchange.pending_back_forward_navigation.is_some()
             || exchange.browser_history_index != self.workbench.place()
         {
             // The browser's current history entry belongs to another run.
@@ -115,7 +115,7 @@ impl<W: Workbench> WebShell<W> {
     }
 
     fn apply_browser_back_or_forward(&mut self) {
-        let to_go = self.page_state.borrow_mut().pending_navigation.take();
+        let to_go = self.page_state.borrow_mut().pending_back_forward_navigation.take();
         if let Some((run_index, link)) = to_go
             && !self.workbench.go_to(run_index)
             && let Some(link) = link
@@ -140,10 +140,10 @@ impl<W: Workbench> WebShell<W> {
     fn refresh_crash_recovery_link(&mut self, ctx: &egui::Context) {
         let (now, has_user_input) = ctx.input(|input| (input.time, input.events.iter().any(is_user_input)));
         self.is_url_fragment_stale = true;
-        let age = now - self.link_saved_at_seconds;
+        let age = now - self.recovery_link_saved_at_seconds;
         if has_user_input || age >= RECOVERY_LINK_REFRESH_SECONDS {
             self.page_state.borrow_mut().crash_recovery_link = self.workbench.link();
-            self.link_saved_at_seconds = now;
+            self.recovery_link_saved_at_seconds = now;
             self.is_recovery_link_stale = has_user_input;
         }
         if self.is_recovery_link_stale {
@@ -151,7 +151,7 @@ impl<W: Workbench> WebShell<W> {
             // forgets the request after each frame and may repaint slightly early, so repeat it until the link has been
             // refreshed.
             let rest = RECOVERY_LINK_REFRESH_SECONDS
-                - (now - self.link_saved_at_seconds).clamp(0.0, RECOVERY_LINK_REFRESH_SECONDS);
+                - (now - self.recovery_link_saved_at_seconds).clamp(0.0, RECOVERY_LINK_REFRESH_SECONDS);
             ctx.request_repaint_after(Duration::from_secs_f64(rest + 0.1));
         }
     }
@@ -303,10 +303,11 @@ mod tests {
         exchange.borrow_mut().link_to_open = Some("run".to_owned());
         frame(&mut shell, &ctx, 0.1, 0);
         assert_eq!(exchange.borrow().browser_history_index, 1);
-        exchange.borrow_mut().pending_navigation = Some((0, Some("first".to_owned())));
+        exchange.borrow_mut().pending_back_forward_navigation = Some((0, Some("first".to_owned())));
         frame(&mut shell, &ctx, 0.2, 0);
         assert_eq!((exchange.borrow().browser_history_index, shell.workbench.opened.len()), (0, 1));
-        exchange.borrow_mut().pending_navigation = Some((7, Some("of an earlier visit".to_owned())));
+        exchange.borrow_mut().pending_back_forward_navigation =
+            Some((7, Some("of an earlier visit".to_owned())));
         frame(&mut shell, &ctx, 0.3, 0);
         assert_eq!(shell.workbench.opened, ["run", "of an earlier visit"]);
     }
@@ -316,13 +317,17 @@ mod tests {
         let (ctx, exchange) = (egui::Context::default(), SharedPageStateHandle::default());
         let mut shell = WebShell::new(Fake::default(), exchange.clone());
         frame(&mut shell, &ctx, 2.0, 0);
-        assert_eq!(shell.take_url_fragment().as_deref(), Some("20"));
+        assert_eq!(shell.take_fragment_for_address_bar().as_deref(), Some("20"));
         exchange.borrow_mut().link_to_open = Some("run".to_owned());
-        assert_eq!(shell.take_url_fragment(), None, "the link has yet to be opened");
+        assert_eq!(shell.take_fragment_for_address_bar(), None, "the link has yet to be opened");
         frame(&mut shell, &ctx, 4.0, 0);
-        assert_eq!(shell.take_url_fragment(), None, "the page leaves it until the run is there");
+        assert_eq!(shell.take_fragment_for_address_bar(), None, "the page leaves it until the run is there");
         frame(&mut shell, &ctx, 6.0, 1);
-        assert_eq!(shell.take_url_fragment().as_deref(), Some("211"), "it includes the last command");
+        assert_eq!(
+            shell.take_fragment_for_address_bar().as_deref(),
+            Some("211"),
+            "it includes the last command"
+        );
     }
 
     #[test]
@@ -331,7 +336,7 @@ mod tests {
         let mut shell = WebShell::new(Fake::default(), exchange);
         frame(&mut shell, &ctx, 2.0, 1);
         assert_eq!(shell.workbench.addresses, 0);
-        assert_eq!(shell.take_url_fragment(), shell.take_url_fragment());
+        assert_eq!(shell.take_fragment_for_address_bar(), shell.take_fragment_for_address_bar());
         assert_eq!(shell.workbench.addresses, 1);
     }
 }

@@ -25,7 +25,7 @@ impl Workbench for potholes::App {
     }
 
     fn address(&mut self) -> Option<String> {
-        self.state_mut().save_and_return_url_fragment()
+        self.state_mut().remember_url_fragment()
     }
 
     fn open(&mut self, link: &str) {
@@ -43,6 +43,6 @@ impl Workbench for potholes::App {
     }
 
     fn go_to(&mut self, run_index: u32) -> bool {
-        self.state_mut().go_to_run_index(run_index)
+        self.state_mut().navigate_to_history_index(run_index)
     }
 }

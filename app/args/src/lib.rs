@@ -12,7 +12,7 @@ use clap::builder::ArgPredicate;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, Parser, Subcommand};
 
-pub use node::{NodeArgs, normalize_option_dashes};
+pub use node::{NodeArgs, restore_double_hyphens};
 
 /// Learn distributed systems by breaking them. Run without a command to open the desktop app.
 #[derive(Debug, Parser)]
@@ -324,11 +324,11 @@ pub struct RunSpecArgs {
     )]
     pub lab: String,
     #[command(flatten)]
-    pub how: RunOptions,
+    pub how: SimulationOptions,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Args)]
-pub struct RunOptions {
+pub struct SimulationOptions {
     /// Random seed, below 2^53 [default: 1]
     #[arg(long, value_name = "N", allow_hyphen_values = true)]
     pub seed: Option<u64>,
@@ -545,7 +545,7 @@ pub struct ScreenshotArgs {
     #[arg(value_name = "LAB")]
     pub lab: Option<String>,
     #[command(flatten)]
-    pub how: RunOptions,
+    pub how: SimulationOptions,
     /// Show this saved run, history file or link instead of a lab. Any display options in the link are applied.
     #[arg(long, value_name = "FILE|LINK", conflicts_with_all = ["lab", "lesson"])]
     pub open: Option<String>,
@@ -588,7 +588,7 @@ pub struct ScreenshotArgs {
 pub fn unsupported_option_hint(error: &clap::Error) -> Option<&'static str> {
     let option = error.get(ContextKind::InvalidArg).filter(|_| error.kind() == ErrorKind::UnknownArgument)?;
     let ContextValue::String(option) = option else { return None };
-    node::maelstrom_option_hint(option.split(['=', ' ']).next()?)
+    node::unsupported_maelstrom_option_hint(option.split(['=', ' ']).next()?)
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use workload::{Topology, Workload};
 #[derive(Debug, Clone, Args)]
 pub struct NodeArgs {
     /// Accepted and ignored, so that `maelstrom test` command lines work unchanged.
-    #[arg(value_name = "test", value_parser = parse_test_keyword, hide = true)]
+    #[arg(value_name = "test", value_parser = parse_maelstrom_test_subcommand, hide = true)]
     pub test: Option<String>,
     /// The workload to run. Maelstrom's workloads are echo, unique-ids, broadcast, g-set, pn-counter, g-counter,
     /// lin-kv, kafka, txn-list-append and txn-rw-register. Potholes adds the lock and election workloads.
@@ -122,7 +122,7 @@ pub struct NodeArgs {
     pub arguments: Vec<OsString>,
 }
 
-fn parse_test_keyword(word: &str) -> Result<String, String> {
+fn parse_maelstrom_test_subcommand(word: &str) -> Result<String, String> {
     if word == "test" {
         return Ok(word.to_owned());
     }
@@ -133,13 +133,13 @@ fn parse_test_keyword(word: &str) -> Result<String, String> {
 /// Parses a consistency model by any of its names, such as PL-3 for serializable.
 fn parse_consistency_model(text: &str) -> Result<Model, String> {
     Model::from_name(text.trim()).ok_or_else(|| {
-        let models = Model::ALL.into_iter().filter(|model| model.is_elle_model());
+        let models = Model::ALL.into_iter().filter(|model| model.is_defined_by_elle());
         format!("expected one of {}", models.map(Model::name).collect::<Vec<_>>().join(", "))
     })
 }
 
 /// Returns advice for an option that `maelstrom test` has and `potholes node` does not support.
-pub fn maelstrom_option_hint(option: &str) -> Option<&'static str> {
+pub fn unsupported_maelstrom_option_hint(option: &str) -> Option<&'static str> {
     Some(match option {
         "--node" | "-n" | "--nodes-file" => "To name the nodes, use --nodes n1,n2,n3.",
         "--leave-db-running" => "The nodes are always stopped when the run ends.",
@@ -158,7 +158,7 @@ pub fn maelstrom_option_hint(option: &str) -> Option<&'static str> {
 
 /// Restores `--` in the options of a `potholes node` command that was copied from a web page, where two hyphens have become
 /// a dash: –nemesis, —nemesis, –-nemesis.
-pub fn normalize_option_dashes(args: Vec<OsString>) -> Vec<OsString> {
+pub fn restore_double_hyphens(args: Vec<OsString>) -> Vec<OsString> {
     if args.get(1).is_none_or(|command| command != "node") {
         return args;
     }

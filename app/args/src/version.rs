@@ -10,7 +10,7 @@ const BUILD_COMMIT: Option<&str> = option_env!("POTHOLES_BUILT_FROM");
 pub(super) static VERSION_TEXT: LazyLock<String> = LazyLock::new(|| {
     let built_from = match BUILD_COMMIT {
         Some(commit) => Some(commit),
-        None => commit_from_checkout_path(env!("CARGO_MANIFEST_DIR")),
+        None => commit_from_cargo_checkout_path(env!("CARGO_MANIFEST_DIR")),
     };
     let version = env!("CARGO_PKG_VERSION");
     built_from.map_or_else(|| version.to_owned(), |commit| format!("{version} ({commit})"))
@@ -18,7 +18,7 @@ pub(super) static VERSION_TEXT: LazyLock<String> = LazyLock::new(|| {
 
 /// Extracts the abbreviated commit hash from the path of a Cargo git checkout, or returns `None` for any other path. `cargo
 /// install --git` builds in a folder named after the commit: `git/checkouts/potholes-0123456789abcdef/531ba62/app`.
-fn commit_from_checkout_path(folder: &str) -> Option<&str> {
+fn commit_from_cargo_checkout_path(folder: &str) -> Option<&str> {
     let mut names = folder.split(['/', '\\']).skip_while(|name| *name != "checkouts").skip(2);
     names.next().filter(|name| name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
@@ -30,13 +30,13 @@ mod tests {
     #[test]
     fn the_commit_is_read_from_a_cargo_git_checkout() {
         let home = "/home/ada/.cargo/git/checkouts/potholes-0123456789abcdef";
-        assert_eq!(commit_from_checkout_path(&format!("{home}/531ba62/app")), Some("531ba62"));
+        assert_eq!(commit_from_cargo_checkout_path(&format!("{home}/531ba62/app")), Some("531ba62"));
         assert_eq!(
-            commit_from_checkout_path(r"C:\Users\ada\.cargo\git\checkouts\potholes-0123\531ba62f\app"),
+            commit_from_cargo_checkout_path(r"C:\Users\ada\.cargo\git\checkouts\potholes-0123\531ba62f\app"),
             Some("531ba62f")
         );
         for other in ["/home/ada/potholes/app", "/home/ada/checkouts/potholes/app", home] {
-            assert_eq!(commit_from_checkout_path(other), None, "{other}");
+            assert_eq!(commit_from_cargo_checkout_path(other), None, "{other}");
         }
     }
 

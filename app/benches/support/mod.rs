@@ -10,7 +10,7 @@ pub mod strips;
 use sim::command::{ActorSelector, Command};
 use sim::timeline_data::{
     ActorStatePeriod, ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Role,
-    RoleCategory, TimelineLane, TimelineState, Value,
+    RoleCategory, TimelineActorState, TimelineLane, Value,
 };
 use sim::view::{
     ActiveFault, ActorStatus, ActorView, InFlightMessageView, LogCell, LogCellState, LogRow, StatePanel,
@@ -50,13 +50,17 @@ impl Scribe {
         let lanes = (1..=nodes).map(n).chain((1..=clients).map(c)).map(|actor| TimelineLane {
             actor,
             name: actor.to_string().into(),
-            bands: vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }],
+            bands: vec![ActorStatePeriod {
+                from: Time::ZERO,
+                event: EventId(0),
+                state: TimelineActorState::Up,
+            }],
         });
         let kinds = vec!["vote", "granted", "append", "ok", "heartbeat"];
         Self { story: TimelineData { lanes: lanes.collect(), kinds, ..TimelineData::default() }, events: 0 }
     }
 
-    fn band(&mut self, actor: ActorId, ms: u64, state: TimelineState) {
+    fn band(&mut self, actor: ActorId, ms: u64, state: TimelineActorState) {
         self.events += 1;
         let event = EventId(self.events);
         if let Some(lane) = self.story.lanes.iter_mut().find(|lane| lane.actor == actor) {
@@ -65,7 +69,7 @@ impl Scribe {
     }
 
     fn becomes(&mut self, actor: ActorId, ms: u64, rank: RoleCategory, term: u64) {
-        self.band(actor, ms, TimelineState::Role(role(rank, term)));
+        self.band(actor, ms, TimelineActorState::Role(role(rank, term)));
     }
 
     fn send(

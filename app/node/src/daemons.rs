@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The environment variable that tags a node's process with its run and node. Descendants inherit it, so even daemons can be
 /// found and killed.
-pub(crate) const PROCESS_MARKER_ENV_VAR: &str = "POTHOLES_NODE";
+pub(crate) const CLEANUP_TAG_ENV_VAR: &str = "POTHOLES_NODE";
 
 /// Returns a new prefix for the environment markers that tag one run's processes. It has the form `PID.RUN.`, where `PID` is this
 /// process's ID and `RUN` is a counter.
-pub(crate) fn new_process_marker_prefix() -> String {
+pub(crate) fn new_cleanup_tag_prefix() -> String {
     static RUN_MARKER_COUNTER: AtomicU64 = AtomicU64::new(0);
     format!("{}.{}.", std::process::id(), RUN_MARKER_COUNTER.fetch_add(1, Ordering::Relaxed))
 }
@@ -17,12 +17,12 @@ pub(crate) fn new_process_marker_prefix() -> String {
 /// Kills every node program started by this process, in any run, and every process that they spawned. Call it before exiting
 /// abruptly. It does nothing except on Linux.
 pub fn kill_all_daemons() {
-    kill_processes_by_marker_prefix(&format!("{}.", std::process::id()));
+    kill_tagged_processes(&format!("{}.", std::process::id()));
 }
 
-/// Kills all processes whose [`PROCESS_MARKER_ENV_VAR`] starts with `marker_prefix`, and returns how many there were.
+/// Kills all processes whose [`CLEANUP_TAG_ENV_VAR`] starts with `marker_prefix`, and returns how many there were.
 #[cfg(target_os = "linux")]
-pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
+pub(crate) fn kill_tagged_processes(marker_prefix: &str) -> u64 {
     use std::collections::BTreeSet;
 
     use nix::sys::signal::{Signal, kill};
@@ -33,7 +33,7 @@ pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
 
     let mut killed = BTreeSet::new();
     for _ in 0..MAX_DAEMON_KILL_ATTEMPTS {
-        let found = pids_by_marker_prefix(marker_prefix);
+        let found = find_tagged_pids(marker_prefix);
         if found.is_empty() {
             break;
         }
@@ -48,15 +48,15 @@ pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
 }
 
 #[cfg(not(target_os = "linux"))]
-pub(crate) fn kill_processes_by_marker_prefix(_marker_prefix: &str) -> u64 {
+pub(crate) fn kill_tagged_processes(_marker_prefix: &str) -> u64 {
     0
 }
 
-/// Returns the IDs of the processes whose [`PROCESS_MARKER_ENV_VAR`] starts with `marker_prefix`. Zombies have no environment,
+/// Returns the IDs of the processes whose [`CLEANUP_TAG_ENV_VAR`] starts with `marker_prefix`. Zombies have no environment,
 /// so they are skipped.
 #[cfg(target_os = "linux")]
-fn pids_by_marker_prefix(marker_prefix: &str) -> Vec<i32> {
-    let wanted = format!("{PROCESS_MARKER_ENV_VAR}={marker_prefix}");
+fn find_tagged_pids(marker_prefix: &str) -> Vec<i32> {
+    let wanted = format!("{CLEANUP_TAG_ENV_VAR}={marker_prefix}");
     let is_marked = |process: &i32| {
         let environment = std::fs::read(format!("/proc/{process}/environ")).unwrap_or_default();
         environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(wanted.as_bytes()))

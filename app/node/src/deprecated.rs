@@ -37,7 +37,7 @@ macro_rules! aliases {
     } };
     (export) => { derive::renamed! {
         impl FinishedRun {
-            fn write_run(&self, writer: &mut dyn Write) -> io::Result<()> => write_run_file;
+            fn write_run(&self, writer: &mut dyn Write) -> io::Result<()> => write_run_as_json_lines;
             fn names(&self) -> &[String] => participant_names;
         }
     } };

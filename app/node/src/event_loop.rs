@@ -33,16 +33,16 @@ use clients::ClientState;
 use setup::AwaitedSetupReply;
 
 /// The capacity of the channel for program output. When it is full, the programs block on writing.
-const EVENT_QUEUE_CAPACITY: usize = 4_096;
+const PROGRAM_EVENT_CHANNEL_CAPACITY: usize = 4_096;
 /// The interval for polling child processes and the stop signal, in nanoseconds.
-const POLL_INTERVAL_NS: u64 = 50_000_000;
+const PROCESS_POLL_INTERVAL_NS: u64 = 50_000_000;
 /// If one iteration of the event loop takes longer than this, in nanoseconds, the loop assumes that this process was suspended
 /// (by Ctrl-Z, for example) and does not count the time.
-const SUSPENSION_THRESHOLD_NS: u64 = 1_000_000_000;
+const PROCESS_SUSPENSION_THRESHOLD_NS: u64 = 1_000_000_000;
 /// How long to drain standard error after killing the programs, in nanoseconds.
 const STDERR_DRAIN_TIMEOUT_NS: u64 = 2_000_000_000;
 /// How many queued outputs of the programs the event loop handles before it checks its timers again.
-const EVENT_BATCH_SIZE: usize = 256;
+const PROGRAM_EVENT_BATCH_SIZE: usize = 256;
 
 /// A progress notification during a run.
 pub enum RunProgressEvent<'a> {
@@ -112,7 +112,7 @@ struct NodeState {
     awaited_setup_reply: Option<AwaitedSetupReply>,
     /// The text of the node's first message, if the node has written it without a terminating newline. It is kept to explain why
     /// setup is stuck.
-    unterminated_message: Option<String>,
+    first_message_without_newline: Option<String>,
     stderr: StderrLog,
     /// The number of messages that the node has sent.
     sent_message_count: u64,
@@ -125,7 +125,7 @@ struct NodeState {
 }
 
 /// The raw results of a run, before checking.
-pub(crate) struct UncheckedRunResults {
+pub(crate) struct RawRunResults {
     pub history: HistoryRecorder,
     pub message_log: MessageLog,
     pub faults: Vec<InjectedFault>,
@@ -154,9 +154,9 @@ pub(crate) struct EventLoop<'a> {
     phase: RunPhase,
     /// When the next request was due, in nanoseconds since the start of the run, if it is still unsent because all clients are
     /// busy.
-    request_overdue_since: Option<u64>,
+    all_clients_busy_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
-    all_clients_busy_ns: u64,
+    delay_from_busy_clients_ns: u64,
     /// The number of operations that clients started while the workload was running, excluding final reads. It is used to compute
     /// the achieved request rate.
     started_operation_count: u64,
@@ -168,7 +168,7 @@ pub(crate) struct EventLoop<'a> {
     rng: SplitMix64,
     /// For the election workload, the reported leader of each term.
     leader_by_term: LeaderByTerm,
-    log_checker: KafkaLogChecker,
+    kafka_log_checker: KafkaLogChecker,
     /// The kinds of Kafka log anomaly that already have a finding, so that each kind is reported only once.
     reported_kafka_anomalies: BTreeSet<LogAnomaly>,
     kafka_generator: KafkaGenerator,
@@ -179,12 +179,12 @@ pub(crate) struct EventLoop<'a> {
     warnings: FindingList,
     /// Traced messages that have not been passed to the progress callback yet. Each holds whether it was sent (true) or received
     /// (false), its time in nanoseconds since the start of the run, and its JSON line.
-    unreported_message_traces: Vec<(bool, u64, String)>,
+    message_traces_to_flush: Vec<(bool, u64, String)>,
     /// The common prefix of the environment marker that tags every process of this run, so that leftover processes can be found
     /// and killed.
-    process_marker_prefix: String,
+    cleanup_tag_prefix: String,
     early_end_reason: Option<&'static str>,
-    program_events: (SyncSender<ProgramEvent>, Receiver<ProgramEvent>),
+    program_event_channel: (SyncSender<ProgramEvent>, Receiver<ProgramEvent>),
 }
 
 impl<'a> EventLoop<'a> {
@@ -215,25 +215,25 @@ impl<'a> EventLoop<'a> {
             network: Network::new(config.latency, config.loss, config.seed ^ 1),
             scheduled_actions: BinaryHeap::new(),
             phase: RunPhase::SendingInit,
-            request_overdue_since: None,
-            all_clients_busy_ns: 0,
+            all_clients_busy_since: None,
+            delay_from_busy_clients_ns: 0,
             started_operation_count: 0,
             active_fault: None,
             injected_faults: Vec::new(),
             nemesis_rng: SplitMix64(!config.seed),
             rng: SplitMix64(config.seed),
             leader_by_term: LeaderByTerm::default(),
-            log_checker: KafkaLogChecker::default(),
+            kafka_log_checker: KafkaLogChecker::default(),
             reported_kafka_anomalies: BTreeSet::new(),
             kafka_generator: KafkaGenerator::new(config.asked),
             history: HistoryRecorder::new(config.workload),
             message_log: MessageLog::new(config.limits.messages),
             findings: FindingList::default(),
             warnings: FindingList::default(),
-            unreported_message_traces: Vec::new(),
-            process_marker_prefix: daemons::new_process_marker_prefix(),
+            message_traces_to_flush: Vec::new(),
+            cleanup_tag_prefix: daemons::new_cleanup_tag_prefix(),
             early_end_reason: None,
-            program_events: mpsc::sync_channel(EVENT_QUEUE_CAPACITY),
+            program_event_channel: mpsc::sync_channel(PROGRAM_EVENT_CHANNEL_CAPACITY),
         };
         for node in 0..hub.nodes.len() as ParticipantIndex {
             hub.start_node(node)?;
@@ -255,18 +255,18 @@ impl<'a> EventLoop<'a> {
         mut self,
         interrupted: &AtomicBool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
-    ) -> UncheckedRunResults {
+    ) -> RawRunResults {
         let (mut next_poll, mut last) = (0, self.elapsed_ns());
         while self.phase != RunPhase::Finished {
             let mut now = self.elapsed_ns();
-            if now - last > SUSPENSION_THRESHOLD_NS {
+            if now - last > PROCESS_SUSPENSION_THRESHOLD_NS {
                 // This process was suspended, by Ctrl-Z or an overloaded machine. Do not count that time against the nodes.
                 self.started_at += Duration::from_nanos(now - last);
                 now = last;
             }
             last = now;
             if now >= next_poll {
-                next_poll = now + POLL_INTERVAL_NS;
+                next_poll = now + PROCESS_POLL_INTERVAL_NS;
                 self.detect_exited_programs(on_progress);
                 if self.phase != RunPhase::Finished {
                     self.detect_failed_setup(on_progress);
@@ -294,28 +294,28 @@ impl<'a> EventLoop<'a> {
                 .into_iter()
                 .chain(self.network.next_arrival_time());
             let wait = next.min().unwrap_or(next_poll).min(next_poll).saturating_sub(self.elapsed_ns());
-            let first = self.program_events.1.recv_timeout(Duration::from_nanos(wait));
-            let more = || self.program_events.1.try_recv().ok();
+            let first = self.program_event_channel.1.recv_timeout(Duration::from_nanos(wait));
+            let more = || self.program_event_channel.1.try_recv().ok();
             let events: Vec<ProgramEvent> =
-                first.into_iter().chain(std::iter::from_fn(more).take(EVENT_BATCH_SIZE)).collect();
+                first.into_iter().chain(std::iter::from_fn(more).take(PROGRAM_EVENT_BATCH_SIZE)).collect();
             events.into_iter().for_each(|event| self.on_program_event(event, on_progress));
         }
         self.shut_down(on_progress)
     }
 
     fn flush_traced_messages(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
-        for (sent, at, line) in self.unreported_message_traces.drain(..) {
+        for (sent, at, line) in self.message_traces_to_flush.drain(..) {
             on_progress(RunProgressEvent::Message { sent, at: Duration::from_nanos(at), line: &line });
         }
     }
 
     /// Kills all programs, drains their standard error and returns the results.
-    fn shut_down(mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) -> UncheckedRunResults {
+    fn shut_down(mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) -> RawRunResults {
         self.flush_traced_messages(on_progress);
         let duration_ns = self.elapsed_ns();
         self.warn_of_hung_nodes();
         self.nodes.iter_mut().for_each(|node| drop(node.program.take()));
-        let left = daemons::kill_processes_by_marker_prefix(&self.process_marker_prefix);
+        let left = daemons::kill_tagged_processes(&self.cleanup_tag_prefix);
         if left > 0 {
             let sentence = format!(
                 "the programs left {} running in the background, which Potholes killed",
@@ -324,7 +324,7 @@ impl<'a> EventLoop<'a> {
             self.record_warning("left", None, sentence, None);
         }
         let end = self.elapsed_ns() + STDERR_DRAIN_TIMEOUT_NS;
-        while let Ok(event) = self.program_events.1.recv_timeout(Duration::from_millis(20)) {
+        while let Ok(event) = self.program_event_channel.1.recv_timeout(Duration::from_millis(20)) {
             if let ProgramOutput::StderrLine(line) = event.output {
                 self.on_stderr_line(event.node, line, on_progress);
             }
@@ -337,7 +337,7 @@ impl<'a> EventLoop<'a> {
         if let Some(sentence) = self.message_log.describe_unlogged_messages() {
             self.record_warning("log", None, sentence, None);
         }
-        UncheckedRunResults {
+        RawRunResults {
             faults: self.injected_faults,
             history: self.history,
             message_log: self.message_log,
@@ -399,7 +399,14 @@ impl<'a> EventLoop<'a> {
         quoted_output: Option<String>,
     ) -> MisbehaviourFinding {
         let node = node.map(|node| self.participant_names[node as usize].clone());
-        MisbehaviourFinding { kind, node, at: self.elapsed_ns() as f64 / 1e9, sentence, line: quoted_output, times: 1 }
+        MisbehaviourFinding {
+            kind,
+            node,
+            at: self.elapsed_ns() as f64 / 1e9,
+            sentence,
+            line: quoted_output,
+            times: 1,
+        }
     }
 
     fn on_program_event(&mut self, event: ProgramEvent, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
@@ -412,18 +419,18 @@ impl<'a> EventLoop<'a> {
             return;
         }
         if matches!(output, ProgramOutput::StdoutLine(_)) {
-            self.nodes[node as usize].unterminated_message = None;
+            self.nodes[node as usize].first_message_without_newline = None;
         }
         match output {
-            ProgramOutput::UnterminatedMessage(text) => {
-                self.nodes[node as usize].unterminated_message = Some(text)
+            ProgramOutput::MessageWithoutNewline(text) => {
+                self.nodes[node as usize].first_message_without_newline = Some(text)
             }
             ProgramOutput::StdoutLine(Ok(StdoutMessage { from, to, body })) => {
                 let now = self.elapsed_ns();
                 let writer = &mut self.nodes[node as usize];
                 (writer.last_sent_at, writer.timed_out_request_count) = (now, 0);
                 if let Some(program) = &mut writer.program {
-                    program.release_held_messages();
+                    program.release_messages_awaiting_init();
                 }
                 match (self.participant_by_name.get(&from), self.participant_by_name.get(&to)) {
                     (Some(from), Some(to)) => {
@@ -487,7 +494,7 @@ impl<'a> EventLoop<'a> {
             }
             RunPhase::RunningWorkload => {
                 self.heal_fault();
-                self.accumulate_client_busy_time();
+                self.end_all_clients_busy_period();
                 self.phase = RunPhase::AwaitingConvergence;
                 // Without last reads there is nothing to settle, but open requests may still be answered.
                 let reads = self.config.workload.has_final_reads();
@@ -495,13 +502,13 @@ impl<'a> EventLoop<'a> {
                     if reads { self.config.rest } else { self.config.client_timeout() },
                     ScheduledAction::NextPhase,
                 );
-                self.end_run_if_idle();
+                self.end_run_if_clients_finished();
             }
             RunPhase::AwaitingConvergence => {
                 self.phase = RunPhase::FinalReads;
                 self.schedule(self.config.client_timeout() * 2, ScheduledAction::NextPhase);
                 (0..self.clients.len()).for_each(|worker| self.send_final_read(worker));
-                self.end_run_if_idle();
+                self.end_run_if_clients_finished();
             }
             RunPhase::FinalReads | RunPhase::Finished => self.phase = RunPhase::Finished,
         }

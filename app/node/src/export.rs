@@ -32,7 +32,7 @@ impl FinishedRun {
     ///
     /// # Errors
     /// If writing fails.
-    pub fn write_run_file(&self, writer: &mut dyn Write) -> io::Result<()> {
+    pub fn write_run_as_json_lines(&self, writer: &mut dyn Write) -> io::Result<()> {
         let mut imported = self.parse_history()?;
         if imported.asked.is_empty() {
             imported.asked = self.report.claims.iter().map(|claim| claim.guarantee).collect();

@@ -43,7 +43,7 @@ pub(crate) struct HistoryRecorder {
     pub edn_text: String,
     /// The `:index` of each event that the checker skips, in ascending order. These are a counter workload's reads before the
     /// final ones, which may be stale.
-    pub unchecked_event_indices: Vec<u64>,
+    pub excluded_event_indices: Vec<u64>,
     pub requests: Vec<RequestRecord>,
     /// The node that received each request, by the `:index` of its invocation.
     pub node_by_event_index: BTreeMap<u64, ParticipantIndex>,
@@ -58,7 +58,7 @@ impl HistoryRecorder {
         Self {
             workload,
             edn_text: String::new(),
-            unchecked_event_indices: Vec::new(),
+            excluded_event_indices: Vec::new(),
             requests: Vec::new(),
             node_by_event_index: BTreeMap::new(),
             nemesis_actions: Vec::new(),
@@ -144,7 +144,7 @@ impl HistoryRecorder {
     ) {
         let is_read = request.function == "read";
         if is_read && !client.is_final_read && self.workload.checks_only_final_reads() {
-            self.unchecked_event_indices.push(self.event_count);
+            self.excluded_event_indices.push(self.event_count);
         }
         self.begin_edn_event(at, kind, client.process_id);
         let _ = write!(
@@ -206,8 +206,8 @@ impl HistoryRecorder {
 
     /// Returns the history's EDN text without the events that are excluded from checking. Also returns, for each remaining line,
     /// its 1-based line number in the full history.
-    pub(crate) fn checkable_text_with_line_numbers(&self) -> (String, Vec<u64>) {
-        let mut unchecked_events = self.unchecked_event_indices.iter().peekable();
+    pub(crate) fn history_text_for_checker(&self) -> (String, Vec<u64>) {
+        let mut unchecked_events = self.excluded_event_indices.iter().peekable();
         let (mut text, mut lines) = (String::new(), Vec::new());
         for (number, line) in (0..).zip(self.edn_text.split_inclusive('\n')) {
             if unchecked_events.next_if(|other| **other == number).is_none() {

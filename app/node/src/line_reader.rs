@@ -5,7 +5,7 @@ use std::io::{self, BufRead};
 use serde_json::Value;
 
 /// The maximum number of characters quoted from an invalid line.
-const MAX_QUOTED_CHARS: usize = 200;
+const MAX_INVALID_LINE_EXCERPT_CHARS: usize = 200;
 
 /// A message that a program wrote to its standard output.
 #[derive(Clone, Debug, PartialEq)]
@@ -87,10 +87,10 @@ impl<R: BufRead> BoundedLineReader<R> {
     }
 }
 
-/// Converts a line to text for display. Beyond [`MAX_QUOTED_CHARS`] characters, it is cut off and ends in an ellipsis.
+/// Converts a line to text for display. Beyond [`MAX_INVALID_LINE_EXCERPT_CHARS`] characters, it is cut off and ends in an ellipsis.
 pub(crate) fn truncate_for_display(line: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&line[..line.len().min(MAX_QUOTED_CHARS * 4)]);
-    let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+    let text = String::from_utf8_lossy(&line[..line.len().min(MAX_INVALID_LINE_EXCERPT_CHARS * 4)]);
+    let mut shown: String = text.chars().take(MAX_INVALID_LINE_EXCERPT_CHARS).collect();
     if shown.len() < line.len() {
         shown.push('…');
     }

@@ -97,7 +97,7 @@ impl MessageLog {
 
     /// Stores the body of the message that is about to be sent, unless the log has reached its limit on messages or on total body
     /// size.
-    pub(crate) fn record_outgoing_message_body(&mut self, body: &Value) {
+    pub(crate) fn record_next_message_body(&mut self, body: &Value) {
         if self.json_bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
             let text = body.to_string();
             self.body_bytes += text.len();
@@ -107,7 +107,8 @@ impl MessageLog {
 
     /// Returns a warning that says how many messages and bodies were recorded, or `None` if the log's limits left nothing out.
     pub(crate) fn describe_unlogged_messages(&self) -> Option<String> {
-        let (sent, records, bodies) = (self.traffic_counts.all.sent, self.records.len(), self.json_bodies.len());
+        let (sent, records, bodies) =
+            (self.traffic_counts.all.sent, self.records.len(), self.json_bodies.len());
         ((bodies as u64) < sent).then(|| {
             format!(
                 "the saved run has {records} of the {sent} messages, and the bodies of the first {bodies}"
@@ -128,7 +129,7 @@ impl MessageLog {
     ) {
         self.update_message_counts(involves_client, |counts| counts.sent += 1);
         if id < self.max_records as u64 {
-            let type_name = type_name.map_or(0, |type_name| self.intern_type(type_name));
+            let type_name = type_name.map_or(0, |type_name| self.intern_message_type(type_name));
             self.records.push(MessageRecord {
                 from,
                 to,
@@ -140,7 +141,7 @@ impl MessageLog {
         }
     }
 
-    fn intern_type(&mut self, name: &str) -> u32 {
+    fn intern_message_type(&mut self, name: &str) -> u32 {
         if let Some(kind) = self.type_index_by_name.get(name) {
             return *kind;
         }
@@ -172,7 +173,7 @@ impl MessageLog {
     }
 
     /// Returns the message counts, with each `per_operation` set to the number of messages sent divided by `request_count`.
-    pub(crate) fn traffic_stats(&self, request_count: u64) -> NetworkStats {
+    pub(crate) fn stats_with_per_request_averages(&self, request_count: u64) -> NetworkStats {
         let mut net = self.traffic_counts;
         for counts in [&mut net.all, &mut net.clients, &mut net.servers] {
             counts.per_operation = counts.sent as f64 / request_count.max(1) as f64;

@@ -40,7 +40,7 @@ impl FinishedRun {
     /// Checks a transactional history against each of `models` that has no equivalent guarantee (see [`guarantee_for_model`]),
     /// and appends the results to `model_verdicts`. A violation becomes a finding in the report, and an undecided model makes the
     /// run inconclusive.
-    pub fn check_remaining_isolation_models(&mut self, models: &[Model], interrupted: &AtomicBool) {
+    pub fn check_models_lacking_equivalent_guarantee(&mut self, models: &[Model], interrupted: &AtomicBool) {
         let models: Vec<Model> =
             models.iter().copied().filter(|model| guarantee_for_model(*model).is_none()).collect();
         let data_model = self.report.workload.model_name().parse::<DataModelName>();

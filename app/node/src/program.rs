@@ -26,7 +26,7 @@ pub(crate) enum ProgramOutput {
     StdoutLine(Result<StdoutMessage, InvalidOutputLineError>),
     /// The program's first output is a valid message, but no newline has followed it yet. Holds the message's text, truncated for
     /// display.
-    UnterminatedMessage(String),
+    MessageWithoutNewline(String),
     /// A line on standard error.
     StderrLine(String),
     /// The program's standard output was closed.
@@ -43,7 +43,7 @@ pub(crate) struct SpawnOptions<'a> {
     pub max_line_bytes: usize,
     /// The value of the environment variable that tags this process and its descendants, so that they can all be found and
     /// killed. See [`daemons`].
-    pub process_marker: &'a str,
+    pub cleanup_tag: &'a str,
 }
 
 /// A running program, which is killed when dropped.
@@ -64,7 +64,7 @@ impl RunningProgram {
         command
             .args(options.arguments)
             .current_dir(std::env::temp_dir())
-            .env(daemons::PROCESS_MARKER_ENV_VAR, options.process_marker);
+            .env(daemons::CLEANUP_TAG_ENV_VAR, options.cleanup_tag);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
@@ -100,7 +100,7 @@ impl RunningProgram {
     ///
     /// Without this delay, a program that starts slowly would receive other messages together with `init`, and one that handles
     /// each line in its own thread could handle them before it knows its ID.
-    pub(crate) fn enqueue_or_hold_line(&mut self, line: Vec<u8>) -> u64 {
+    pub(crate) fn enqueue_line_after_init(&mut self, line: Vec<u8>) -> u64 {
         match &mut self.messages_held_until_first_output {
             Some(early) => {
                 early.push(line);
@@ -112,7 +112,7 @@ impl RunningProgram {
 
     /// Queues the lines that were held back until the program had handled `init`, and stops holding back new ones. It is called
     /// when the program writes a message.
-    pub(crate) fn release_held_messages(&mut self) {
+    pub(crate) fn release_messages_awaiting_init(&mut self) {
         for line in self.messages_held_until_first_output.take().into_iter().flatten() {
             self.enqueue_stdin_line(line);
         }
@@ -133,7 +133,7 @@ impl RunningProgram {
 
     /// Whether the program has not written a message yet and is blocked reading standard input, so that it can do nothing until
     /// it gets more. Returns false if that cannot be determined.
-    pub(crate) fn is_awaiting_input_without_output(&self) -> bool {
+    pub(crate) fn is_blocked_before_first_message(&self) -> bool {
         self.messages_held_until_first_output.is_some() && is_blocked_on_stdin(self.child.id())
     }
 
@@ -169,7 +169,7 @@ fn forward_stdout(stdout: impl Read, max_line_bytes: usize, send: impl Fn(Progra
     let mut is_first_line = true;
     while let Ok(Some(is_whole)) = lines.read_bounded_line(|partial| {
         if is_first_line && line_reader::parse_message(partial).is_ok() {
-            send(ProgramOutput::UnterminatedMessage(line_reader::truncate_for_display(partial)));
+            send(ProgramOutput::MessageWithoutNewline(line_reader::truncate_for_display(partial)));
         }
     }) {
         is_first_line = false;

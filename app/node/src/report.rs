@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use workload::Workload;
 
 use crate::config::RunConfig;
-use crate::event_loop::{RunProgressEvent, UncheckedRunResults};
+use crate::event_loop::{RawRunResults, RunProgressEvent};
 use crate::faults::InjectedFault;
 use crate::findings::MisbehaviourFinding;
 use crate::history_recorder::RequestRecord;
@@ -22,10 +22,10 @@ use crate::verdict::{self, HistoryCheckResult};
 
 /// A correct program may reject several requests of one kind in a row, such as compare-and-sets with stale values. If none
 /// succeeded but fewer than this many were sent, the finding adds that chance may be the cause.
-const MAX_CONSECUTIVE_BENIGN_REJECTIONS: u64 = 20;
+const CONCLUSIVE_REJECTION_COUNT: u64 = 20;
 /// The last words of the finding that reports a missed `--availability` target. The `results.edn` writer recognises that finding
 /// by this suffix.
-pub(crate) const AVAILABILITY_FINDING_SUFFIX: &str = "% were required";
+pub(crate) const AVAILABILITY_TARGET_MISSED_SUFFIX: &str = "% were required";
 
 /// The overall verdict of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -116,7 +116,7 @@ pub struct FinishedRun {
     /// The injected faults, in order.
     pub faults: Vec<InjectedFault>,
     /// The verdicts on consistency models that have no guarantee of their own, such as cursor stability. Empty until
-    /// [`FinishedRun::check_remaining_isolation_models`] is called.
+    /// [`FinishedRun::check_models_lacking_equivalent_guarantee`] is called.
     pub model_verdicts: Vec<ModelVerdict>,
     node_by_event_index: BTreeMap<u64, ParticipantIndex>,
     pub(crate) participant_names: Vec<String>,
@@ -126,11 +126,11 @@ pub struct FinishedRun {
 impl FinishedRun {
     pub(crate) fn new(
         config: &RunConfig,
-        results: UncheckedRunResults,
+        results: RawRunResults,
         interrupted: &AtomicBool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) -> Self {
-        let UncheckedRunResults {
+        let RawRunResults {
             history,
             message_log,
             faults,
@@ -146,7 +146,7 @@ impl FinishedRun {
             verdict::check_history(config, &history, interrupted);
         let functions = statistics::stats_by_operation_type(&history.requests);
         let mut operations = OutcomeCounts::default();
-        for function in statistics::merge_commit_stats_into_polls(&functions).values() {
+        for function in statistics::merge_kafka_commits_into_polls(&functions).values() {
             operations.ok += function.ok;
             operations.failed += function.failed;
             operations.unknown += function.unknown;
@@ -172,11 +172,11 @@ impl FinishedRun {
             claims: guarantee_results,
             findings: misbehaviour_findings,
             notes: warnings,
-            messages: message_log.traffic_stats(asked),
+            messages: message_log.stats_with_per_request_averages(asked),
             elements: parsed_history
                 .as_ref()
                 .filter(|_| config.workload.model_name() == "set")
-                .and_then(statistics::compute_element_stats),
+                .and_then(statistics::compute_set_element_stats),
             open: early_end_reason
                 .map(|why| format!("the run ended early: {why}"))
                 .into_iter()
@@ -250,7 +250,7 @@ fn availability_findings(
     for (name, function) in stats_by_type {
         let RequestStats { ok, failed, unknown, refused, .. } = function;
         if *ok == 0 {
-            let is_chance_plausible = *refused && failed + unknown < MAX_CONSECUTIVE_BENIGN_REJECTIONS;
+            let is_chance_plausible = *refused && failed + unknown < CONCLUSIVE_REJECTION_COUNT;
             let advice = if is_chance_plausible {
                 ". In so short a run that can happen by chance, so try a higher --rate or --time-limit"
             } else {
@@ -264,7 +264,7 @@ fn availability_findings(
     if let Some(required) = config.availability.filter(|required| availability < required.0) {
         let (is, due) = (availability * 100.0, required.0 * 100.0);
         sentences.push(format!(
-            "only {is:.1} % of the requests succeeded, but {due:.1} {AVAILABILITY_FINDING_SUFFIX}"
+            "only {is:.1} % of the requests succeeded, but {due:.1} {AVAILABILITY_TARGET_MISSED_SUFFIX}"
         ));
     }
     let finding = |sentence| MisbehaviourFinding {

@@ -5,15 +5,17 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use crate::message_log::MessageCounts;
-use crate::report::{AVAILABILITY_FINDING_SUFFIX, ClusterRunReport, OverallVerdict};
-use crate::statistics::{LatencyQuantiles, RequestStats, merge_commit_stats_into_polls};
+use crate::report::{AVAILABILITY_TARGET_MISSED_SUFFIX, ClusterRunReport, OverallVerdict};
+use crate::statistics::{LatencyQuantiles, RequestStats, merge_kafka_commits_into_polls};
 
 impl ClusterRunReport {
     /// Formats the report like Maelstrom's `results.edn` file.
     pub fn to_results_edn(&self) -> String {
         let mut text = format!("{{:stats {},\n", self.format_stats());
-        let is_available =
-            !self.findings.iter().any(|finding| finding.sentence.ends_with(AVAILABILITY_FINDING_SUFFIX));
+        let is_available = !self
+            .findings
+            .iter()
+            .any(|finding| finding.sentence.ends_with(AVAILABILITY_TARGET_MISSED_SUFFIX));
         // Writing to a String cannot fail.
         let _ =
             writeln!(text, " :availability {{:valid? {is_available}, :ok-fraction {}}},", self.availability);
@@ -25,7 +27,8 @@ impl ClusterRunReport {
             format_message_counts(&net.clients),
             format_message_counts(&net.servers)
         );
-        let _ = writeln!(text, " :workload {{{}}},", self.workload_edn_entries().join(",\n            "));
+        let _ =
+            writeln!(text, " :workload {{{}}},", self.workload_result_edn_entries().join(",\n            "));
         let errors = self.findings.iter().map(|finding| match &finding.node {
             Some(node) => format!("{node} {}", finding.sentence),
             None => finding.sentence.clone(),
@@ -44,7 +47,7 @@ impl ClusterRunReport {
     }
 
     fn format_stats(&self) -> String {
-        let functions = merge_commit_stats_into_polls(&self.functions);
+        let functions = merge_kafka_commits_into_polls(&self.functions);
         let all = functions.values().fold(RequestStats::default(), |mut all, function| {
             all.ok += function.ok;
             all.failed += function.failed;
@@ -64,7 +67,7 @@ impl ClusterRunReport {
 
     /// Returns the key-value entries of the `:workload` map in `results.edn`: whether the responses were correct, any violations,
     /// and the element statistics of a set workload.
-    fn workload_edn_entries(&self) -> Vec<String> {
+    fn workload_result_edn_entries(&self) -> Vec<String> {
         let mut responses_only = self.clone();
         responses_only.findings.retain(|finding| matches!(finding.kind, "answer" | "model"));
         let mut entries = vec![format!(":valid? {}", format_validity(responses_only.overall_verdict()))];

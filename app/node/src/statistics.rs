@@ -74,7 +74,7 @@ pub(crate) fn stats_by_operation_type(requests: &[RequestRecord]) -> BTreeMap<&'
 /// Returns a copy of the per-request statistics in which each Kafka poll and the commit after it count as one operation, as in
 /// Maelstrom. The `commit_offsets` entry is removed, and each commit that did not succeed turns a successful poll into one with
 /// an unknown outcome.
-pub(crate) fn merge_commit_stats_into_polls(
+pub(crate) fn merge_kafka_commits_into_polls(
     stats_by_type: &BTreeMap<&'static str, RequestStats>,
 ) -> BTreeMap<&'static str, RequestStats> {
     let mut operations = stats_by_type.clone();
@@ -110,13 +110,13 @@ pub struct SetElementStats {
 /// when the last reads that included and omitted it began. Each is stored as nanoseconds plus 1, so that 0 can mean never.
 #[derive(Clone, Copy, Default)]
 struct SetElementVisibilityTimes {
-    first_known_at: u64,
+    first_confirmed_at: u64,
     last_read_with_element_at: u64,
     last_read_without_element_at: u64,
 }
 
 /// Computes the statistics on a set's elements. Returns `None` for a history of another kind.
-pub(crate) fn compute_element_stats(imported: &ImportedHistory) -> Option<SetElementStats> {
+pub(crate) fn compute_set_element_stats(imported: &ImportedHistory) -> Option<SetElementStats> {
     let HistoryContents::Objects(history) = &imported.subject else { return None };
     let operations = || history.operations().iter().zip(&imported.origins);
     let time = |time: Option<i64>| time.and_then(|time| u64::try_from(time).ok()).map_or(0, |time| time + 1);
@@ -124,7 +124,7 @@ pub(crate) fn compute_element_stats(imported: &ImportedHistory) -> Option<SetEle
     for (operation, origin) in operations().filter(|(operation, _)| operation.function == "add") {
         let seen = elements.entry(operation.input.first()?).or_default();
         if operation.outcome == Outcome::Ok {
-            seen.first_known_at = time(origin.completed_nanos());
+            seen.first_confirmed_at = time(origin.completed_nanos());
         }
     }
     let mut elements: Vec<(&Value, SetElementVisibilityTimes)> = elements.into_iter().collect();
@@ -140,8 +140,8 @@ pub(crate) fn compute_element_stats(imported: &ImportedHistory) -> Option<SetEle
             while items.next_if(|item| item < element).is_some() {}
             if items.peek() == Some(element) {
                 seen.last_read_with_element_at = seen.last_read_with_element_at.max(began);
-                seen.first_known_at =
-                    if seen.first_known_at == 0 { ended } else { seen.first_known_at.min(ended) };
+                seen.first_confirmed_at =
+                    if seen.first_confirmed_at == 0 { ended } else { seen.first_confirmed_at.min(ended) };
             } else {
                 seen.last_read_without_element_at = seen.last_read_without_element_at.max(began);
             }
@@ -151,15 +151,19 @@ pub(crate) fn compute_element_stats(imported: &ImportedHistory) -> Option<SetEle
     let mut latencies = Vec::new();
     for (
         _,
-        SetElementVisibilityTimes { first_known_at, last_read_with_element_at, last_read_without_element_at },
+        SetElementVisibilityTimes {
+            first_confirmed_at,
+            last_read_with_element_at,
+            last_read_without_element_at,
+        },
     ) in elements
     {
         if last_read_with_element_at > last_read_without_element_at {
-            let latency = last_read_without_element_at.saturating_sub(first_known_at);
+            let latency = last_read_without_element_at.saturating_sub(first_confirmed_at);
             counts.stable += 1;
             counts.stale += u64::from(latency > 0);
             latencies.push(latency);
-        } else if first_known_at > 0 && last_read_without_element_at > first_known_at {
+        } else if first_confirmed_at > 0 && last_read_without_element_at > first_confirmed_at {
             counts.lost += 1;
         } else {
             counts.never_read += 1;
@@ -208,7 +212,7 @@ mod tests {
         let text: String = events.into_iter().map(line).collect();
         let options = HistoryReadOptions { model: Some(DataModelName::Set), ..HistoryReadOptions::default() };
         let counted =
-            compute_element_stats(&read_history_from_bytes("x.edn", text.as_bytes(), &options).unwrap())
+            compute_set_element_stats(&read_history_from_bytes("x.edn", text.as_bytes(), &options).unwrap())
                 .unwrap();
         let SetElementStats { attempted, stable, stale, lost, never_read, stable_latency_ms } = counted;
         assert_eq!((attempted, stable, stale, lost, never_read), (4, 2, 1, 1, 1));

@@ -14,7 +14,7 @@ use crate::history_recorder::HistoryRecorder;
 /// How long the consistency checker may run on a history. Guarantees that it has not settled by then are left undecided.
 const CHECK_TIME_LIMIT: Duration = Duration::from_secs(30);
 /// The number of steps that the consistency checker runs before the time limit and the interrupt flag are tested again.
-const CHECKER_STEPS_PER_SLICE: u64 = 5_000;
+const CHECKER_STEPS_PER_INTERRUPT_POLL: u64 = 5_000;
 
 /// The result of checking a history.
 #[derive(Default)]
@@ -41,7 +41,7 @@ pub(crate) fn check_history(
 ) -> HistoryCheckResult {
     let workload = config.workload;
     let Ok(model) = workload.model_name().parse() else { return HistoryCheckResult::default() };
-    let (text, lines) = recorder.checkable_text_with_line_numbers();
+    let (text, lines) = recorder.history_text_for_checker();
     let options =
         HistoryReadOptions { format: Some(Format::Edn), model: Some(model), ..HistoryReadOptions::default() };
     let open =
@@ -93,7 +93,7 @@ pub(crate) fn check_history(
 /// Runs a checker until it finishes, reaches the time limit or is interrupted.
 pub(crate) fn run_checker_until_time_limit(checker: &mut HistoryCheck, interrupted: &AtomicBool) {
     let (started, was_interrupted) = (Instant::now(), interrupted.load(Ordering::Relaxed));
-    while !checker.advance(CHECKER_STEPS_PER_SLICE) {
+    while !checker.advance(CHECKER_STEPS_PER_INTERRUPT_POLL) {
         // An interrupt during the run still gets a verdict. Only an interrupt during checking cancels it.
         let ends = !was_interrupted && interrupted.load(Ordering::Relaxed);
         if ends || started.elapsed() > CHECK_TIME_LIMIT {

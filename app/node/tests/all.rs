@@ -88,7 +88,7 @@ fn ran(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig))
         .unwrap_or_else(|bad| panic!("{words}: {bad}"));
     // Every result must be exportable.
     let mut file = Vec::new();
-    ran.write_run_file(&mut file).unwrap();
+    ran.write_run_as_json_lines(&mut file).unwrap();
     assert!(file.starts_with(b"{\"potholes\":\"history\""));
     Some(ran)
 }

@@ -48,7 +48,7 @@ fn assert_lists(findings: &Value, kind: &str, text: &str) {
 /// Returns the bodies of the messages of one type in the saved run.
 fn saved_bodies(run: &FinishedRun, message_type: &str) -> Vec<Value> {
     let mut file = Vec::new();
-    run.write_run_file(&mut file).unwrap();
+    run.write_run_as_json_lines(&mut file).unwrap();
     let lines = serde_json::Deserializer::from_slice(&file).into_iter::<Value>().map(Result::unwrap);
     let messages = lines.filter(|line| line["message"] == message_type);
     messages.map(|line| serde_json::from_str(line["body"].as_str().unwrap()).unwrap()).collect()
@@ -213,7 +213,7 @@ fn models_without_a_guarantee_are_checked() {
         let Some(mut run) = short_run("txn-list-append", 1, &format!("alone.py {mistake}"), weakest) else {
             return;
         };
-        run.check_remaining_isolation_models(&[model], &AtomicBool::new(false));
+        run.check_models_lacking_equivalent_guarantee(&[model], &AtomicBool::new(false));
         let report = run.to_json();
         assert!(
             report["models"][0]["model"] == model.name() && report["models"][0]["holds"] == holds,

@@ -96,7 +96,7 @@ fn a_broadcast_in_python_under_partitions_latency_and_loss() {
     assert!(ran.report.messages.servers.sent > 100, "{:?}", ran.report.messages);
     // The file contains the requests, faults and messages.
     let mut file = Vec::new();
-    ran.write_run_file(&mut file).unwrap();
+    ran.write_run_as_json_lines(&mut file).unwrap();
     let read = read_history_from_bytes("run.jsonl", &file, &HistoryReadOptions::default()).unwrap();
     assert_eq!((read.model.name(), read.guessed), ("set", false));
     assert!(read.marks.iter().any(|mark| &*mark.name == "start-partition"));
@@ -145,8 +145,12 @@ fn the_saved_files_of_a_counter_get_the_verdict_of_its_run() {
     let Some(ran) = passes("pn-counter", 1, "alone.py", |_| {}) else { return };
     for name in ["run", "history.edn", "history.json", "history.jsonl"] {
         let mut file = Vec::new();
-        if name == "run" { ran.write_run_file(&mut file) } else { ran.write_history(name, &mut file) }
-            .unwrap();
+        if name == "run" {
+            ran.write_run_as_json_lines(&mut file)
+        } else {
+            ran.write_history(name, &mut file)
+        }
+        .unwrap();
         let imported = read_history_from_bytes(name, &file, &HistoryReadOptions::default()).unwrap();
         assert_eq!(imported.asked, [Guarantee::Convergent], "{name}");
         let request =

@@ -23,7 +23,7 @@ pub enum AppPage {
     /// The list of lessons.
     Lessons,
     /// The page that lists the violations that the learner has caused, each with a link. The UI calls it the field guide.
-    ViolationsCausedByLearner,
+    UserViolationList,
     /// Preferences and keyboard shortcuts.
     Settings,
     /// The glossary.

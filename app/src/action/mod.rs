@@ -15,9 +15,9 @@ use crate::command;
 pub(crate) use focus::TimelineAutoFitTarget;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{
-    AlternativeRunsAction, ComparedRunDifference, ComparisonAction, ConsistencyMapAction, CustomFigureForm,
-    ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction,
-    RecoveryBackupAction, RunEdit, RunSummaryAction, ViolationSearchAction,
+    AppStateBackupAction, ComparisonAction, ComparisonVariation, ConsistencyMapAction, CustomFigureForm,
+    ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RunEdit,
+    RunSummaryAction, ViolationSearchAction, WhatIfAnalysisAction,
 };
 pub use selection::Selection;
 
@@ -84,7 +84,7 @@ pub enum UiAction {
     Pace(f32),
     /// Compares branches, or controls the search for the point of no return: the step after which a violation became almost
     /// inevitable.
-    Futures(AlternativeRunsAction),
+    Futures(WhatIfAnalysisAction),
     /// Exports part of the run to a file.
     Export(ExportRequest),
     /// Copies this text to the clipboard.
@@ -96,7 +96,7 @@ pub enum UiAction {
     /// Submits the assignment to the teacher's server, under this student name.
     HandIn(String),
     /// Opens, saves or deletes the backup that is kept when saved state crashes the app or cannot be read.
-    Aside(RecoveryBackupAction),
+    Aside(AppStateBackupAction),
     /// Shows this message as a toast.
     Say(String),
 }

@@ -1,6 +1,6 @@
 //! The actions of the individual panels and pages, with one type for each.
 
-use check::isolation::lattice::{Model, ModelHistoryKind};
+use check::isolation::lattice::{Model, OperationGranularity};
 use check::names::Guarantee;
 use run::export::ExportFormat;
 use run::failure_search::SearchGoal;
@@ -36,9 +36,9 @@ pub enum RunEdit {
 pub enum LectureAction {
     /// Plays until the next stop (a time at which the lecture pauses to show a caption). During playback, it jumps straight
     /// there.
-    PlayToNextStop,
+    PlayToNextPausePoint,
     /// Seeks back to the previous stop (a time at which the lecture pauses to show a caption), or to the start if there is none.
-    GoToPreviousStop,
+    GoToPreviousPausePoint,
 }
 
 /// A user action in the lesson panel.
@@ -58,7 +58,7 @@ pub enum LessonAction {
     /// Returns to the start of this step, and keeps the learner's attempt as a branch.
     RestartStep,
     /// Performs the step's action for the learner.
-    PerformStepForLearner,
+    PerformStepAutomatically,
     /// Closes the lesson and keeps its run open.
     CloseLesson,
 }
@@ -105,7 +105,7 @@ pub struct CustomFigureForm {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ComparisonAction {
     /// Starts comparing the run with a variant of it.
-    Compare(ComparedRunDifference),
+    Compare(ComparisonVariation),
     /// Seeks to this time, at which the two compared runs first differ.
     ToDifference(Time),
     /// Saves a picture of both runs.
@@ -116,7 +116,7 @@ pub enum ComparisonAction {
 
 /// How the second run of a side-by-side comparison differs from the open run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ComparedRunDifference {
+pub enum ComparisonVariation {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
     /// The second run uses the lab with this ID, with its default settings.
@@ -133,7 +133,7 @@ pub enum RunSummaryAction {
     Say(String),
     /// Rewinds to just before the first event that led to the failure, so that the person viewing the shared run can try
     /// something else.
-    RewindToFirstCause,
+    RewindBeforeFailureCause,
     /// Plays a what-if variant of the run, such as one that skips a manual step, as a new branch. The value is an index into
     /// `RunSummaryState::what_if_alternatives`.
     Otherwise(usize),
@@ -147,7 +147,7 @@ pub enum ConsistencyMapAction {
     /// Selects this consistency model and shows its explanation.
     Choose(Model),
     /// Switches between single-object models and transactional models.
-    Show(ModelHistoryKind),
+    Show(OperationGranularity),
 }
 
 /// A user action in the viewer for a history imported from a file.
@@ -187,12 +187,12 @@ pub enum ViolationSearchAction {
 /// A user action that compares branches or looks for the point of no return: the step after which a violation became almost
 /// inevitable. The search replays the run from several steps with new random seeds, and each such replay is called a future.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AlternativeRunsAction {
+pub enum WhatIfAnalysisAction {
     /// Starts searching for the step after which the first violation became almost inevitable. The value is the number of
     /// reseeded replays to run from each step.
     Begin(u32),
     /// Stops the search for the step at which a violation became almost inevitable, and keeps the results so far.
-    StopForecast,
+    StopFailureForecast,
     Close,
     /// Opens, as a new branch, one of the reseeded replays that were forked at `step`. If `breaks` is true, it picks a replay
     /// that violates the guarantee, and otherwise one that does not.
@@ -220,7 +220,7 @@ pub struct ExportRequest {
 
 /// An action on the backup of saved state that crashed the app or could not be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RecoveryBackupAction {
+pub enum AppStateBackupAction {
     /// Opens the run that is stored in the backup.
     OpenBackedUpRun,
     /// Saves the backup as a file.

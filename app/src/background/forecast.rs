@@ -1,9 +1,9 @@
 //! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::FailureForecaster`].
 
-use run::failure_forecast::{FailureForecaster, ForkPlan};
+use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 
 #[cfg(not(target_arch = "wasm32"))]
-use workers::ReplayWorkerPool;
+use workers::ForecastWorkerPool;
 
 /// Estimates, in the background, when a run's failure became inevitable, by replaying the run from many points with different
 /// random choices. Dropping it cancels the replays.
@@ -11,17 +11,17 @@ pub struct BackgroundFailureForecast {
     estimator: FailureForecaster,
     is_stopped: bool,
     #[cfg(not(target_arch = "wasm32"))]
-    workers: Option<ReplayWorkerPool>,
+    workers: Option<ForecastWorkerPool>,
     #[cfg(target_arch = "wasm32")]
     time_slicer: super::spare::TimeSlicer,
 }
 
 impl BackgroundFailureForecast {
-    pub fn new(plan: ForkPlan) -> Self {
+    pub fn new(plan: ForecastSamplingPlan) -> Self {
         Self {
             is_stopped: plan.is_empty(),
             #[cfg(not(target_arch = "wasm32"))]
-            workers: (!plan.is_empty()).then(|| ReplayWorkerPool::start(&plan)),
+            workers: (!plan.is_empty()).then(|| ForecastWorkerPool::start(&plan)),
             #[cfg(target_arch = "wasm32")]
             time_slicer: super::spare::TimeSlicer::default(),
             estimator: FailureForecaster::new(plan),
@@ -77,17 +77,17 @@ mod workers {
     use std::sync::mpsc::{self, Receiver};
     use std::thread;
 
-    use run::failure_forecast::{FailureForecaster, ForkPlan};
+    use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 
     /// Runs a forecast's replays on one thread per core. The threads take the replays in numerical order, so the estimates for
     /// all the fork points (where a replay departs from the original run) improve together.
-    pub(super) struct ReplayWorkerPool {
+    pub(super) struct ForecastWorkerPool {
         replay_outcome_receiver: Receiver<(u64, Option<bool>)>,
         stop_requested: Arc<AtomicBool>,
     }
 
-    impl ReplayWorkerPool {
-        pub fn start(plan: &ForkPlan) -> Self {
+    impl ForecastWorkerPool {
+        pub fn start(plan: &ForecastSamplingPlan) -> Self {
             let (send, replay_outcome_receiver) = mpsc::channel();
             let stop_requested = Arc::new(AtomicBool::new(false));
             let next = Arc::new(AtomicU64::new(0));
@@ -98,12 +98,13 @@ mod workers {
                 thread::spawn(move || {
                     while !stop_requested.load(Ordering::Relaxed) {
                         let number = next.fetch_add(1, Ordering::Relaxed);
-                        if number >= plan.future_count() {
+                        if number >= plan.continuation_count() {
                             break;
                         }
                         // A panic is a bug in Potholes and says nothing about the run, so the attempt counts as inconclusive.
                         let is_violated =
-                            catch_unwind(AssertUnwindSafe(|| plan.simulate_future(number))).unwrap_or(None);
+                            catch_unwind(AssertUnwindSafe(|| plan.simulate_continuation(number)))
+                                .unwrap_or(None);
                         if send.send((number, is_violated)).is_err() {
                             break;
                         }
@@ -120,7 +121,7 @@ mod workers {
         }
     }
 
-    impl Drop for ReplayWorkerPool {
+    impl Drop for ForecastWorkerPool {
         fn drop(&mut self) {
             self.stop_requested.store(true, Ordering::Relaxed);
         }

@@ -9,6 +9,6 @@ mod spare;
 
 pub use figures::BackgroundFigureComputation;
 pub use forecast::BackgroundFailureForecast;
-pub use search::{BackgroundFailureSearch, FailureSearchStatus, SearchCoverage};
+pub use search::{BackgroundFailureSearch, FailureSearchStatus, SearchAttemptCounts};
 
 crate::deprecated::aliases!(background);

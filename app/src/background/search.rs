@@ -31,7 +31,7 @@ impl FailureSearchStatus {
 /// How much a failure search has tried: the number of generated runs, and the number of faults injected one at a time.
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
-pub struct SearchCoverage {
+pub struct SearchAttemptCounts {
     /// How many of the runs tried so far came from the candidate generator, which gives each one different faults. See
     /// [`FailureSearch::generated_run_count`].
     pub generated_run_count: u64,
@@ -40,7 +40,7 @@ pub struct SearchCoverage {
     pub single_fault_coverage: Option<SingleFaultCoverage>,
 }
 
-impl SearchCoverage {
+impl SearchAttemptCounts {
     fn from_search(search: &FailureSearch) -> Self {
         Self {
             generated_run_count: search.generated_run_count(),
@@ -64,7 +64,7 @@ impl BackgroundFailureSearch {
     }
 
     /// Returns how many generated runs, and how many individually injected faults, the search has tried so far.
-    pub fn coverage(&self) -> SearchCoverage {
+    pub fn coverage(&self) -> SearchAttemptCounts {
         self.0.coverage()
     }
 
@@ -76,15 +76,15 @@ impl BackgroundFailureSearch {
 
 /// The fraction of the time limit after which a search that has found a failure moves on to shrinking it.
 #[cfg(not(target_arch = "wasm32"))]
-const TIME_LIMIT_FRACTION_BEFORE_SHRINKING: f64 = 0.75;
+const SEARCH_SHARE_OF_TIME_LIMIT: f64 = 0.75;
 /// The minimum time allowed for shrinking, even if the failure was found just before the time limit.
 #[cfg(not(target_arch = "wasm32"))]
-const MIN_SHRINKING_SECONDS: f64 = 5.0;
+const MIN_SHRINKING_BUDGET_SECONDS: f64 = 5.0;
 
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
     use super::{
-        FailureSearchStatus, MIN_SHRINKING_SECONDS, SearchCoverage, TIME_LIMIT_FRACTION_BEFORE_SHRINKING,
+        FailureSearchStatus, MIN_SHRINKING_BUDGET_SECONDS, SEARCH_SHARE_OF_TIME_LIMIT, SearchAttemptCounts,
     };
     use run::failure_search::{FailureSearch, SearchAttemptResult, SearchJob};
     use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -96,10 +96,10 @@ mod inner {
     /// How often the search checks whether it should stop.
     const POLL_INTERVAL: Duration = Duration::from_millis(50);
     /// While shrinking a failing run, the search simulates this many events between checks of whether it should stop.
-    const SIMULATED_EVENTS_PER_SLICE: u64 = 50_000;
+    const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 50_000;
 
     struct SharedSearchState {
-        status_and_coverage: Mutex<(FailureSearchStatus, SearchCoverage)>,
+        latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts)>,
         stop_requested: AtomicBool,
     }
 
@@ -109,21 +109,23 @@ mod inner {
 
     impl SearchRunner {
         pub(super) fn start(search: FailureSearch, time_limit_seconds: Option<f64>) -> Self {
-            let status_and_coverage =
-                Mutex::new((FailureSearchStatus::from_search(&search, false), SearchCoverage::default()));
+            let latest_progress = Mutex::new((
+                FailureSearchStatus::from_search(&search, false),
+                SearchAttemptCounts::default(),
+            ));
             let shared =
-                Arc::new(SharedSearchState { status_and_coverage, stop_requested: AtomicBool::new(false) });
+                Arc::new(SharedSearchState { latest_progress, stop_requested: AtomicBool::new(false) });
             let worker_state = Arc::clone(&shared);
             thread::spawn(move || find_and_shrink_failure(search, time_limit_seconds, &worker_state));
             Self { shared }
         }
 
         pub(super) fn poll_status(&mut self) -> FailureSearchStatus {
-            self.shared.status_and_coverage.lock().unwrap_or_else(PoisonError::into_inner).0.clone()
+            self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).0.clone()
         }
 
-        pub(super) fn coverage(&self) -> SearchCoverage {
-            self.shared.status_and_coverage.lock().unwrap_or_else(PoisonError::into_inner).1
+        pub(super) fn coverage(&self) -> SearchAttemptCounts {
+            self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).1
         }
 
         pub(super) fn stop(&mut self) {
@@ -148,17 +150,15 @@ mod inner {
         };
         let stopped = || shared.stop_requested.load(Ordering::Relaxed);
         run_search_jobs(&mut search, shared, &|search| {
-            stopped()
-                || over(1.0)
-                || (over(TIME_LIMIT_FRACTION_BEFORE_SHRINKING) && has_found_failure(search))
+            stopped() || over(1.0) || (over(SEARCH_SHARE_OF_TIME_LIMIT) && has_found_failure(search))
         });
         // Shrink the best failure so far, unless the search was cancelled.
-        if search.stop_searching_and_start_shrinking() {
+        if search.try_start_shrinking() {
             let found_at = started_at.elapsed().as_secs_f64();
-            let end = time_limit_seconds.map(|limit| limit.max(found_at + MIN_SHRINKING_SECONDS));
+            let end = time_limit_seconds.map(|limit| limit.max(found_at + MIN_SHRINKING_BUDGET_SECONDS));
             let is_over = || end.is_some_and(|end| started_at.elapsed().as_secs_f64() >= end);
             while !search.is_done() && !stopped() && !is_over() {
-                search.advance_and_check_done(SIMULATED_EVENTS_PER_SLICE);
+                search.advance_and_check_done(EVENTS_BETWEEN_DEADLINE_CHECKS);
                 publish_status(shared, &search, false);
             }
         }
@@ -170,8 +170,8 @@ mod inner {
     }
 
     fn publish_status(shared: &SharedSearchState, search: &FailureSearch, has_ended: bool) {
-        *shared.status_and_coverage.lock().unwrap_or_else(PoisonError::into_inner) =
-            (FailureSearchStatus::from_search(search, has_ended), SearchCoverage::from_search(search));
+        *shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner) =
+            (FailureSearchStatus::from_search(search, has_ended), SearchAttemptCounts::from_search(search));
     }
 
     /// Runs the search's simulation jobs on every core, until the search moves on to shrinking a failure or `should_stop` returns
@@ -220,13 +220,13 @@ mod inner {
 
 #[cfg(target_arch = "wasm32")]
 mod inner {
-    use super::{FailureSearchStatus, SearchCoverage};
+    use super::{FailureSearchStatus, SearchAttemptCounts};
     use crate::background::spare::TimeSlicer;
     use run::failure_search::FailureSearch;
 
     /// The number of events to simulate before checking whether the frame's time slice is used up. This is about a millisecond of
     /// work.
-    const SIMULATED_EVENTS_PER_SLICE: u64 = 2_000;
+    const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 2_000;
 
     pub(super) struct SearchRunner {
         search: FailureSearch,
@@ -243,19 +243,20 @@ mod inner {
 
         pub(super) fn poll_status(&mut self) -> FailureSearchStatus {
             if !self.is_stopped {
-                self.time_slicer.run_slice(|| self.search.advance_and_check_done(SIMULATED_EVENTS_PER_SLICE));
+                self.time_slicer
+                    .run_slice(|| self.search.advance_and_check_done(EVENTS_BETWEEN_DEADLINE_CHECKS));
             }
             FailureSearchStatus::from_search(&self.search, self.is_stopped)
         }
 
-        pub(super) fn coverage(&self) -> SearchCoverage {
-            SearchCoverage::from_search(&self.search)
+        pub(super) fn coverage(&self) -> SearchAttemptCounts {
+            SearchAttemptCounts::from_search(&self.search)
         }
 
         pub(super) fn stop(&mut self) {
             // The first request moves on to shrinking. A second request ends the search.
             let again = self.search.is_shrinking();
-            self.is_stopped = again || !self.search.stop_searching_and_start_shrinking();
+            self.is_stopped = again || !self.search.try_start_shrinking();
         }
     }
 }

@@ -6,7 +6,7 @@
 use crate::within::Within;
 
 /// The minimum and maximum time spent on background work per frame, in milliseconds.
-const SLICE_DURATION_RANGE_MS: [f64; 2] = [6.0, 60.0];
+const FRAME_BUDGET_RANGE_MS: [f64; 2] = [6.0, 60.0];
 
 /// Limits how long background work runs in each browser frame. A slice of work lasts about as long as the time since the previous
 /// slice ended, so the work and the UI share the thread about equally.
@@ -25,8 +25,8 @@ impl TimeSlicer {
     /// Calls `advance_and_check_done` repeatedly until it returns true (all done) or this frame's slice is used up.
     pub fn run_slice(&mut self, mut advance_and_check_done: impl FnMut() -> bool) {
         let began = js_sys::Date::now();
-        let slice_ms = (began - self.last_slice_ended_at_ms)
-            .within(SLICE_DURATION_RANGE_MS[0], SLICE_DURATION_RANGE_MS[1]);
+        let slice_ms =
+            (began - self.last_slice_ended_at_ms).within(FRAME_BUDGET_RANGE_MS[0], FRAME_BUDGET_RANGE_MS[1]);
         while !advance_and_check_done() && js_sys::Date::now() - began < slice_ms {}
         self.last_slice_ended_at_ms = js_sys::Date::now();
     }

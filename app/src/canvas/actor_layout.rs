@@ -30,7 +30,7 @@ pub struct ActorPosition {
 
 /// A titled rectangle on the canvas that encloses the actors of one site or one group.
 #[derive(Debug, Clone, PartialEq)]
-pub struct FramedActorRegion {
+pub struct ActorGroupFrame {
     /// The title, shown in the top left corner.
     pub name: Arc<str>,
     pub rect: Rect,
@@ -46,7 +46,7 @@ pub struct ActorLayout {
     /// Whether the actors are laid out in columns.
     pub columns: bool,
     /// The frames of sites and groups, if any.
-    pub regions: Vec<FramedActorRegion>,
+    pub regions: Vec<ActorGroupFrame>,
     /// Each actor's column index, in the order of [`ActorLayout::spots`].
     pub(super) column_index_per_actor: Vec<u16>,
     /// The name plates of the actors that have one. Such an actor shows an icon in its disc, and its name on the plate beside it.
@@ -61,17 +61,17 @@ pub struct ActorLayout {
 /// Clusters with more nodes than this may use several concentric rings.
 pub(super) const MAX_SINGLE_RING_NODES: usize = 24;
 /// The largest disc radius, in points.
-const MAX_DISC_RADIUS: f32 = 46.0;
+const MAX_NODE_RADIUS: f32 = 46.0;
 /// The radius of the smallest disc that can hold a name, in points.
-pub const MIN_DISC_RADIUS_FOR_NAME: f32 = 11.0;
+pub const MIN_RADIUS_TO_FIT_NAME: f32 = 11.0;
 /// The smallest disc radius at which the crown is drawn above the disc. On a smaller disc it overlaps the rim.
-pub const MIN_RADIUS_FOR_CROWN_ABOVE: f32 = 14.0;
+pub const MIN_RADIUS_FOR_RAISED_CROWN: f32 = 14.0;
 /// Half the side of a client's square, as a fraction of a node's radius.
 const CLIENT_TO_NODE_SIZE_RATIO: f32 = 0.57;
 /// The minimum half-side of a client's square, in points.
-const MIN_CLIENT_HALF_SIDE: f32 = 9.5;
+const MIN_CLIENT_HALF_WIDTH: f32 = 9.5;
 /// The height of the one-line caption under a node, in points.
-const CAPTION_HEIGHT: f32 = 15.0;
+const NODE_CAPTION_HEIGHT: f32 = 15.0;
 /// The width and height of the two-line caption under a client, in points.
 const CLIENT_CAPTION_SIZE: Vec2 = vec2(92.0, 34.0);
 /// The margin along the canvas's edges that the layout leaves empty, in points.
@@ -96,8 +96,8 @@ pub fn leader_crown_width(radius: f32) -> f32 {
 }
 
 /// Returns the height, in points, to leave free above a node's selection ring for a leader's crown icon.
-fn leader_crown_clearance(radius: f32) -> f32 {
-    if radius < MIN_RADIUS_FOR_CROWN_ABOVE {
+fn height_reserved_for_crown(radius: f32) -> f32 {
+    if radius < MIN_RADIUS_FOR_RAISED_CROWN {
         GAP_BETWEEN_ACTORS
     } else {
         0.84 * leader_crown_width(radius) + GAP_BETWEEN_ACTORS
@@ -119,19 +119,19 @@ impl ReservedLabelSpace {
     /// Returns the smallest node radius, in points, that the layout tries with this amount of label space before it gives up on
     /// it.
     fn min_disc_radius(self) -> f32 {
-        if self == ReservedLabelSpace::Captions { 17.0 } else { MIN_DISC_RADIUS_FOR_NAME }
+        if self == ReservedLabelSpace::Captions { 17.0 } else { MIN_RADIUS_TO_FIT_NAME }
     }
 
     /// Returns the height reserved for the caption under a node of this radius, in points. It is zero if captions get no space,
     /// or if the node is large enough to hold its caption inside.
     fn caption_height(self, radius: f32) -> f32 {
         // A large disc holds its caption inside.
-        if self == ReservedLabelSpace::Captions && radius < 21.0 { CAPTION_HEIGHT } else { 0.0 }
+        if self == ReservedLabelSpace::Captions && radius < 21.0 { NODE_CAPTION_HEIGHT } else { 0.0 }
     }
 
     /// Returns the extra margin at the canvas edge, in points. It keeps the expanding ring that marks an actor's state change
     /// from being clipped.
-    fn extra_edge_margin(self) -> f32 {
+    fn extra_canvas_margin(self) -> f32 {
         if self == ReservedLabelSpace::Captions { 10.0 } else { 0.0 }
     }
 
@@ -165,11 +165,11 @@ impl ActorLayout {
 
     /// Returns `self` if every node's disc can hold its name and no actors overlap. Otherwise falls back to the default
     /// layout, without columns or regions.
-    pub fn or_default_if_cramped(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self {
+    pub fn or_ungrouped_if_cramped(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self {
         let holds_names = self
             .spots
             .iter()
-            .all(|position| position.actor.is_client() || position.radius >= MIN_DISC_RADIUS_FOR_NAME);
+            .all(|position| position.actor.is_client() || position.radius >= MIN_RADIUS_TO_FIT_NAME);
         let apart = |one: &ActorPosition, other: &ActorPosition| {
             one.at.distance(other.at) >= one.radius + other.radius
         };
@@ -197,9 +197,9 @@ impl ActorLayout {
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
         let half = if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates {
-            client_half_side_with_icon(radius)
+            client_half_width_with_icon(radius)
         } else {
-            client_square_half_side(radius)
+            client_square_half_width(radius)
         };
         let client_grid = ClientGrid::new(clients.len(), area, half, label_space)?;
         let mut around = area;
@@ -214,7 +214,7 @@ impl ActorLayout {
             around.min
                 + vec2(
                     radius_with_status_rings(radius),
-                    radius_with_status_rings(radius) + leader_crown_clearance(radius),
+                    radius_with_status_rings(radius) + height_reserved_for_crown(radius),
                 ),
             around.max
                 - vec2(
@@ -222,7 +222,7 @@ impl ActorLayout {
                     radius_with_status_rings(radius) + label_space.caption_height(radius),
                 ),
         );
-        let inner = inner.shrink(label_space.extra_edge_margin());
+        let inner = inner.shrink(label_space.extra_canvas_margin());
         if inner.width() < 0.0 || inner.height() < 0.0 {
             return None;
         }
@@ -244,10 +244,10 @@ impl ActorLayout {
 
     /// Places a large cluster on concentric rings.
     fn on_concentric_rings(nodes: &[ActorId], clients: &[ActorId], area: Rect) -> Self {
-        let half = client_square_half_side(MIN_DISC_RADIUS_FOR_NAME);
+        let half = client_square_half_width(MIN_RADIUS_TO_FIT_NAME);
         let client_grid = ClientGrid::new(clients.len(), area, half, ReservedLabelSpace::None);
         let width = client_grid.as_ref().map_or(0.0, |client_grid| client_grid.width);
-        let inner = area.with_min_x(area.left() + width).shrink(MIN_DISC_RADIUS_FOR_NAME + 8.0);
+        let inner = area.with_min_x(area.left() + width).shrink(MIN_RADIUS_TO_FIT_NAME + 8.0);
         let ring = NodeEllipse::fit_to_area(nodes.len(), inner, 0.0);
         let mut positions = ring.place_nodes_on_concentric_rings(nodes);
         match client_grid {
@@ -286,9 +286,9 @@ impl ActorLayout {
                 let gap = (across - here) as f32 / 2.0;
                 let at = area.min + step * vec2(column as f32 + gap + 0.5, row as f32 + 0.5);
                 let far = side.min(step.x).min(step.y) / 2.0 - GAP_BETWEEN_ACTORS / 2.0;
-                let radius = radius_without_status_rings(far).within(3.0, MAX_DISC_RADIUS);
+                let radius = radius_without_status_rings(far).within(3.0, MAX_NODE_RADIUS);
                 let radius =
-                    if actor.is_client() { client_square_half_side(radius).min(radius) } else { radius };
+                    if actor.is_client() { client_square_half_width(radius).min(radius) } else { radius };
                 positions.push(ActorPosition { actor, at, radius });
             }
         };
@@ -368,15 +368,16 @@ impl ActorLayout {
 
     /// Returns circles that cover the lists of stored items drawn below nodes, so that links can be routed around them. Only the
     /// nodes in the left half get one, because the others have their lists beside them.
-    pub fn item_lists_as_link_obstacles(&self) -> Vec<ActorPosition> {
+    pub fn stored_items_as_link_obstacles(&self) -> Vec<ActorPosition> {
         let nodes = || self.spots.iter().filter(|position| position.actor.is_node());
         let middle = nodes().map(|position| position.at.x).sum::<f32>() / nodes().count().max(1) as f32;
-        let under =
-            |position: &ActorPosition| position.at + vec2(0.0, position.radius + ITEM_LIST_OBSTACLE_RADIUS);
+        let under = |position: &ActorPosition| {
+            position.at + vec2(0.0, position.radius + STORED_ITEMS_CLEARANCE_RADIUS)
+        };
         let left = nodes().filter(|position| position.at.x < middle);
         left.map(|position| ActorPosition {
             at: under(position),
-            radius: ITEM_LIST_OBSTACLE_RADIUS,
+            radius: STORED_ITEMS_CLEARANCE_RADIUS,
             ..*position
         })
         .collect()
@@ -385,7 +386,7 @@ impl ActorLayout {
 
 /// The radius of the circle that links avoid around a node's list of stored items, in points. It is large enough for a list of
 /// three words and their padding.
-const ITEM_LIST_OBSTACLE_RADIUS: f32 = 36.0;
+const STORED_ITEMS_CLEARANCE_RADIUS: f32 = 36.0;
 
 /// Returns the part of the canvas in which actors can be placed: everything except the top `reserved_top` points and the edge
 /// margin. It is never empty, even on a tiny canvas.
@@ -395,26 +396,26 @@ pub(super) fn usable_area(canvas_size: Vec2, reserved_top: f32) -> Rect {
         .shrink(CANVAS_EDGE_MARGIN)
 }
 
-fn client_square_half_side(radius: f32) -> f32 {
-    (radius * CLIENT_TO_NODE_SIZE_RATIO).within(MIN_CLIENT_HALF_SIDE, 27.0)
+fn client_square_half_width(radius: f32) -> f32 {
+    (radius * CLIENT_TO_NODE_SIZE_RATIO).within(MIN_CLIENT_HALF_WIDTH, 27.0)
 }
 
 /// Returns half the side length of a client's square when the square must hold an icon, given the nodes' `radius`.
-pub(super) fn client_half_side_with_icon(radius: f32) -> f32 {
+pub(super) fn client_half_width_with_icon(radius: f32) -> f32 {
     (radius * 0.75).max(10.5)
 }
 
 fn preferred_disc_radius(node_count: usize, area_size: Vec2) -> f32 {
     let side = area_size.x.min(area_size.y * 1.1);
     let part = if node_count <= 3 { 0.185 } else { 0.205 };
-    (part * side / (node_count.max(1) as f32).sqrt()).within(MIN_DISC_RADIUS_FOR_NAME, MAX_DISC_RADIUS)
+    (part * side / (node_count.max(1) as f32).sqrt()).within(MIN_RADIUS_TO_FIT_NAME, MAX_NODE_RADIUS)
 }
 
 /// The layout of the clients: stacked vertically, in as many columns as they need.
 struct ClientGrid {
     /// The total width of all columns.
     width: f32,
-    client_half_side: f32,
+    client_half_width: f32,
     /// The maximum number of clients per column.
     max_rows: usize,
     column_count: usize,
@@ -425,11 +426,11 @@ impl ClientGrid {
     fn new(
         clients: usize,
         area: Rect,
-        client_half_side: f32,
+        client_half_width: f32,
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
         let mut caption_size = label_space.client_caption_size();
-        let side = 2.0 * radius_with_status_rings(client_half_side) + GAP_BETWEEN_ACTORS;
+        let side = 2.0 * radius_with_status_rings(client_half_width) + GAP_BETWEEN_ACTORS;
         let max_rows = (area.height() / (side + caption_size.y)) as usize;
         // Name plates go between the columns.
         if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
@@ -439,7 +440,7 @@ impl ClientGrid {
             caption_size.x = side + 72.0;
         }
         if clients == 0 {
-            return Some(Self { width: 0.0, client_half_side, max_rows: 1, column_count: 1, caption_size });
+            return Some(Self { width: 0.0, client_half_width, max_rows: 1, column_count: 1, caption_size });
         }
         let column_count = clients.div_ceil(max_rows.max(1));
         // More than two columns of captions would take too much space from the nodes.
@@ -449,7 +450,7 @@ impl ClientGrid {
         let width = column_count as f32 * side.max(caption_size.x);
         (width < area.width() * 0.45).then_some(Self {
             width,
-            client_half_side,
+            client_half_width,
             max_rows,
             column_count,
             caption_size,
@@ -470,18 +471,18 @@ impl ClientGrid {
         let apart = self.width / self.column_count as f32;
         let clients_per_column = clients.len().div_ceil(self.column_count).min(self.max_rows).max(1);
         let min_step =
-            2.0 * radius_with_status_rings(self.client_half_side) + GAP_BETWEEN_ACTORS + self.caption_size.y;
+            2.0 * radius_with_status_rings(self.client_half_width) + GAP_BETWEEN_ACTORS + self.caption_size.y;
         let step = (area.height() / clients_per_column as f32).within(min_step, 118.0);
         // Captions hang below the squares, so more space is needed below than above.
-        let above = radius_with_status_rings(self.client_half_side);
-        let below = radius_with_status_rings(self.client_half_side) + self.caption_size.y;
+        let above = radius_with_status_rings(self.client_half_width);
+        let below = radius_with_status_rings(self.client_half_width) + self.caption_size.y;
         let total_height = step * (clients_per_column as f32 - 1.0);
         let top =
             (centre_y - total_height / 2.0).within(area.top() + above, area.bottom() - below - total_height);
         for (&actor, place) in clients.iter().zip(0usize..) {
             let (column, row) = (place / clients_per_column, place % clients_per_column);
             let at = pos2(left + apart * (column as f32 + 0.5), top + step * row as f32);
-            positions.push(ActorPosition { actor, at, radius: self.client_half_side });
+            positions.push(ActorPosition { actor, at, radius: self.client_half_width });
         }
     }
 }
@@ -518,12 +519,12 @@ impl ColumnGrid {
     fn radius_for_cell(cell: Vec2) -> f32 {
         let across = radius_without_status_rings(cell.x / 2.0 - GAP_BETWEEN_ACTORS / 2.0);
         // Twice the outer radius, plus a crown of 0.7 times the radius.
-        let roomy = ((cell.y - CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_ACTORS) / 3.35).min(cell.x * 0.2);
+        let roomy = ((cell.y - NODE_CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_ACTORS) / 3.35).min(cell.x * 0.2);
         let close = radius_without_status_rings((cell.y - GAP_BETWEEN_ACTORS) / 2.0)
-            .min(MIN_RADIUS_FOR_CROWN_ABOVE - 0.1);
+            .min(MIN_RADIUS_FOR_RAISED_CROWN - 0.1);
         across
-            .min(if roomy >= MIN_RADIUS_FOR_CROWN_ABOVE { roomy } else { close })
-            .within(3.0, MAX_DISC_RADIUS * 0.8)
+            .min(if roomy >= MIN_RADIUS_FOR_RAISED_CROWN { roomy } else { close })
+            .within(3.0, MAX_NODE_RADIUS * 0.8)
     }
 
     fn fit_to_area(columns: &[(u16, &[ActorId])], area: Rect) -> Self {
@@ -547,7 +548,7 @@ impl ColumnGrid {
         let middle = self.area.center().y;
         let y = middle + step * (f32::from(row) - (row_count - 1.0) / 2.0);
         let radius = if actor.is_client() {
-            client_square_half_side(self.disc_radius).min(self.disc_radius)
+            client_square_half_width(self.disc_radius).min(self.disc_radius)
         } else {
             self.disc_radius
         };
@@ -593,7 +594,7 @@ impl NodeEllipse {
         Self { centre: middle, semi_axes }
     }
 
-    fn point_towards(&self, direction: Vec2, scale: f32) -> Pos2 {
+    fn point_in_direction(&self, direction: Vec2, scale: f32) -> Pos2 {
         self.centre + direction * self.semi_axes * scale
     }
 
@@ -621,14 +622,14 @@ impl NodeEllipse {
         let positions: Vec<ActorPosition> = (nodes.iter().zip(0u16..))
             .map(|(&actor, index)| ActorPosition {
                 actor,
-                at: self.point_towards(place(f32::from(index)), 1.0),
+                at: self.point_in_direction(place(f32::from(index)), 1.0),
                 radius,
             })
             .collect();
         let far = 2.0 * radius_with_status_rings(radius) + GAP_BETWEEN_ACTORS;
         let crown = vec2(
             leader_crown_width(radius) / 2.0,
-            radius_with_status_rings(radius) + leader_crown_clearance(radius),
+            radius_with_status_rings(radius) + height_reserved_for_crown(radius),
         );
         let apart = |a: &ActorPosition, b: &ActorPosition| {
             let (upper, lower) = if a.at.y < b.at.y { (a.at, b.at) } else { (b.at, a.at) };
@@ -666,7 +667,11 @@ impl NodeEllipse {
                 let index = f32::from(index) + if ring % 2 == 1 { 0.5 } else { 0.0 };
                 let arc_length = around * index / here.max(1) as f32;
                 let at = steps.partition_point(|step| step.0 < arc_length).min(steps.len() - 1);
-                positions.push(ActorPosition { actor, at: self.point_towards(steps[at].1, part), radius });
+                positions.push(ActorPosition {
+                    actor,
+                    at: self.point_in_direction(steps[at].1, part),
+                    radius,
+                });
             }
             rest = later;
         }
@@ -674,7 +679,7 @@ impl NodeEllipse {
     }
 
     /// Samples the ellipse clockwise from its leftmost point, for spacing nodes evenly along it. Each entry is the arc length so
-    /// far, and the unit vector that `point_towards` maps to that point of the ellipse.
+    /// far, and the unit vector that `point_in_direction` maps to that point of the ellipse.
     fn arc_length_table(&self) -> Vec<(f32, Vec2)> {
         const ARC_SAMPLE_COUNT: usize = 720;
         let mut arc_length = 0.0;

@@ -21,7 +21,7 @@ impl Default for Camera {
 /// The minimum and maximum zoom factor.
 const ZOOM_RANGE: [f32; 2] = [0.5, 8.0];
 /// Panning is limited so that at least this much of the scene stays on the canvas along each axis, in screen points.
-const MIN_VISIBLE_SCENE_EXTENT: f32 = 80.0;
+const MIN_VISIBLE_EXTENT_WHEN_PANNED: f32 = 80.0;
 
 impl Camera {
     /// The zoom factor, which is 1 by default.
@@ -66,8 +66,8 @@ impl Camera {
         let scene = canvas.size() * self.zoom;
         let keep = |pan: f32, scene: f32, canvas: f32| {
             pan.within(
-                MIN_VISIBLE_SCENE_EXTENT - scene,
-                (canvas - MIN_VISIBLE_SCENE_EXTENT).max(MIN_VISIBLE_SCENE_EXTENT - scene),
+                MIN_VISIBLE_EXTENT_WHEN_PANNED - scene,
+                (canvas - MIN_VISIBLE_EXTENT_WHEN_PANNED).max(MIN_VISIBLE_EXTENT_WHEN_PANNED - scene),
             )
         };
         self.pan_offset.x = keep(self.pan_offset.x, scene.x, canvas.width());

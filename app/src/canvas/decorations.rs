@@ -5,7 +5,7 @@ use sim::timeline_data::RoleCategory;
 use sim::view::{ActorStatus, ActorView};
 
 use super::actor_layout::{
-    ActorPosition, MIN_RADIUS_FOR_CROWN_ABOVE, leader_crown_width, radius_with_status_rings,
+    ActorPosition, MIN_RADIUS_FOR_RAISED_CROWN, leader_crown_width, radius_with_status_rings,
 };
 use crate::icons::Icon;
 use crate::within::Within;
@@ -21,7 +21,7 @@ pub fn has_leader_crown(actor: &ActorView) -> bool {
 pub fn crown_rect(position: &ActorPosition) -> Rect {
     let size = leader_crown_width(position.radius);
     let tall = 0.84 * size;
-    let bottom = if position.radius < MIN_RADIUS_FOR_CROWN_ABOVE {
+    let bottom = if position.radius < MIN_RADIUS_FOR_RAISED_CROWN {
         position.at.y - position.radius + tall / 2.0
     } else {
         position.at.y - radius_with_status_rings(position.radius)
@@ -33,7 +33,7 @@ pub fn crown_rect(position: &ActorPosition) -> Rect {
 }
 
 /// Returns the radius of an actor's fault badges, and the distance from the actor's centre to a badge's centre.
-fn badge_radius_and_offset(position: &ActorPosition) -> (f32, f32) {
+fn fault_badge_geometry(position: &ActorPosition) -> (f32, f32) {
     let half = (position.radius * 0.32).within(5.0, 11.0);
     // Badges keep clear of the text in a large disc or a square. On a small disc they stay close, because neighbours are near.
     let out = if position.actor.is_node() && position.radius < 21.0 { 0.5 } else { 0.8 };
@@ -42,7 +42,7 @@ fn badge_radius_and_offset(position: &ActorPosition) -> (f32, f32) {
 
 /// Returns the distance from an actor's centre to the outer edge of its fault badges, in points.
 pub(super) fn radius_with_badges(position: &ActorPosition) -> f32 {
-    let (half, orbit) = badge_radius_and_offset(position);
+    let (half, orbit) = fault_badge_geometry(position);
     half + orbit
 }
 
@@ -59,7 +59,7 @@ pub fn fault_badges(
         (skewed, Icon::Clock),
         (!actor.lies.is_empty(), Icon::Question),
     ];
-    let (at, radius, (half, orbit)) = (position.at, position.radius, badge_radius_and_offset(position));
+    let (at, radius, (half, orbit)) = (position.at, position.radius, fault_badge_geometry(position));
     let icons = faults.into_iter().filter(|(is_active, _)| *is_active).map(|(_, icon)| icon);
     icons.enumerate().map(move |(index, icon)| {
         let angle = 0.7 + 2.1 * half / radius.max(6.0) * index as f32;

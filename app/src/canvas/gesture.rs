@@ -35,17 +35,18 @@ pub enum DragGesture {
 }
 
 /// The spacing between the recorded points of a drawn line, in screen points.
-const DRAWN_LINE_POINT_SPACING: f32 = 5.0;
+const PARTITION_GESTURE_POINT_SPACING: f32 = 5.0;
 /// The maximum number of points in a drawn line.
-const MAX_DRAWN_LINE_POINTS: usize = 400;
+const MAX_PARTITION_GESTURE_POINTS: usize = 400;
 
 impl DragGesture {
     /// Extends the drag to the pointer position `pointer`.
     pub fn extend_to(&mut self, pointer: Pos2, layout: &ActorLayout, to_screen: TSTransform) {
         match self {
             DragGesture::Cut { line } => {
-                let far = line.len() < 2 || line[line.len() - 2].distance(pointer) > DRAWN_LINE_POINT_SPACING;
-                let full = line.len() >= MAX_DRAWN_LINE_POINTS;
+                let far = line.len() < 2
+                    || line[line.len() - 2].distance(pointer) > PARTITION_GESTURE_POINT_SPACING;
+                let full = line.len() >= MAX_PARTITION_GESTURE_POINTS;
                 match line.last_mut() {
                     Some(last) if !far || full => *last = pointer,
                     _ => line.push(pointer),
@@ -91,7 +92,7 @@ pub fn partition_commands_for_drawn_line(
     let back = to_screen.inverse();
     let line: Vec<Pos2> = line.iter().map(|at| back * *at).collect();
     if layout.actor_descriptions.has_declared_connections() {
-        return partition_commands_for_sparse_topology(&line, view, geometry, layout);
+        return partition_commands_for_declared_links(&line, view, geometry, layout);
     }
     let nodes = || view.links.iter().filter(|(_, b)| b.is_node());
     // A column layout draws only the links in use, and those are the ones that the user means.
@@ -123,7 +124,7 @@ pub fn partition_commands_for_drawn_line(
 /// Returns the partition commands for a drawn line in a lab that draws only its declared links. A line that separates the
 /// nodes blocks every link between its sides, drawn or not. Any other line blocks only the drawn or declared links that it
 /// crosses.
-fn partition_commands_for_sparse_topology(
+fn partition_commands_for_declared_links(
     line: &[Pos2],
     view: &ClusterView,
     geometry: &NetworkGeometry,
@@ -188,7 +189,7 @@ mod tests {
             drag.extend_to(pos2(step as f32 * 0.5, 0.0), &desk(), TSTransform::IDENTITY);
         }
         let DragGesture::Cut { line } = drag else { panic!("still a line") };
-        assert!(line.len() <= MAX_DRAWN_LINE_POINTS && line.last() == Some(&pos2(4999.5, 0.0)));
+        assert!(line.len() <= MAX_PARTITION_GESTURE_POINTS && line.last() == Some(&pos2(4999.5, 0.0)));
     }
 
     #[test]

@@ -27,11 +27,11 @@ use crate::theme::{self, TextSize, spacing};
 /// a message label.
 const MIN_TOUCH_TARGET_SIZE: f32 = spacing::TOUCH_CONTROL_HEIGHT;
 /// How close to a link a click must be to hit it, in points: `[mouse, touch]`.
-const LINK_HIT_DISTANCE_MOUSE_TOUCH: [f32; 2] = [7.0, 18.0];
+const LINK_HIT_DISTANCE_BY_DEVICE: [f32; 2] = [7.0, 18.0];
 /// How close to a message dot a click must be to hit it, in points: `[mouse, touch]`.
-const MESSAGE_HIT_RADIUS_MOUSE_TOUCH: [f32; 2] = [9.0, 20.0];
+const MESSAGE_HIT_RADIUS_BY_DEVICE: [f32; 2] = [9.0, 20.0];
 /// At most this many message dots, and this many links, are exposed to screen readers as separate widgets.
-const MAX_SCREEN_READER_ITEMS: usize = 60;
+const MAX_ACCESSIBLE_WIDGETS_PER_KIND: usize = 60;
 
 impl Canvas {
     pub(super) fn interact_with_links(
@@ -43,8 +43,11 @@ impl Canvas {
         painter: &mut CanvasPainter<'_>,
         actions: &mut Vec<UiAction>,
     ) {
-        for link in
-            geometry.links.iter().filter(|link| !link.pair.1.is_client()).take(MAX_SCREEN_READER_ITEMS)
+        for link in geometry
+            .links
+            .iter()
+            .filter(|link| !link.pair.1.is_client())
+            .take(MAX_ACCESSIBLE_WIDGETS_PER_KIND)
         {
             let (a, b) = link.pair;
             let middle = to_screen * link.route.point_at(0.5);
@@ -89,7 +92,7 @@ impl Canvas {
         pills: &[(Rect, usize)],
         actions: &mut Vec<UiAction>,
     ) {
-        let dots = geometry.couriers.iter().filter(|_| geometry.dots).take(MAX_SCREEN_READER_ITEMS);
+        let dots = geometry.couriers.iter().filter(|_| geometry.dots).take(MAX_ACCESSIBLE_WIDGETS_PER_KIND);
         let dots = dots.map(|courier| {
             (Rect::from_center_size(to_screen * courier.at, Vec2::splat(16.0)), courier.flight, false)
         });
@@ -111,7 +114,7 @@ impl Canvas {
             response.widget_info(|| {
                 let name = format!(
                     "Message {} {}→{} #{}",
-                    self.lab_names.title(NameKind::Message, flight.kind),
+                    self.lab_display_names.title(NameKind::Message, flight.kind),
                     flight.from,
                     flight.to,
                     flight.number
@@ -138,7 +141,7 @@ impl Canvas {
                 actions.push(UiAction::Select(Selection::Message(flight.id)));
             }
             if !inputs.plain {
-                response.on_hover_ui(|ui| show_message_tooltip(ui, flight, self.lab_names));
+                response.on_hover_ui(|ui| show_message_tooltip(ui, flight, self.lab_display_names));
             }
         }
     }
@@ -169,10 +172,10 @@ impl Canvas {
                     Role::Button,
                     true,
                     selected,
-                    nodes::accessible_name_for_lab(
+                    nodes::accessible_name_in_lab_terms(
                         actor,
                         inputs.version_word,
-                        self.lab_names,
+                        self.lab_display_names,
                         nodes::unstarted_node_label(inputs.view.moment.at),
                     ),
                 )
@@ -207,7 +210,7 @@ impl Canvas {
                 // The tooltip uses terms that newcomers have not learned yet.
                 if !inputs.plain {
                     response.on_hover_ui(|ui| {
-                        show_actor_tooltip(ui, actor, self.lab_names, &self.actor_descriptions)
+                        show_actor_tooltip(ui, actor, self.lab_display_names, &self.actor_descriptions)
                     });
                 }
             }
@@ -298,13 +301,13 @@ impl Canvas {
             .couriers
             .iter()
             .map(|courier| (at.distance(to_screen * courier.at), courier.flight))
-            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_RADIUS_MOUSE_TOUCH[finger])
+            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_RADIUS_BY_DEVICE[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let link = geometry
             .links
             .iter()
             .map(|link| (link.route.in_screen_space(to_screen).distance_to(at), link.pair))
-            .filter(|(far, _)| *far < LINK_HIT_DISTANCE_MOUSE_TOUCH[finger])
+            .filter(|(far, _)| *far < LINK_HIT_DISTANCE_BY_DEVICE[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let named = self.painted_elements.iter().find_map(|thing| match (thing.what, thing.outline) {
             (PaintedElementKind::Name(actor), ElementOutline::Box(rect)) if rect.contains(at) => Some(actor),
@@ -532,7 +535,7 @@ fn command_targets_actor(command: &Command, actor: ActorId) -> bool {
 }
 
 fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayNames, roster: &Roster) {
-    let name = capitalized(&roster.kind_name_and_id(actor.id));
+    let name = capitalized(&roster.kind_prefixed_id(actor.id));
     let headline = match actor.status {
         ActorStatus::Down => format!("{name} is down"),
         ActorStatus::NotStarted => format!("{name} has not been started"),
@@ -543,7 +546,7 @@ fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayN
         _ => format!("{name}: {}", actor.headline),
     };
     ui.label(theme::heading_text(headline));
-    let details = nodes::tooltip_details_for_lab(actor, names);
+    let details = nodes::actor_tooltip_in_lab_terms(actor, names);
     if !details.is_empty() {
         ui.label(theme::secondary_text(ui, details));
     }

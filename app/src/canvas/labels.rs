@@ -88,7 +88,7 @@ pub struct LabelCache {
     frame_number: u32,
     pixels_per_point: f32,
     font_atlas_fill_ratio: f32,
-    text_layout_count: u64,
+    cache_miss_count: u64,
 }
 
 impl LabelCache {
@@ -126,7 +126,7 @@ impl LabelCache {
             CachedGalley { galley: Arc::clone(&galley), last_used_frame: self.frame_number },
         );
         self.galley_count += 1;
-        self.text_layout_count += 1;
+        self.cache_miss_count += 1;
         galley
     }
 
@@ -151,8 +151,8 @@ impl LabelCache {
     }
 
     /// Returns how many times text has been laid out because it was not in the cache. Tests use this.
-    pub fn text_layout_count(&self) -> u64 {
-        self.text_layout_count
+    pub fn cache_miss_count(&self) -> u64 {
+        self.cache_miss_count
     }
 }
 
@@ -180,7 +180,7 @@ mod tests {
                 })
                 .drop_without_applying_deltas();
         }
-        assert_eq!(labels.text_layout_count(), 2);
+        assert_eq!(labels.cache_miss_count(), 2);
     }
 
     #[test]
@@ -200,7 +200,7 @@ mod tests {
                     .drop_without_applying_deltas();
             }
         }
-        assert_eq!(labels.text_layout_count(), 2);
+        assert_eq!(labels.cache_miss_count(), 2);
     }
 
     #[test]

@@ -101,10 +101,10 @@ pub fn menu_rows(
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
 ) -> Vec<MenuRow> {
-    menu_rows_for_lab(target, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
+    menu_rows_in_lab_terms(target, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
-fn menu_rows_for_lab(
+fn menu_rows_in_lab_terms(
     target: FaultMenuTarget,
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
@@ -125,7 +125,7 @@ fn menu_rows_for_lab(
 
 /// Returns the heading of the menu for `target`.
 pub fn menu_title(target: FaultMenuTarget, view: &ClusterView) -> String {
-    menu_title_for_lab(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
+    menu_title_in_lab_terms(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
 /// The heading for a message: "Vote request from n1 to n2".
@@ -133,7 +133,7 @@ pub(crate) fn message_title(names: DisplayNames, kind: &str, from: ActorId, to: 
     format!("{} from {from} to {to}", capitalized(&names.title(NameKind::Message, kind)))
 }
 
-fn menu_title_for_lab(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
+fn menu_title_in_lab_terms(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
     match target {
         FaultMenuTarget::Actor(actor) => actor.to_string(),
         FaultMenuTarget::Link(a, b) => format!("Link between {a} and {b}"),
@@ -219,7 +219,7 @@ fn actor_menu_rows(
     ));
     if actor.id.is_node() {
         rows.push(disk_fault_row(actor));
-        rows.extend(timer_and_byzantine_rows(actor, lab_entries, names));
+        rows.extend(lab_specific_fault_rows(actor, lab_entries, names));
     }
     rows
 }
@@ -239,7 +239,7 @@ fn disk_fault_row(actor: &ActorView) -> MenuRow {
     MenuRow::with_choices(Icon::Disk, "Disk", variants)
 }
 
-fn timer_and_byzantine_rows(
+fn lab_specific_fault_rows(
     actor: &ActorView,
     lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
@@ -377,11 +377,11 @@ pub fn show_fault_menu(
     lab_entries: LabMenuEntries<'_>,
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    show_fault_menu_for_lab(ui, menu, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, actions)
+    show_menu_in_lab_terms(ui, menu, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, actions)
 }
 
 /// Like [`show_fault_menu`], but takes the titles of messages, timers and Byzantine behaviours from the lab's `names`.
-pub(super) fn show_fault_menu_for_lab(
+pub(super) fn show_menu_in_lab_terms(
     ui: &mut Ui,
     menu: OpenFaultMenu,
     view: &ClusterView,
@@ -389,8 +389,8 @@ pub(super) fn show_fault_menu_for_lab(
     names: DisplayNames,
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    let rows = menu_rows_for_lab(menu.target, view, lab_entries, names);
-    let title = menu_title_for_lab(menu.target, view, names);
+    let rows = menu_rows_in_lab_terms(menu.target, view, lab_entries, names);
+    let title = menu_title_in_lab_terms(menu.target, view, names);
     if rows.is_empty() {
         return false;
     }
@@ -510,8 +510,12 @@ mod tests {
         const NAMES: &[sim::names::Name] = &[sim::names::Name::timer("stand", "election")];
         let (view, _) = sample::desk();
         let extras = LabMenuEntries { lies: &[], timers: &["stand"] };
-        let rows =
-            menu_rows_for_lab(FaultMenuTarget::Actor(sample::n(2)), &view, extras, DisplayNames::new(NAMES));
+        let rows = menu_rows_in_lab_terms(
+            FaultMenuTarget::Actor(sample::n(2)),
+            &view,
+            extras,
+            DisplayNames::new(NAMES),
+        );
         let choice = &rows.last().unwrap().choices[0];
         assert_eq!(
             (choice.words.as_str(), choice.command.to_string().as_str()),

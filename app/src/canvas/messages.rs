@@ -21,7 +21,7 @@ const MESSAGE_TAIL_LENGTH: f32 = 26.0;
 /// How far a dimmed message's colour is blended into the background, from 0 (unchanged) to 255 (invisible).
 const DIMMED_MESSAGE_FADE_AMOUNT: u16 = 170;
 /// With more messages in flight than this, each message's dot is drawn smaller and without the short line that trails behind it.
-const MAX_MESSAGES_DRAWN_WITH_TAILS: usize = 400;
+const MAX_MESSAGES_BEFORE_COMPACT_DOTS: usize = 400;
 
 impl CanvasPainter<'_> {
     fn scene_to_screen(&self, pos_in_scene: Pos2) -> Pos2 {
@@ -129,7 +129,11 @@ impl CanvasPainter<'_> {
                 continue;
             }
             // Heartbeats are too frequent to label, and other labels may not fit. Such messages are dots with a tooltip.
-            self.paint_message_dot(message, flight, geometry.couriers.len() > MAX_MESSAGES_DRAWN_WITH_TAILS);
+            self.paint_message_dot(
+                message,
+                flight,
+                geometry.couriers.len() > MAX_MESSAGES_BEFORE_COMPACT_DOTS,
+            );
             if !geometry.dots {
                 found.push((
                     primitives::centred_rect(self.scene_to_screen(message.at), 18.0, 18.0),

@@ -152,14 +152,14 @@ pub struct Canvas {
     previewed_command: Option<Command>,
     /// The outlines painted in the last frame.
     painted_elements: Vec<PaintedElement>,
-    lab_names: DisplayNames,
+    lab_display_names: DisplayNames,
     actor_descriptions: Roster,
 }
 
 impl Canvas {
     /// Sets the lab's table of display titles for roles, messages, timers and Byzantine behaviours.
     pub fn set_lab_names(&mut self, names: DisplayNames) {
-        self.lab_names = names;
+        self.lab_display_names = names;
     }
 
     /// Sets what kind of component each actor is, such as "broker", for its icon and name plate. With an empty roster, actors are
@@ -189,16 +189,16 @@ impl Canvas {
     }
 
     /// The framed regions of the sites and groups, as painted in the last frame.
-    pub fn framed_regions(&self) -> &[actor_layout::FramedActorRegion] {
+    pub fn actor_group_frames(&self) -> &[actor_layout::ActorGroupFrame] {
         &self.actor_layout.regions
     }
 
     /// Returns the actors whose name plate showed their component name as well as their ID, as in "broker n1", in the last frame.
-    pub fn actors_labelled_with_component_name(&self) -> Vec<ActorId> {
+    pub fn actors_labelled_with_kind(&self) -> Vec<ActorId> {
         self.actor_layout
             .name_plates
             .iter()
-            .filter(|plate| plate.contents.has_component_name)
+            .filter(|plate| plate.contents.shows_actor_kind)
             .map(|plate| plate.actor)
             .collect()
     }
@@ -232,7 +232,8 @@ impl Canvas {
         let painter = ui.painter_at(rect);
         self.update_layout(&inputs, rect, &painter);
         let to_screen = self.camera.scene_to_screen(rect);
-        let under = if inputs.lists { self.actor_layout.item_lists_as_link_obstacles() } else { Vec::new() };
+        let under =
+            if inputs.lists { self.actor_layout.stored_items_as_link_obstacles() } else { Vec::new() };
         let scene = NetworkGeometryInputs {
             under: &under,
             arrangement: &self.actor_layout,
@@ -300,7 +301,7 @@ impl Canvas {
             {
                 let is_faint =
                     veiled(actor.id) || matches!(actor.status, ActorStatus::Down | ActorStatus::NotStarted);
-                brush.paint_component_icon(
+                brush.paint_actor_kind_icon(
                     position,
                     self.actor_descriptions.kind_of(actor.id).icon,
                     is_faint,
@@ -312,12 +313,12 @@ impl Canvas {
         self.update_drag(ui, &inputs, &geometry, rect, to_screen, &mut brush, &mut actions);
         self.handle_isolate_shortcut(ui, &inputs, &mut actions);
         if let Some(open) = self.open_fault_menu
-            && !menu::show_fault_menu_for_lab(
+            && !menu::show_menu_in_lab_terms(
                 ui,
                 open,
                 inputs.view,
                 inputs.extras,
-                self.lab_names,
+                self.lab_display_names,
                 &mut actions,
             )
         {
@@ -398,12 +399,12 @@ impl Canvas {
             self.actor_layout = if !places.is_empty() {
                 let mut arranged = sites::arrange_by_site(&actors, &places, area, inputs.reserved);
                 arranged.columns = !inputs.columns.is_empty();
-                arranged.or_default_if_cramped(&actors, area, inputs.reserved)
+                arranged.or_ungrouped_if_cramped(&actors, area, inputs.reserved)
             } else if inputs.columns.is_empty() {
                 ActorLayout::new(&actors, area, inputs.reserved)
             } else {
                 let arranged = ActorLayout::in_columns(&actors, inputs.columns, area, inputs.reserved);
-                arranged.or_default_if_cramped(&actors, area, inputs.reserved)
+                arranged.or_ungrouped_if_cramped(&actors, area, inputs.reserved)
             };
             self.sites = places;
             if self.actor_descriptions != Roster::default()
@@ -459,7 +460,7 @@ impl Canvas {
         };
         let titled = with_plates
             .as_ref()
-            .map(|layout| tiers::roster_with_tier_groups(&self.actor_descriptions, columns, layout));
+            .map(|layout| tiers::roster_with_tier_titles(&self.actor_descriptions, columns, layout));
         if let Some(titled) = titled.as_ref().filter(|titled| **titled != self.actor_descriptions) {
             let with_titles = NamePlatePlanner::new(titled, actors, font, &mut measure);
             if let Some(layout) = tiers::arrange_in_tiers(&with_titles, columns, area) {
@@ -470,7 +471,7 @@ impl Canvas {
             Some(layout) => self.actor_layout = layout,
             None => _ = roster.add_and_score_plates(&mut self.actor_layout, area),
         }
-        roster.add_group_frames(&mut self.actor_layout, area);
+        roster.add_actor_group_frames(&mut self.actor_layout, area);
         (self.actor_layout.name_plate_font_size, self.actor_layout.actor_descriptions) =
             (font, self.actor_descriptions.clone());
     }

@@ -35,7 +35,7 @@ impl NamePlateSide {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NamePlateContents {
     /// Whether the plate shows the actor's component name before its ID, as in "broker n1".
-    pub has_component_name: bool,
+    pub shows_actor_kind: bool,
     /// Whether a caption fits under the name.
     pub has_caption: bool,
 }

@@ -7,7 +7,7 @@ use eframe::egui::{Rect, Vec2, vec2};
 use sim::ActorId;
 use sim::roster::Roster;
 
-use super::actor_layout::{ActorLayout, ActorPosition, FramedActorRegion, radius_with_status_rings};
+use super::actor_layout::{ActorGroupFrame, ActorLayout, ActorPosition, radius_with_status_rings};
 use super::decorations;
 use super::labels::LabelStyle;
 use super::name_plate::{NamePlate, NamePlateContents, NamePlateSide};
@@ -15,13 +15,13 @@ use super::overlap::ElementOutline;
 use crate::theme::{FontWeight, TextSize};
 
 /// The node radii to try when laying out actors with name plates, in points, largest first.
-pub(super) const CANDIDATE_DISC_RADII: [f32; 7] = [27.0, 23.0, 20.0, 16.5, 13.9, 12.5, 11.0];
+pub(super) const NODE_RADII_TO_TRY: [f32; 7] = [27.0, 23.0, 20.0, 16.5, 13.9, 12.5, 11.0];
 /// The space reserved for the caption under an actor's name, in points: its minimum width (x) and its height (y).
 pub(super) const CAPTION_SIZE: Vec2 = vec2(52.0, 14.0);
 /// The height of the title at the top of the frame around a group of actors, in points.
-pub(super) const GROUP_TITLE_HEIGHT: f32 = 19.0;
+pub(super) const ACTOR_GROUP_TITLE_HEIGHT: f32 = 19.0;
 /// The horizontal and vertical space between a group of actors and the frame around it, in points.
-pub(super) const GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
+pub(super) const ACTOR_GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
 /// Lays out the actors' name plates and group frames. It holds the actors, and the measured sizes of their names and group
 /// titles.
@@ -53,7 +53,7 @@ impl<'a> NamePlatePlanner<'a> {
             let style = LabelStyle::proportional_sized(font_size, FontWeight::Semibold);
             roster.short_and_full_name_sizes.push([
                 measure_text(style, &actor.to_string()),
-                measure_text(style, &actor_descriptions.kind_name_and_id(*actor)),
+                measure_text(style, &actor_descriptions.kind_prefixed_id(*actor)),
             ]);
         }
         for group in actor_descriptions.groups() {
@@ -69,9 +69,9 @@ impl<'a> NamePlatePlanner<'a> {
     pub fn plate_size(&self, actor: ActorId, contents: NamePlateContents) -> Vec2 {
         let index = self.sorted_actor_ids.iter().position(|other| *other == actor);
         let name = index.map_or(Vec2::ZERO, |index| {
-            self.short_and_full_name_sizes[index][usize::from(contents.has_component_name)]
+            self.short_and_full_name_sizes[index][usize::from(contents.shows_actor_kind)]
         });
-        let min_width = if contents.has_component_name { CAPTION_SIZE.x } else { 0.0 };
+        let min_width = if contents.shows_actor_kind { CAPTION_SIZE.x } else { 0.0 };
         if contents.has_caption { vec2(name.x.max(min_width), name.y + CAPTION_SIZE.y) } else { name }
     }
 
@@ -91,15 +91,15 @@ impl<'a> NamePlatePlanner<'a> {
     /// `None` if no disc size fits.
     pub fn place_nodes_on_ellipse(&self, area: Rect) -> Option<ActorLayout> {
         let framed = if self.actor_descriptions.groups().is_empty() { 0.0 } else { 1.0 };
-        let area = Rect::from_min_max(area.min + vec2(0.0, GROUP_TITLE_HEIGHT * framed), area.max)
-            .shrink2(GROUP_FRAME_PADDING * framed);
+        let area = Rect::from_min_max(area.min + vec2(0.0, ACTOR_GROUP_TITLE_HEIGHT * framed), area.max)
+            .shrink2(ACTOR_GROUP_FRAME_PADDING * framed);
         let widest =
             self.short_and_full_name_sizes.iter().map(|[_, name]| name.x).fold(CAPTION_SIZE.x, f32::max)
                 + 6.0;
         let mut best: Option<(f32, ActorLayout)> = None;
         // Large discs would leave little of a low canvas for the links.
         for radius in
-            CANDIDATE_DISC_RADII.into_iter().filter(|radius| *radius <= (area.height() / 9.0).max(14.0))
+            NODE_RADII_TO_TRY.into_iter().filter(|radius| *radius <= (area.height() / 9.0).max(14.0))
         {
             for (aside, below) in
                 [(widest, 34.0), (widest, 0.0), (widest / 4.0, 34.0), (0.0, 20.0), (0.0, 0.0)]
@@ -112,7 +112,7 @@ impl<'a> NamePlatePlanner<'a> {
                 else {
                     continue;
                 };
-                if !has_room_for_badges(&ring.spots) {
+                if !has_room_for_fault_badges(&ring.spots) {
                     continue;
                 }
                 let quality = self.add_and_score_plates(&mut ring, area);
@@ -131,9 +131,9 @@ impl<'a> NamePlatePlanner<'a> {
     /// plates) to 1 (every actor has a plate with its component name and a caption).
     pub fn add_and_score_plates(&self, layout: &mut ActorLayout, area: Rect) -> f32 {
         const PLATE_CONTENTS_WITH_PREFERENCE_SCORES: [(NamePlateContents, f32); 3] = [
-            (NamePlateContents { has_component_name: true, has_caption: true }, 1.0),
-            (NamePlateContents { has_component_name: true, has_caption: false }, 0.75),
-            (NamePlateContents { has_component_name: false, has_caption: false }, 0.25),
+            (NamePlateContents { shows_actor_kind: true, has_caption: true }, 1.0),
+            (NamePlateContents { shows_actor_kind: true, has_caption: false }, 0.75),
+            (NamePlateContents { shows_actor_kind: false, has_caption: false }, 0.25),
         ];
         let mut best = 0.0;
         // Large plates that are placed early can take the room of later ones, so smaller forms are tried for all too.
@@ -169,8 +169,9 @@ impl<'a> NamePlatePlanner<'a> {
         area: Rect,
     ) -> Option<NamePlate> {
         let site = layout.regions.iter().find(|region| region.rect.contains(position.at));
-        let area =
-            site.map_or(area, |site| site.rect.with_min_y(site.rect.top() + GROUP_TITLE_HEIGHT).shrink(1.0));
+        let area = site.map_or(area, |site| {
+            site.rect.with_min_y(site.rect.top() + ACTOR_GROUP_TITLE_HEIGHT).shrink(1.0)
+        });
         let mut best: Option<(usize, NamePlate)> = None;
         let (first, last) = if position.actor.is_client() {
             (NamePlateSide::Left, NamePlateSide::Below)
@@ -191,8 +192,8 @@ impl<'a> NamePlatePlanner<'a> {
             }
             let others = || layout.spots.iter().filter(|other| other.actor != position.actor);
             let covers = |other: &ActorPosition| {
-                outline_with_badges(other).overlap_depth_with_rect(rect) > 0.0
-                    || bounds_with_crown(other).expand2(vec2(-9.0, 0.0)).intersects(rect)
+                outline_with_fault_badges(other).overlap_depth_with_rect(rect) > 0.0
+                    || bounds_with_leader_crown(other).expand2(vec2(-9.0, 0.0)).intersects(rect)
             };
             if !area.expand(0.1).contains_rect(plate.rect)
                 || others().any(covers)
@@ -215,19 +216,19 @@ impl<'a> NamePlatePlanner<'a> {
 
     /// Adds a titled frame around each of the roster's actor groups to `layout.regions`. A frame is skipped if it would leave
     /// `area`, or touch another frame or an actor outside the group.
-    pub fn add_group_frames(&self, layout: &mut ActorLayout, area: Rect) {
+    pub fn add_actor_group_frames(&self, layout: &mut ActorLayout, area: Rect) {
         for (group, title) in self.actor_descriptions.groups().iter().zip(&self.group_title_widths) {
             let (mut frame, mut others) = (Rect::NOTHING, Vec::new());
             for position in &layout.spots {
                 let plate = layout.name_plate_of(position.actor).map_or(Rect::NOTHING, |plate| plate.rect);
                 if group.members.contains(&position.actor) {
-                    frame = frame.union(bounds_with_crown(position)).union(plate);
+                    frame = frame.union(bounds_with_leader_crown(position)).union(plate);
                 } else {
-                    others.extend([bounds_with_crown(position), plate]);
+                    others.extend([bounds_with_leader_crown(position), plate]);
                 }
             }
-            frame = frame.expand2(GROUP_FRAME_PADDING);
-            frame.min.y -= GROUP_TITLE_HEIGHT - GROUP_FRAME_PADDING.y;
+            frame = frame.expand2(ACTOR_GROUP_FRAME_PADDING);
+            frame.min.y -= ACTOR_GROUP_TITLE_HEIGHT - ACTOR_GROUP_FRAME_PADDING.y;
             others.extend(layout.regions.iter().map(|region| region.rect));
             let is_free = |frame: &Rect| {
                 frame.is_positive()
@@ -237,7 +238,7 @@ impl<'a> NamePlatePlanner<'a> {
             let lacking = (title - frame.width()).max(0.0) / 2.0;
             let widened = [1.0, 0.8, 0.5, 0.0].map(|share| frame.expand2(vec2(lacking * share, 0.0)));
             if let Some(rect) = widened.into_iter().find(is_free) {
-                layout.regions.push(FramedActorRegion { name: group.name.as_str().into(), rect });
+                layout.regions.push(ActorGroupFrame { name: group.name.as_str().into(), rect });
             }
         }
     }
@@ -255,7 +256,7 @@ pub(super) fn name_plate_offset(position: &ActorPosition, side: NamePlateSide) -
 }
 
 /// Returns the area that an actor can cover: its disc or square, its timer and selection rings and, for a node, any fault badges.
-fn outline_with_badges(position: &ActorPosition) -> ElementOutline {
+fn outline_with_fault_badges(position: &ActorPosition) -> ElementOutline {
     let far = radius_with_status_rings(position.radius);
     if position.actor.is_node() {
         ElementOutline::Disc(position.at, far.max(decorations::radius_with_badges(position) - 1.0))
@@ -265,7 +266,7 @@ fn outline_with_badges(position: &ActorPosition) -> ElementOutline {
 }
 
 /// Whether the nodes are far enough apart that a fault badge on one cannot touch another.
-pub(super) fn has_room_for_badges(positions: &[ActorPosition]) -> bool {
+pub(super) fn has_room_for_fault_badges(positions: &[ActorPosition]) -> bool {
     let nodes = || positions.iter().filter(|position| position.actor.is_node());
     nodes().all(|one| {
         let mut others = nodes().filter(|other| other.actor != one.actor);
@@ -277,7 +278,7 @@ pub(super) fn has_room_for_badges(positions: &[ActorPosition]) -> bool {
 }
 
 /// The box around an actor, its rings and the crown that it may get.
-pub(super) fn bounds_with_crown(position: &ActorPosition) -> Rect {
+pub(super) fn bounds_with_leader_crown(position: &ActorPosition) -> Rect {
     let body =
         Rect::from_center_size(position.at, Vec2::splat(2.0 * radius_with_status_rings(position.radius)));
     if position.actor.is_node() { body.union(decorations::crown_rect(position)) } else { body }

@@ -14,38 +14,38 @@ use sim::timeline_data::{MessageOutcome, RoleCategory};
 use sim::view::{ActiveFault, ActorStatus, InFlightMessageView};
 use sim::{ActorId, ClusterView, MessageId, Span, Time, TimelineData};
 
-use super::actor_layout::{ActorLayout, ActorPosition, FramedActorRegion};
+use super::actor_layout::{ActorGroupFrame, ActorLayout, ActorPosition};
 use super::link_path::LinkPath;
 use super::partition::{self, ActorPair};
 use crate::action::Selection;
 use crate::within::Within;
 
 /// With more messages in flight than this, they are drawn as dots instead of labelled pills.
-pub const MAX_MESSAGE_PILLS: usize = 12;
+pub const MAX_LABELLED_MESSAGES: usize = 12;
 /// With more actors than this, links are not routed around obstacles, except in a column layout.
-const MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE: usize = 30;
+const MAX_ACTORS_FOR_LINK_DETOURS: usize = 30;
 /// With at most this many actors, links give the actors that they curve around a wider margin. Column layouts always do.
-const MAX_ACTORS_FOR_WIDE_CURVES: usize = 4;
+const MAX_ACTORS_FOR_WIDE_DETOURS: usize = 4;
 /// With at most this many nodes, every link is drawn. Larger clusters show only the active links.
-const MAX_FULL_MESH_NODES: usize = 12;
+const MAX_NODES_SHOWING_ALL_LINKS: usize = 12;
 /// If more links than this are active, they are omitted and the messages alone show the traffic.
 const MAX_ACTIVE_LINKS_DRAWN: usize = 240;
 /// If a column layout has more links than this, most idle links are hidden. A link is then drawn while it carries a message and
-/// for `IDLE_LINK_VISIBLE_DURATION` afterwards.
-const MAX_ALWAYS_DRAWN_LINKS: usize = 28;
+/// for `IDLE_LINK_LINGER_DURATION` afterwards.
+const MAX_LINKS_BEFORE_HIDING_IDLE: usize = 28;
 /// How long a link stays visible after its last message, in virtual time, in a column layout that hides idle links.
-const IDLE_LINK_VISIBLE_DURATION: Span = Span::millis(60);
+const IDLE_LINK_LINGER_DURATION: Span = Span::millis(60);
 /// A lost message's cross fades within this much virtual time.
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
 /// A client stays visibly linked to the node that it most recently sent a message to for about this long, in virtual time.
-const CLIENT_LINK_DISPLAY_DURATION: Span = Span::millis(2_000);
+const CLIENT_LINK_LINGER_DURATION: Span = Span::millis(2_000);
 /// The maximum number of messages to examine when looking through the recent history for active links and lost messages. The
 /// newest are used.
 const MAX_RECENT_MESSAGES_SCANNED: usize = 4_000;
 /// One sender must send at least this many messages of one kind at the same instant for them to be drawn as a broadcast.
-const MIN_MESSAGES_PER_BROADCAST: usize = 3;
+const MIN_MESSAGES_DRAWN_AS_BROADCAST: usize = 3;
 /// The gap between an actor's outline and the end of a link, in points.
-const RIM_TO_LINK_GAP: f32 = 4.0;
+const ACTOR_TO_LINK_GAP: f32 = 4.0;
 
 /// An active network partition and the curves that mark its boundary.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -207,7 +207,7 @@ pub struct LostMessageMarker {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct NetworkGeometry {
     /// The frames of sites and groups, painted under everything else.
-    pub regions: Vec<FramedActorRegion>,
+    pub regions: Vec<ActorGroupFrame>,
     /// The visible links, with the selected ones last.
     pub links: Vec<DrawnLink>,
     /// The messages in flight.
@@ -266,7 +266,7 @@ impl NetworkGeometry {
         let messages = scene.messages_to_draw();
         let moving =
             messages.iter().filter(|message| !matches!(message.place, DeliveryState::Waiting(_))).count();
-        let dots = moving > MAX_MESSAGE_PILLS;
+        let dots = moving > MAX_LABELLED_MESSAGES;
         let fans = if dots { scene.group_broadcasts(&messages) } else { Vec::new() };
         let regions = scene.arrangement.regions.clone();
         Self {
@@ -297,7 +297,7 @@ impl NetworkGeometryInputs<'_> {
             ports[0].unwrap_or(point_on_actor_rim(a, heading)),
             ports[1].unwrap_or(point_on_actor_rim(b, -heading)),
         ];
-        if self.arrangement.spots.len() > MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE && !self.arrangement.columns {
+        if self.arrangement.spots.len() > MAX_ACTORS_FOR_LINK_DETOURS && !self.arrangement.columns {
             return Some(LinkPath::straight(ends));
         }
         let others = || {
@@ -305,7 +305,7 @@ impl NetworkGeometryInputs<'_> {
             all.filter(|position| position.actor != from && position.actor != to)
         };
         // An ellipse has few obstacles and many links, so its links curve as little as possible.
-        let wide = self.arrangement.columns || self.arrangement.spots.len() <= MAX_ACTORS_FOR_WIDE_CURVES;
+        let wide = self.arrangement.columns || self.arrangement.spots.len() <= MAX_ACTORS_FOR_WIDE_DETOURS;
         let clear = if wide { 12.0 } else { 3.0 };
         if from <= to {
             return Some(LinkPath::around_obstacles(ends, clear, others()));
@@ -366,19 +366,19 @@ impl NetworkGeometryInputs<'_> {
             };
             // If there are very many links, show only those in use, or none could be followed by eye.
             let mut used: SortedSet<ActorPair> = SortedSet::new();
-            if talking.len() > MAX_ALWAYS_DRAWN_LINKS {
+            if talking.len() > MAX_LINKS_BEFORE_HIDING_IDLE {
                 used.extend(
-                    self.recent_messages(IDLE_LINK_VISIBLE_DURATION)
+                    self.recent_messages(IDLE_LINK_LINGER_DURATION)
                         .map(|(_, arrow)| ordered_pair(arrow.from, arrow.to)),
                 );
             }
-            let many = talking.len() > MAX_ALWAYS_DRAWN_LINKS;
+            let many = talking.len() > MAX_LINKS_BEFORE_HIDING_IDLE;
             // If the clients' links are what makes them many, the links between nodes still show the architecture.
             let between_nodes = talking.iter().filter(|pair| pair.1.is_node()).count();
             let is_roomy = self.arrangement.name_plates.len() == self.arrangement.spots.len();
             let has_backbone = is_roomy
                 && cast.has_declared_connections()
-                && between_nodes <= MAX_ALWAYS_DRAWN_LINKS + MAX_FULL_MESH_NODES;
+                && between_nodes <= MAX_LINKS_BEFORE_HIDING_IDLE + MAX_NODES_SHOWING_ALL_LINKS;
             for pair in talking {
                 let is_shown = busy_links.contains_key(&pair)
                     || used.contains(&pair)
@@ -387,7 +387,7 @@ impl NetworkGeometryInputs<'_> {
                     add(pair);
                 }
             }
-        } else if nodes <= MAX_FULL_MESH_NODES {
+        } else if nodes <= MAX_NODES_SHOWING_ALL_LINKS {
             for &(a, b) in &self.view.links {
                 let pair = ordered_pair(a, b);
                 let is_shown = pair.1.is_node() || clients.contains_key(&pair) || self.is_link_selected(pair);
@@ -499,7 +499,7 @@ impl NetworkGeometryInputs<'_> {
             return links;
         }
         let mut newest: SortedMap<ActorId, ActorId> = SortedMap::new();
-        for (_, arrow) in self.recent_messages(CLIENT_LINK_DISPLAY_DURATION) {
+        for (_, arrow) in self.recent_messages(CLIENT_LINK_LINGER_DURATION) {
             if arrow.from.is_client() && arrow.sent <= self.now() {
                 newest.insert(arrow.from, arrow.to);
             }
@@ -602,7 +602,7 @@ impl NetworkGeometryInputs<'_> {
                 end += 1;
             }
             let from = sender.and_then(|(from, ..)| self.arrangement.position_of(from));
-            if let Some(from) = from.filter(|_| end - start >= MIN_MESSAGES_PER_BROADCAST) {
+            if let Some(from) = from.filter(|_| end - start >= MIN_MESSAGES_DRAWN_AS_BROADCAST) {
                 let sum =
                     messages[start..end].iter().fold(Vec2::ZERO, |sum, message| sum + (message.at - from.at));
                 let label = from.at + sum / (end - start) as f32;
@@ -663,11 +663,11 @@ fn flight_progress(flight: &InFlightMessageView, now: Time) -> f32 {
 /// The point just outside an actor's outline in the direction `heading`.
 fn point_on_actor_rim(position: &ActorPosition, heading: Vec2) -> Pos2 {
     if position.actor.is_node() {
-        return position.at + heading * (position.radius + RIM_TO_LINK_GAP);
+        return position.at + heading * (position.radius + ACTOR_TO_LINK_GAP);
     }
     // For a square, scale by the larger component to reach its side.
     let largest = heading.x.abs().max(heading.y.abs()).max(0.1);
-    position.at + heading * (position.radius + RIM_TO_LINK_GAP) / largest
+    position.at + heading * (position.radius + ACTOR_TO_LINK_GAP) / largest
 }
 
 fn ordered_pair(a: ActorId, b: ActorId) -> ActorPair {
@@ -675,11 +675,11 @@ fn ordered_pair(a: ActorId, b: ActorId) -> ActorPair {
 }
 
 /// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, broadcast and lost message.
-pub struct GeometryDebugDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
+pub struct NetworkGeometryDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
 
-impl fmt::Display for GeometryDebugDump<'_> {
+impl fmt::Display for NetworkGeometryDump<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let GeometryDebugDump(scene, geometry) = self;
+        let NetworkGeometryDump(scene, geometry) = self;
         for link in &geometry.links {
             let (a, b) = link.pair;
             write!(f, "link {a}-{b}")?;

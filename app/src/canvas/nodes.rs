@@ -13,12 +13,12 @@ use eframe::egui::{
 use sim::kit::{pluralize, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
 use sim::roster::ActorIcon;
-use sim::timeline_data::{Role, RoleCategory, TimelineState};
+use sim::timeline_data::{Role, RoleCategory, TimelineActorState};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, MessageId, Span, TimelineData};
 
 use super::actor_layout::{
-    ActorPosition, FramedActorRegion, MIN_RADIUS_FOR_CROWN_ABOVE, radius_with_status_rings,
+    ActorGroupFrame, ActorPosition, MIN_RADIUS_FOR_RAISED_CROWN, radius_with_status_rings,
 };
 use super::decorations::{crown_rect, fault_badges, has_leader_crown};
 use super::labels::LabelCache;
@@ -151,9 +151,9 @@ impl<'a> CanvasPainter<'a> {
         let colour = self.palette.role_colour(primitives::theme_role_for_category(rank));
         let fill = self.palette.role_fill_colour(primitives::theme_role_for_category(rank));
         let thick = if radius >= 30.0 {
-            spacing::LARGE_RING_STROKE_WIDTH
+            spacing::LARGE_ROLE_RING_STROKE_WIDTH
         } else {
-            spacing::HIGHLIGHT_RING_STROKE_WIDTH.max(radius * 0.12).min(spacing::LARGE_RING_STROKE_WIDTH)
+            spacing::HIGHLIGHT_RING_STROKE_WIDTH.max(radius * 0.12).min(spacing::LARGE_ROLE_RING_STROKE_WIDTH)
         };
         let thick = if radius < 14.0 { 2.0 } else { thick };
         match rank {
@@ -203,7 +203,7 @@ impl<'a> CanvasPainter<'a> {
     fn paint_crown(&mut self, position: &ActorPosition, is_stale: bool, has_selection_ring: bool) {
         let rect = crown_rect(position);
         // Move the crown down to the disc unless a selection ring is in between.
-        let down = if has_selection_ring || position.radius < MIN_RADIUS_FOR_CROWN_ABOVE {
+        let down = if has_selection_ring || position.radius < MIN_RADIUS_FOR_RAISED_CROWN {
             0.0
         } else {
             radius_with_status_rings(position.radius) - position.radius - 1.0
@@ -241,7 +241,7 @@ impl<'a> CanvasPainter<'a> {
     /// is true. Text that needs a backdrop gets the region's background colour if it lies inside one of `regions`.
     pub(super) fn paint_texts_in_regions(
         &mut self,
-        regions: &[FramedActorRegion],
+        regions: &[ActorGroupFrame],
         labels: &LabelCache,
         texts: &PlacedCanvasTexts,
         is_dimmed: &dyn Fn(ActorId) -> bool,
@@ -277,7 +277,7 @@ impl<'a> CanvasPainter<'a> {
 
     /// Paints the icon that shows what kind of component an actor is, such as a database, on top of the actor. Call
     /// [`CanvasPainter::flush_shapes`] first, or the actor's buffered shape would cover the icon.
-    pub(super) fn paint_component_icon(&self, position: &ActorPosition, symbol: ActorIcon, is_faint: bool) {
+    pub(super) fn paint_actor_kind_icon(&self, position: &ActorPosition, symbol: ActorIcon, is_faint: bool) {
         let ActorPosition { at, radius, actor } = self.position_on_screen(position);
         let colour = if is_faint { self.palette.faint } else { self.palette.text };
         let size = radius * if actor.is_client() { 1.35 } else { 1.15 };
@@ -330,8 +330,10 @@ impl<'a> CanvasPainter<'a> {
         }
         let part = age.0 as f32 / STATE_CHANGE_PULSE_DURATION.0 as f32;
         let colour = match band.state {
-            TimelineState::Role(role) => primitives::role_colour(self.palette, role.rank),
-            TimelineState::Up | TimelineState::Down | TimelineState::Paused => self.palette.down,
+            TimelineActorState::Role(role) => primitives::role_colour(self.palette, role.rank),
+            TimelineActorState::Up | TimelineActorState::Down | TimelineActorState::Paused => {
+                self.palette.down
+            }
         };
         let radius = position.radius * self.to_screen.scaling + 5.0 + 16.0 * part;
         let stroke = Stroke::new(3.0 * (1.0 - part) + 0.5, colour.gamma_multiply(0.8 * (1.0 - part)));
@@ -376,7 +378,7 @@ pub(crate) fn role_with_article(names: DisplayNames, role: Role) -> String {
 
 /// Returns an actor's accessible name, such as `Node n1, leader, term 1`.
 pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
-    accessible_name_for_lab(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
+    accessible_name_in_lab_terms(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
 
 /// Returns the status label for a node that has never been started. It is "not started" at time 0, when the node may be about to
@@ -387,7 +389,7 @@ pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
 
 /// Returns an actor's name for screen readers, like [`accessible_name`], but takes its role's title from the lab's `names`.
 /// `unstarted_label` is the status given for a node that has never been started.
-pub(super) fn accessible_name_for_lab(
+pub(super) fn accessible_name_in_lab_terms(
     actor: &ActorView,
     version_word: &str,
     names: DisplayNames,
@@ -424,13 +426,13 @@ pub(super) fn accessible_name_for_lab(
 }
 
 /// Returns the body of an actor's tooltip, with one line per detail, such as its disk fault, queue length or clock offset.
-pub fn tooltip_details(actor: &ActorView) -> String {
-    tooltip_details_for_lab(actor, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
+pub fn actor_tooltip_body(actor: &ActorView) -> String {
+    actor_tooltip_in_lab_terms(actor, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
-/// Returns the body of an actor's tooltip, like [`tooltip_details`], but takes the title of its Byzantine behaviour from the
+/// Returns the body of an actor's tooltip, like [`actor_tooltip_body`], but takes the title of its Byzantine behaviour from the
 /// lab's `names`.
-pub(super) fn tooltip_details_for_lab(actor: &ActorView, names: DisplayNames) -> String {
+pub(super) fn actor_tooltip_in_lab_terms(actor: &ActorView, names: DisplayNames) -> String {
     let mut text = String::new();
     let mut add = |line: &str| {
         if !text.is_empty() {

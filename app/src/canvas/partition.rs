@@ -17,7 +17,7 @@ use crate::within::Within;
 pub type ActorPair = (ActorId, ActorId);
 
 /// Returns where two segments intersect, as a fraction of the length of each.
-pub fn segment_intersection(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> {
+pub fn segment_intersection_fractions(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> {
     let (u, v, w) = (a[1] - a[0], b[1] - b[0], b[0] - a[0]);
     let cross = |p: Vec2, q: Vec2| p.x * q.y - p.y * q.x;
     let area = cross(u, v);
@@ -32,7 +32,7 @@ pub fn segment_intersection(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> {
 pub fn first_intersection(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> {
     polyline
         .windows(2)
-        .filter_map(|part| segment_intersection(segment, [part[0], part[1]]))
+        .filter_map(|part| segment_intersection_fractions(segment, [part[0], part[1]]))
         .map(|(along, _)| along)
         .min_by(f32::total_cmp)
 }
@@ -189,14 +189,14 @@ fn add_clients_to_groups(
 }
 
 /// The number of columns and rows in the grid on which a partition boundary is traced.
-const BOUNDARY_TRACING_GRID_SIZE: [usize; 2] = [56, 32];
+const BOUNDARY_GRID_CELL_COUNTS: [usize; 2] = [56, 32];
 /// How far a boundary extends beyond the last link that it crosses, in points.
 const BOUNDARY_LINE_OVERHANG: f32 = 24.0;
 /// Two pieces of a partition's boundary line are joined if the path between them is shorter than this, in points. On a large
-/// canvas, `MAX_JOIN_GAP_FRACTION` raises the limit.
-const MAX_BOUNDARY_GAP_TO_JOIN: f32 = 170.0;
+/// canvas, `JOIN_DISTANCE_TO_DIAGONAL_RATIO` raises the limit.
+const BOUNDARY_JOIN_DISTANCE: f32 = 170.0;
 /// Pieces of a boundary line are also joined if the path between them is shorter than this fraction of the cluster's diagonal.
-const MAX_JOIN_GAP_FRACTION: f32 = 0.45;
+const JOIN_DISTANCE_TO_DIAGONAL_RATIO: f32 = 0.45;
 /// The number of smoothing passes that remove the grid's corners from a line.
 const BOUNDARY_SMOOTHING_PASSES: usize = 40;
 
@@ -220,20 +220,20 @@ pub fn partition_boundary_curves(
         side.iter().map(|(middle, radius)| middle.distance(at) - radius).fold(f32::MAX, f32::min)
     };
     let step =
-        area.size() / Vec2::new(BOUNDARY_TRACING_GRID_SIZE[0] as f32, BOUNDARY_TRACING_GRID_SIZE[1] as f32);
+        area.size() / Vec2::new(BOUNDARY_GRID_CELL_COUNTS[0] as f32, BOUNDARY_GRID_CELL_COUNTS[1] as f32);
     let place = |column: usize, row: usize| area.min + step * Vec2::new(column as f32, row as f32);
-    let mut field = vec![0.0f32; (BOUNDARY_TRACING_GRID_SIZE[0] + 1) * (BOUNDARY_TRACING_GRID_SIZE[1] + 1)];
-    for row in 0..=BOUNDARY_TRACING_GRID_SIZE[1] {
-        for column in 0..=BOUNDARY_TRACING_GRID_SIZE[0] {
+    let mut field = vec![0.0f32; (BOUNDARY_GRID_CELL_COUNTS[0] + 1) * (BOUNDARY_GRID_CELL_COUNTS[1] + 1)];
+    for row in 0..=BOUNDARY_GRID_CELL_COUNTS[1] {
+        for column in 0..=BOUNDARY_GRID_CELL_COUNTS[0] {
             let at = place(column, row);
-            field[row * (BOUNDARY_TRACING_GRID_SIZE[0] + 1) + column] =
+            field[row * (BOUNDARY_GRID_CELL_COUNTS[0] + 1) + column] =
                 near(first_side, at) - near(second_side, at);
         }
     }
-    let value = |column: usize, row: usize| field[row * (BOUNDARY_TRACING_GRID_SIZE[0] + 1) + column];
+    let value = |column: usize, row: usize| field[row * (BOUNDARY_GRID_CELL_COUNTS[0] + 1) + column];
     let mut segments: Vec<[Pos2; 2]> = Vec::new();
-    for row in 0..BOUNDARY_TRACING_GRID_SIZE[1] {
-        for column in 0..BOUNDARY_TRACING_GRID_SIZE[0] {
+    for row in 0..BOUNDARY_GRID_CELL_COUNTS[1] {
+        for column in 0..BOUNDARY_GRID_CELL_COUNTS[0] {
             let corners = [(column, row), (column + 1, row), (column + 1, row + 1), (column, row + 1)];
             let mut ends = Vec::with_capacity(4);
             for side in 0..4 {
@@ -249,14 +249,14 @@ pub fn partition_boundary_curves(
     let near = |at: &Pos2| {
         crossing_links.iter().any(|&link| distance_to_segment(*at, link) < BOUNDARY_LINE_OVERHANG)
     };
-    let join = MAX_BOUNDARY_GAP_TO_JOIN.max(MAX_JOIN_GAP_FRACTION * area.size().length());
+    let join = BOUNDARY_JOIN_DISTANCE.max(JOIN_DISTANCE_TO_DIAGONAL_RATIO * area.size().length());
     let near_runs =
-        join_segments(segments).into_iter().flat_map(|chain| polyline_sections_matching(&chain, near, join));
+        join_segments(segments).into_iter().flat_map(|chain| filter_polyline_sections(&chain, near, join));
     near_runs.filter(|line| line.len() > 2).map(|line| smooth_polyline(&line)).collect()
 }
 
 /// Splits `line` into the runs of points that satisfy `should_keep`, merging runs that are less than `max_gap` apart along the line.
-fn polyline_sections_matching(
+fn filter_polyline_sections(
     line: &[Pos2],
     should_keep: impl Fn(&Pos2) -> bool,
     max_gap: f32,
@@ -426,9 +426,9 @@ mod tests {
     #[test]
     fn segments_cross_or_do_not() {
         let flat = [pos2(0.0, 0.0), pos2(10.0, 0.0)];
-        assert_eq!(segment_intersection(flat, [pos2(4.0, -1.0), pos2(4.0, 1.0)]), Some((0.4, 0.5)));
-        assert_eq!(segment_intersection(flat, [pos2(4.0, 1.0), pos2(4.0, 2.0)]), None);
-        assert_eq!(segment_intersection(flat, flat), None);
+        assert_eq!(segment_intersection_fractions(flat, [pos2(4.0, -1.0), pos2(4.0, 1.0)]), Some((0.4, 0.5)));
+        assert_eq!(segment_intersection_fractions(flat, [pos2(4.0, 1.0), pos2(4.0, 2.0)]), None);
+        assert_eq!(segment_intersection_fractions(flat, flat), None);
         assert_eq!(distance_to_segment(pos2(-3.0, 4.0), flat), 5.0);
     }
 

@@ -7,7 +7,7 @@ use sim::command::ActorSelector;
 use sim::view::{ActorView, SiteView};
 use sim::{ActorId, ClusterView};
 
-use super::actor_layout::{ActorLayout, ActorPosition, FramedActorRegion};
+use super::actor_layout::{ActorGroupFrame, ActorLayout, ActorPosition};
 use super::nodes::CanvasPainter;
 use crate::theme::spacing;
 
@@ -98,7 +98,7 @@ pub fn arrange_by_site(
             let x = if mirrored { rect.width() - position.at.x } else { position.at.x };
             whole.spots.push(ActorPosition { at: rect.min + Vec2::new(x, position.at.y), ..position });
         }
-        whole.regions.extend(label.map(|label| FramedActorRegion { name: Arc::clone(label), rect }));
+        whole.regions.extend(label.map(|label| ActorGroupFrame { name: Arc::clone(label), rect }));
         from = to;
     }
     whole.spots.sort_by_key(|position| position.actor);
@@ -113,7 +113,7 @@ pub fn arrange_by_site(
 }
 
 /// Paints the regions' backgrounds, under everything else. Their titles are painted with the other text.
-pub fn paint_region_backgrounds(painter: &mut CanvasPainter<'_>, regions: &[FramedActorRegion]) {
+pub fn paint_region_backgrounds(painter: &mut CanvasPainter<'_>, regions: &[ActorGroupFrame]) {
     for region in regions {
         let (from, to) = (painter.to_screen * region.rect.min, painter.to_screen * region.rect.max);
         let (rect, round) = (Rect::from_min_max(from, to), CornerRadius::same(10));

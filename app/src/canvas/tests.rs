@@ -7,7 +7,7 @@ use sim::roster::{ActorIcon, Roster, node_ids};
 use sim::{ClusterView, Time, TimelineData};
 
 use super::network_geometry::{
-    FirstMessageTimeByLink, GeometryDebugDump, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary,
+    FirstMessageTimeByLink, NetworkGeometry, NetworkGeometryDump, NetworkGeometryInputs, PartitionBoundary,
 };
 use super::overlap::{ElementOutline, PaintedElementKind};
 use super::sample::{self, c, n};
@@ -33,7 +33,7 @@ fn describe(view: &ClusterView, story: &TimelineData, selection: &Selection) -> 
         frontiers: &frontiers,
         talked: &talked.since,
     };
-    GeometryDebugDump(&scene, &NetworkGeometry::new(&scene)).to_string()
+    NetworkGeometryDump(&scene, &NetworkGeometry::new(&scene)).to_string()
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn columns_link_only_actors_that_communicate() {
             frontiers: &[],
             talked: &talked.since,
         };
-        GeometryDebugDump(&scene, &NetworkGeometry::new(&scene)).to_string()
+        NetworkGeometryDump(&scene, &NetworkGeometry::new(&scene)).to_string()
     };
     let text = describe(&view, &talked);
     assert!(text.contains("link n1-c1\n") && text.contains("link n1-n2\n"), "{text}");
@@ -416,9 +416,9 @@ fn a_paused_canvas_does_not_repaint() {
     let mut h = window(sample::broken_desk());
     // `run` fails if anything keeps requesting a repaint.
     h.run();
-    let before = h.state().canvas.label_cache.text_layout_count();
+    let before = h.state().canvas.label_cache.cache_miss_count();
     h.run_steps(3);
-    assert_eq!(h.state().canvas.label_cache.text_layout_count(), before, "no label is laid out twice");
+    assert_eq!(h.state().canvas.label_cache.cache_miss_count(), before, "no label is laid out twice");
 }
 
 #[test]

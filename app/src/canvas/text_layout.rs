@@ -14,7 +14,7 @@ use sim::view::{ActorStatus, ActorView, InFlightMessageView};
 use sim::{ActorId, MessageId};
 
 use super::actor_layout::{
-    ActorLayout, ActorPosition, FramedActorRegion, MIN_DISC_RADIUS_FOR_NAME, radius_with_status_rings,
+    ActorGroupFrame, ActorLayout, ActorPosition, MIN_RADIUS_TO_FIT_NAME, radius_with_status_rings,
 };
 use super::decorations;
 use super::labels::{LabelCache, LabelStyle};
@@ -32,7 +32,7 @@ use crate::within::Within;
 /// relative to this.
 const NOMINAL_DISC_RADIUS: f32 = 28.0;
 /// The smallest radius, in points, at which a node's disc can hold a caption under its name.
-const MIN_RADIUS_FOR_TWO_LINES: f32 = 21.0;
+const MIN_RADIUS_FOR_INNER_CAPTION: f32 = 21.0;
 /// The maximum length of a node name that is drawn inside the node's disc, in characters. Longer names go beside it.
 const MAX_NAME_CHARS_IN_DISC: usize = 4;
 /// When the canvas has more actors than this, a node name that does not fit inside its disc is shown only for leaders and
@@ -294,7 +294,7 @@ impl TextPlacer<'_> {
             }
             let _ = self.write_name_to_buffer(position.actor);
             let outside = self.text_buffer.len() > MAX_NAME_CHARS_IN_DISC
-                || position.radius < MIN_DISC_RADIUS_FOR_NAME - 0.5;
+                || position.radius < MIN_RADIUS_TO_FIT_NAME - 0.5;
             if outside && many && !is_prominent {
                 continue;
             }
@@ -309,7 +309,7 @@ impl TextPlacer<'_> {
                     PaintedElementKind::Name(position.actor),
                     PlacedText { of, rect, galley, ink: emphasis, ground: false },
                 );
-            } else if let Some((rect, _)) = self.free_rect_beside(&position, galley.size()) {
+            } else if let Some((rect, _)) = self.find_space_beside_actor(&position, galley.size()) {
                 self.add_text(
                     PaintedElementKind::Name(position.actor),
                     PlacedText { of, rect, galley, ink: emphasis, ground: true },
@@ -325,7 +325,7 @@ impl TextPlacer<'_> {
         let has_caption = plate.contents.has_caption
             && (position.actor.is_client() || !self.status_caption(actor).is_empty());
         self.text_buffer.clear();
-        if plate.contents.has_component_name {
+        if plate.contents.shows_actor_kind {
             self.text_buffer.extend([scene.arrangement.actor_descriptions.kind_of(position.actor).name, " "]);
         }
         let _ = write!(self.text_buffer, "{}", position.actor);
@@ -353,7 +353,7 @@ impl TextPlacer<'_> {
 
     /// Returns the rectangle and alignment for a text of this size under the last line of an actor's name plate, or `None` if
     /// that space is taken.
-    fn free_rect_below_plate(&self, plate: &NamePlate, size: Vec2) -> Option<(Rect, Align)> {
+    fn find_space_below_plate(&self, plate: &NamePlate, size: Vec2) -> Option<(Rect, Align)> {
         let align = plate.side.plate_anchor().x();
         let above = self.placed_texts.texts.iter().rfind(|text| text.of == Some(plate.actor))?.rect;
         let room = self.inputs.room;
@@ -361,7 +361,7 @@ impl TextPlacer<'_> {
         let rect =
             Rect::from_min_size(pos2(left.within(room.left(), room.right() - size.x), above.bottom()), size);
         // A caption stays on its own side of a group's frame.
-        let crosses = |region: &FramedActorRegion| {
+        let crosses = |region: &ActorGroupFrame| {
             let frame = self.inputs.to_screen * region.rect;
             frame.intersects(rect) && !frame.contains(above.center())
         };
@@ -413,9 +413,9 @@ impl TextPlacer<'_> {
     }
 
     /// Finds a free rectangle of this size beside an actor, and the text alignment to use there.
-    fn free_rect_beside(&self, position: &ActorPosition, size: Vec2) -> Option<(Rect, Align)> {
+    fn find_space_beside_actor(&self, position: &ActorPosition, size: Vec2) -> Option<(Rect, Align)> {
         if let Some(plate) = self.name_plate_of(position.actor) {
-            return self.free_rect_below_plate(&plate, size);
+            return self.find_space_below_plate(&plate, size);
         }
         let far = radius_with_status_rings(position.radius) + MIN_TEXT_GAP + 0.5;
         let room = self.inputs.room;
@@ -446,7 +446,7 @@ impl TextPlacer<'_> {
             }
             if !actor.badge.is_empty() && !self.inputs.plain {
                 let galley = self.lay_out_text(LabelStyle::monospace(TextSize::Small), &actor.badge);
-                self.place_caption(position, galley);
+                self.place_caption_beside_actor(position, galley);
             }
         }
         for position in positions.iter().filter(|position| position.actor.is_node()) {
@@ -464,8 +464,8 @@ impl TextPlacer<'_> {
         }
     }
 
-    fn place_caption(&mut self, position: &ActorPosition, galley: Arc<Galley>) {
-        if let Some((rect, _)) = self.free_rect_beside(position, galley.size()) {
+    fn place_caption_beside_actor(&mut self, position: &ActorPosition, galley: Arc<Galley>) {
+        if let Some((rect, _)) = self.find_space_beside_actor(position, galley.size()) {
             let of = Some(position.actor);
             self.add_text(
                 PaintedElementKind::Caption(position.actor),
@@ -483,7 +483,7 @@ impl TextPlacer<'_> {
             self.lay_out_text(LabelStyle::proportional(TextSize::Label, FontWeight::Regular), recipient);
         let size = vec2(first.size().x.max(second.size().x), first.size().y + second.size().y);
         let of = Some(position.actor);
-        let both = if recipient.is_empty() { None } else { self.free_rect_beside(position, size) };
+        let both = if recipient.is_empty() { None } else { self.find_space_beside_actor(position, size) };
         if let Some((rect, align)) = both {
             self.placed_texts
                 .things
@@ -499,7 +499,7 @@ impl TextPlacer<'_> {
             return;
         }
         let mut one = first;
-        if self.free_rect_beside(position, one.size()).is_none()
+        if self.find_space_beside_actor(position, one.size()).is_none()
             && operation.chars().count() > TRUNCATED_CAPTION_CHARS
         {
             one = self.lay_out_text(
@@ -507,7 +507,7 @@ impl TextPlacer<'_> {
                 &truncate_with_ellipsis(operation, TRUNCATED_CAPTION_CHARS),
             );
         }
-        if let Some((rect, _)) = self.free_rect_beside(position, one.size()) {
+        if let Some((rect, _)) = self.find_space_beside_actor(position, one.size()) {
             let text = PlacedText { of, rect, galley: one, ink: TextEmphasis::Normal, ground: true };
             self.add_text(PaintedElementKind::Caption(position.actor), text);
         }
@@ -544,30 +544,31 @@ impl TextPlacer<'_> {
         let mut galley = self.lay_out_text(style, &text);
         if self.name_plate_of(position.actor).is_some() {
             if text.chars().count() > TRUNCATED_CAPTION_CHARS
-                && self.free_rect_beside(position, galley.size()).is_none()
+                && self.find_space_beside_actor(position, galley.size()).is_none()
             {
                 galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, TRUNCATED_CAPTION_CHARS));
             }
-            return self.place_caption(position, galley);
+            return self.place_caption_beside_actor(position, galley);
         }
         let is_selected = self.inputs.scene.selection.contains_actor(position.actor);
         let matters = !actor.badge.is_empty() || actor.status != ActorStatus::Up || is_selected;
-        if !self.try_place_caption_inside(position, &galley)
-            && (matters || position.radius >= MIN_RADIUS_FOR_TWO_LINES)
+        if !self.try_place_caption_in_disc(position, &galley)
+            && (matters || position.radius >= MIN_RADIUS_FOR_INNER_CAPTION)
         {
-            self.place_caption(position, galley);
+            self.place_caption_beside_actor(position, galley);
         }
     }
 
     /// Tries to place a caption inside the disc, under the name, which moves up slightly. Returns false if it does not fit.
-    fn try_place_caption_inside(&mut self, position: &ActorPosition, galley: &Arc<Galley>) -> bool {
+    fn try_place_caption_in_disc(&mut self, position: &ActorPosition, galley: &Arc<Galley>) -> bool {
         let (up, down) = (position.radius * 0.17, position.radius * 0.38);
         let corner = vec2(galley.size().x / 2.0, down + galley.size().y * 0.36);
         let name =
             self.placed_texts.texts.iter().position(|text| text.of == Some(position.actor) && !text.ground);
-        let (Some(name), true) =
-            (name, position.radius >= MIN_RADIUS_FOR_TWO_LINES && corner.length() <= position.radius + 1.0)
-        else {
+        let (Some(name), true) = (
+            name,
+            position.radius >= MIN_RADIUS_FOR_INNER_CAPTION && corner.length() <= position.radius + 1.0,
+        ) else {
             return false;
         };
         let rect = Rect::from_center_size(position.at + vec2(0.0, down), galley.size());
@@ -640,7 +641,7 @@ impl TextPlacer<'_> {
     }
 
     /// Whether a message concerns a client's request rather than the protocol's internal coordination.
-    fn concerns_client_request(&self, flight: &InFlightMessageView) -> bool {
+    fn is_client_request_traffic(&self, flight: &InFlightMessageView) -> bool {
         let operations = &self.inputs.scene.story.operations;
         let mut written = operations.iter().filter_map(|operation| operation.input.last());
         flight.from.is_client()
@@ -657,7 +658,7 @@ impl TextPlacer<'_> {
                 continue;
             }
             let Some(flight) = inputs.scene.view.flights.get(message.flight) else { continue };
-            if (flight.routine || inputs.plain && !self.concerns_client_request(flight)) && !must_show {
+            if (flight.routine || inputs.plain && !self.is_client_request_traffic(flight)) && !must_show {
                 continue;
             }
             let galley = self

@@ -8,10 +8,10 @@ use sim::ActorId;
 use sim::kit::plural;
 use sim::roster::Roster;
 
-use super::actor_layout::{ActorLayout, ActorPosition, client_half_side_with_icon};
+use super::actor_layout::{ActorLayout, ActorPosition, client_half_width_with_icon};
 use super::name_plate::{NamePlateContents, NamePlateSide};
 use super::name_plates::{
-    self, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT, NamePlatePlanner,
+    self, ACTOR_GROUP_FRAME_PADDING, ACTOR_GROUP_TITLE_HEIGHT, NODE_RADII_TO_TRY, NamePlatePlanner,
 };
 use crate::within::Within;
 
@@ -31,7 +31,7 @@ struct TierLayoutOptions {
     max_actors_per_stack: usize,
     /// Tiers with at least this many actors label them by ID only (`n1` rather than `broker n1`). Unless this is `usize::MAX`,
     /// tiers of clients do so whatever their size.
-    crowded_tier_threshold: usize,
+    id_only_min_tier_size: usize,
     /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
     ids_inside_discs: bool,
     /// Whether to put name plates below their actors, without captions, rather than beside them when there is no room for both a
@@ -73,10 +73,10 @@ pub(super) fn arrange_in_tiers(
     }
     let tallest = tiers.iter().map(Vec::len).max()?;
     let mut best: Option<(f32, Vec<VerticalActorStack>)> = None;
-    for (crowded_tier_threshold, ids_inside_discs) in
+    for (id_only_min_tier_size, ids_inside_discs) in
         [(usize::MAX, false), (99, false), (5, false), (5, true), (3, true), (2, true), (1, false), (1, true)]
     {
-        for disc_radius in CANDIDATE_DISC_RADII
+        for disc_radius in NODE_RADII_TO_TRY
             .into_iter()
             .filter(|disc_radius| *disc_radius <= (area.height() / 9.0).max(14.0))
         {
@@ -85,21 +85,21 @@ pub(super) fn arrange_in_tiers(
                     [(max_actors_per_stack, false), (max_actors_per_stack, true)]
                 })
             {
-                let Some(stacks) = split_into_stacks(
+                let Some(stacks) = split_tiers_into_stacks(
                     planner,
                     &tiers,
                     area,
                     TierLayoutOptions {
                         disc_radius,
                         max_actors_per_stack,
-                        crowded_tier_threshold,
+                        id_only_min_tier_size,
                         ids_inside_discs,
                         prefers_name_plates_below,
                     },
                 ) else {
                     continue;
                 };
-                let score = legibility_score(&stacks, disc_radius, area);
+                let score = layout_legibility_score(&stacks, disc_radius, area);
                 if gap_between_stacks(&stacks, area) >= STACK_GAP_RANGE[0]
                     && best.as_ref().is_none_or(|(best, _)| score > *best)
                 {
@@ -116,7 +116,7 @@ pub(super) fn arrange_in_tiers(
 
 /// Returns a copy of `roster` with a titled group, such as "storage servers", added for each tier whose nodes are all of
 /// one kind and whose name plates have no room to say which.
-pub(super) fn roster_with_tier_groups(
+pub(super) fn roster_with_tier_titles(
     roster: &Roster,
     columns: &[Vec<ActorId>],
     layout: &ActorLayout,
@@ -126,7 +126,7 @@ pub(super) fn roster_with_tier_groups(
         let part = roster.kind_of(column[0]);
         let is_unnamed = |actor: &ActorId| {
             roster.kind_of(*actor) == part
-                && layout.name_plate_of(*actor).is_none_or(|plate| !plate.contents.has_component_name)
+                && layout.name_plate_of(*actor).is_none_or(|plate| !plate.contents.shows_actor_kind)
                 && !roster.groups().iter().any(|group| group.members.contains(actor))
         };
         if column.iter().all(is_unnamed) {
@@ -138,7 +138,7 @@ pub(super) fn roster_with_tier_groups(
 
 /// Splits each tier of actors into vertical stacks, or returns `None` if a stack is too tall for `area`. A stack holds either
 /// whole groups of actors or part of a single group.
-fn split_into_stacks(
+fn split_tiers_into_stacks(
     planner: &NamePlatePlanner<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
     area: Rect,
@@ -162,12 +162,12 @@ fn split_into_stacks(
                 }
             }
         }
-        let crowded = if tier[0].0.is_client() && options.crowded_tier_threshold != usize::MAX {
+        let crowded = if tier[0].0.is_client() && options.id_only_min_tier_size != usize::MAX {
             1
         } else {
-            options.crowded_tier_threshold
+            options.id_only_min_tier_size
         };
-        let has_component_name = tier.len() < crowded;
+        let shows_actor_kind = tier.len() < crowded;
         let beside =
             (if index == 0 && slices.len() == 1 { NamePlateSide::Left } else { NamePlateSide::Right }, true);
         let (second, third) = if options.prefers_name_plates_below {
@@ -178,8 +178,8 @@ fn split_into_stacks(
         // All stacks of a tier look alike.
         let fitting =
             [(NamePlateSide::Below, true), second, third].into_iter().find_map(|(side, has_caption)| {
-                let plate = (has_component_name || !options.ids_inside_discs)
-                    .then_some((side, NamePlateContents { has_component_name, has_caption }));
+                let plate = (shows_actor_kind || !options.ids_inside_discs)
+                    .then_some((side, NamePlateContents { shows_actor_kind, has_caption }));
                 let stack = |slice: &Vec<ActorWithGroupIndex>| {
                     try_stack_actors_vertically(planner, index, slice, plate, options.disc_radius, area)
                 };
@@ -201,22 +201,22 @@ fn try_stack_actors_vertically(
 ) -> Option<VerticalActorStack> {
     let (mut positions, mut bounds) = (Vec::new(), Rect::ZERO);
     for (row, (actor, group)) in members.iter().enumerate() {
-        let radius = if actor.is_client() { client_half_side_with_icon(radius) } else { radius };
+        let radius = if actor.is_client() { client_half_width_with_icon(radius) } else { radius };
         let mut position = ActorPosition { actor: *actor, at: Pos2::ZERO, radius };
         let name = plate_style
             .map_or(Rect::NOTHING, |(side, form)| planner.name_plate_beside(&position, side, form).rect);
-        let mut cell = name_plates::bounds_with_crown(&position).union(name);
+        let mut cell = name_plates::bounds_with_leader_crown(&position).union(name);
         if let Some(index) = *group {
             let is_outside = |row: usize| members.get(row).is_none_or(|other| other.1 != *group);
-            cell.min.y -= if is_outside(row.wrapping_sub(1)) { GROUP_TITLE_HEIGHT } else { 0.0 };
-            cell.max.y += if is_outside(row + 1) { GROUP_FRAME_PADDING.y } else { 0.0 };
+            cell.min.y -= if is_outside(row.wrapping_sub(1)) { ACTOR_GROUP_TITLE_HEIGHT } else { 0.0 };
+            cell.max.y += if is_outside(row + 1) { ACTOR_GROUP_FRAME_PADDING.y } else { 0.0 };
             // The title of a group that spans several stacks needs no room of its own.
             let is_whole = planner.actor_descriptions.groups()[index].members.len() <= members.len();
             let title = planner.group_title_widths[index].min(area.width() / 3.3);
             let margin = if is_whole {
-                GROUP_FRAME_PADDING.x.max((title - cell.width()) / 2.0)
+                ACTOR_GROUP_FRAME_PADDING.x.max((title - cell.width()) / 2.0)
             } else {
-                GROUP_FRAME_PADDING.x / 3.0
+                ACTOR_GROUP_FRAME_PADDING.x / 3.0
             };
             (cell.min.x, cell.max.x) = (cell.min.x - margin, cell.max.x + margin);
         }
@@ -232,7 +232,7 @@ fn try_stack_actors_vertically(
     let gap = (spare / (count - 0.5)).min(ROW_GAP_RANGE[1]);
     positions.iter_mut().zip(0u8..).for_each(|(position, row)| position.at.y += gap * f32::from(row));
     bounds.max.y += gap * (count - 1.0);
-    name_plates::has_room_for_badges(&positions).then_some(VerticalActorStack {
+    name_plates::has_room_for_fault_badges(&positions).then_some(VerticalActorStack {
         tier_index,
         positions,
         plate_style,
@@ -248,7 +248,7 @@ fn gap_between_stacks(stacks: &[VerticalActorStack], area: Rect) -> f32 {
 
 /// Scores a candidate layout; higher is better. The score favours large discs, long links, captions, plates that leave the
 /// links free, and tiers that stay in one stack.
-fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f32 {
+fn layout_legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f32 {
     let cost = |stack: &VerticalActorStack| match stack.plate_style {
         Some((_, NamePlateContents { has_caption: false, .. })) => 14.0,
         Some((NamePlateSide::Right, _)) => 10.5,

@@ -39,7 +39,7 @@ pub(super) fn render_preview_png(link: &str) -> Option<Vec<u8>> {
 }
 
 /// Simulates a link's run and summarises it as a title and a description. Returns `None` if the link is invalid.
-pub(super) fn describe_link(link: &str) -> Option<LinkPreview> {
+pub(super) fn build_link_preview(link: &str) -> Option<LinkPreview> {
     let state = app_state_from_link(link)?;
     let lab = state.lab().about();
     let (title, description) = match state.visible_summary() {

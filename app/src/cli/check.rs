@@ -23,9 +23,9 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIO
 use args::CheckArgs;
 
 /// The maximum number of steps that the checker runs in one batch, before the time budget is checked again.
-const MAX_CHECKER_STEPS_PER_SLICE: u64 = 4_000;
+const MAX_CHECKER_STEPS_PER_BATCH: u64 = 4_000;
 /// If a batch of checker steps takes longer than this, the next batch is made smaller.
-const MAX_CHECK_SLICE_DURATION: Duration = Duration::from_millis(50);
+const MAX_CHECKER_BATCH_DURATION: Duration = Duration::from_millis(50);
 /// An estimate of the checker's speed, used to convert the time budget into a step budget for checkers that must divide it up in
 /// advance.
 const CHECKER_STEPS_PER_MILLISECOND: u64 = 20_000;
@@ -113,7 +113,7 @@ impl CheckOptions {
         };
         // A guarantee that applies to only one model implies that model.
         let model = model.or_else(|| guarantees.iter().find_map(|guarantee| required_data_model(*guarantee)));
-        let initial = args.initial.as_deref().map(parse_value);
+        let initial = args.initial.as_deref().map(parse_cli_history_value);
         let import_options = HistoryReadOptions { format, model, independent, nil_reads, initial };
         let steps = u64::try_from(time_budget.as_millis())
             .unwrap_or(u64::MAX)
@@ -145,7 +145,7 @@ fn required_data_model(guarantee: Guarantee) -> Option<DataModelName> {
 }
 
 /// Parses a value on the command line: a number, `nil` or a string.
-fn parse_value(text: &str) -> Value {
+fn parse_cli_history_value(text: &str) -> Value {
     match text.parse::<i64>() {
         Ok(number) => Value::Int(number),
         Err(_) if text == "nil" => Value::Nil,
@@ -163,9 +163,9 @@ fn check_history_file(
         !path.exists() && (text.contains('#') || ::run::pasted_link::extract_link(text).is_ok())
     });
     if let Some(link) = link {
-        run_spec::print_run_warning(link, out);
-        let run = run_spec::open_run(link)?.run;
-        let execution = super::run::simulate_and_check(&run, out);
+        run_spec::print_run_load_warning(link, out);
+        let run = run_spec::load_run(link)?.run;
+        let execution = super::run::simulate_with_guarantee_checks(&run, out);
         let history = ::run::history::export_history(execution.trace(), run.lab().model(&run.parameters));
         let promised = ::run::live_checker::checker_time_bounds(run.lab(), &run.parameters);
         let mut check_options = check_options.clone();
@@ -211,14 +211,14 @@ fn check_history(
     let mut checking = HistoryCheck::new(imported, &check_options.checker_options)
         .map_err(|error| CliError::Other(format!("{name}: {error}")))?;
     let interrupted = out.interrupt_flag();
-    let (mut last, mut steps) = (started.elapsed(), MAX_CHECKER_STEPS_PER_SLICE / 16);
+    let (mut last, mut steps) = (started.elapsed(), MAX_CHECKER_STEPS_PER_BATCH / 16);
     while !checking.advance(steps) {
         // Steps vary in cost, because some inspect a value with thousands of elements.
         let now = started.elapsed();
-        steps = if now - last > MAX_CHECK_SLICE_DURATION {
+        steps = if now - last > MAX_CHECKER_BATCH_DURATION {
             (steps / 8).max(1)
         } else {
-            (steps * 2).min(MAX_CHECKER_STEPS_PER_SLICE)
+            (steps * 2).min(MAX_CHECKER_STEPS_PER_BATCH)
         };
         last = now;
         if now > check_options.time_budget || interrupted.load(std::sync::atomic::Ordering::Relaxed) {
@@ -403,7 +403,7 @@ impl HistoryReport {
             required_guarantees: imported.asked.clone(),
             guarantee_results: claims
                 .into_iter()
-                .map(|claim| claim.renumbered_without_synthetic_operations(imported.made_up))
+                .map(|claim| claim.renumbered_to_match_file(imported.made_up))
                 .collect(),
             consistency_models: ConsistencyModelSummary::from_model_map(
                 &checking.consistency_model_statuses(),

@@ -13,17 +13,17 @@ use super::{CliError, EXIT_OK, EXIT_VIOLATION, truncate_for_error_message};
 use args::DebugArgs;
 
 /// How long a process may keep working after its last input, before its standard input is closed.
-const STDIN_CLOSE_DELAY: Duration = Duration::from_millis(500);
+const GRACE_PERIOD_AFTER_LAST_INPUT: Duration = Duration::from_millis(500);
 
 /// Runs `potholes debug` and returns its exit code.
 pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
-    let run = super::run_spec::run_from_spec(&args.what)?;
+    let run = super::run_spec::build_run_from_args(&args.what)?;
     if !run.has_external_program() {
         return Err(CliError::Other(
             "this run has no external program. Pass a run that was saved with --bin".to_owned(),
         ));
     }
-    let incarnations = external::replay_incarnations(&run.kernel_setup()).map_err(CliError::Other)?;
+    let incarnations = external::replay_incarnations(&run.simulator_setup()).map_err(CliError::Other)?;
     let inputs = select_node_incarnation(&incarnations, args, out)?.input_lines();
     match args.exec.split_first() {
         Some((program, arguments)) => feed_inputs_to_process(Command::new(program).args(arguments), &inputs),
@@ -64,7 +64,7 @@ fn feed_inputs_to_process(command: &mut Command, inputs: &[(Time, &str)]) -> Res
             stdin.write_all(format!("{line}\n").as_bytes()).is_ok()
         });
         if is_reading {
-            std::thread::sleep(STDIN_CLOSE_DELAY);
+            std::thread::sleep(GRACE_PERIOD_AFTER_LAST_INPUT);
         }
     }
     Ok(if child.wait().map_err(to_error)?.success() { EXIT_OK } else { EXIT_VIOLATION })

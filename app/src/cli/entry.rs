@@ -41,13 +41,13 @@ pub fn main_with_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> E
 
 fn register_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> Result<(), Box<dyn Error>> {
     catalog::register_labs(labs)?;
-    labs.iter().try_for_each(|lab| check_guarantee_ids(*lab))?;
+    labs.iter().try_for_each(|lab| ensure_guarantees_are_checkable(*lab))?;
     labs.iter().for_each(|lab| ::run::mark_lab_as_third_party(*lab));
     Ok(::lessons::register_lessons(lessons)?)
 }
 
 /// Fails if the lab, with its default settings, claims a guarantee that no checker or invariant could ever give a verdict on.
-fn check_guarantee_ids(lab: &dyn Lab) -> Result<(), String> {
+fn ensure_guarantees_are_checkable(lab: &dyn Lab) -> Result<(), String> {
     let is_checked = |id: &str| {
         id.parse::<Guarantee>().is_ok() || lab.invariants().iter().any(|invariant| invariant.name == id)
     };
@@ -65,7 +65,7 @@ mod tests {
     #[test]
     fn every_built_in_lab_claims_only_guarantees_that_are_checked() {
         for lab in catalog::LABS {
-            assert_eq!(super::check_guarantee_ids(*lab), Ok(()));
+            assert_eq!(super::ensure_guarantees_are_checkable(*lab), Ok(()));
         }
     }
 }

@@ -17,11 +17,14 @@ use args::ProgramOptions;
 use launcher::SupervisedLauncher;
 
 /// How long, in virtual time, a trial run of an external program lasts when finding out whether the program uses its disk.
-const DISK_USE_PROBE_DURATION: Time = Time::millis(2_000);
+const DISK_ACCESS_TRIAL_DURATION: Time = Time::millis(2_000);
 
 /// Makes the run's nodes execute the external program named by `--bin`, if there is one. If the run already had an external
 /// program, its node numbering and topology are kept unless the options override them.
-pub(super) fn attach_program(program_options: &ProgramOptions, run: &mut Run) -> Result<(), CliError> {
+pub(super) fn attach_external_program(
+    program_options: &ProgramOptions,
+    run: &mut Run,
+) -> Result<(), CliError> {
     let Some(program) = &program_options.bin else { return Ok(()) };
     if run.lab_id() != "yours" {
         return Err(CliError::Other(format!(
@@ -29,8 +32,9 @@ pub(super) fn attach_program(program_options: &ProgramOptions, run: &mut Run) ->
             run.lab_id()
         )));
     }
-    let launcher = SupervisedLauncher::new(resolve_program(program), &program_options.arguments)
-        .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
+    let launcher =
+        SupervisedLauncher::new(absolute_program_path_if_file(program), &program_options.arguments)
+            .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
     let program = program.to_string_lossy().into_owned();
     let mut description = run.parameters.code().and_then(ProgramDescription::from_source).unwrap_or_default();
     description.topology = program_options.topology.unwrap_or(description.topology);
@@ -48,17 +52,17 @@ pub(super) fn attach_program(program_options: &ProgramOptions, run: &mut Run) ->
 
 /// Returns the absolute path of `program` if it names a file, so that a run does not depend on how the path was spelled.
 /// Otherwise returns it unchanged, to be looked up in `PATH`.
-fn resolve_program(program: &Path) -> PathBuf {
+fn absolute_program_path_if_file(program: &Path) -> PathBuf {
     std::path::absolute(program).ok().filter(|path| path.is_file()).unwrap_or_else(|| program.to_owned())
 }
 
 /// Sets the run's `fault_model` to the faults that its external program can be expected to tolerate. That excludes duplicated
 /// messages, which Maelstrom never produces. It also excludes crashes, unless a trial run shows that the program uses its disk.
-pub(super) fn select_fault_model(run: &mut Run) -> Result<(), CliError> {
+pub(super) fn infer_program_fault_model(run: &mut Run) -> Result<(), CliError> {
     let mut probe = Run::new(run.lab());
-    (probe.parameters, probe.end) = (run.parameters.clone(), DISK_USE_PROBE_DURATION);
+    (probe.parameters, probe.end) = (run.parameters.clone(), DISK_ACCESS_TRIAL_DURATION);
     probe.parameters.assign("nodes=1").map_err(CliError::from_display)?;
-    let incarnations = external::replay_incarnations(&probe.kernel_setup()).map_err(CliError::Other)?;
+    let incarnations = external::replay_incarnations(&probe.simulator_setup()).map_err(CliError::Other)?;
     let uses_disk = incarnations.iter().any(external::ProcessIncarnation::uses_disk);
     let model = if uses_disk { "no-duplicates" } else { "no-crashes-or-duplicates" };
     run.parameters.set("fault_model", model).map_err(CliError::from_display)
@@ -81,7 +85,7 @@ pub(super) fn ensure_program_available(run: &Run) -> Result<(), CliError> {
 }
 
 /// Returns how many simulations to run in parallel: `wanted`, capped if the nodes execute an external program.
-pub(super) fn parallel_run_count(run: &Run, wanted: usize) -> usize {
+pub(super) fn allowed_parallel_runs(run: &Run, wanted: usize) -> usize {
     if run.has_external_program() { wanted.min(external::MAX_PARALLEL_RUNS) } else { wanted }
 }
 
@@ -89,14 +93,18 @@ pub(super) fn parallel_run_count(run: &Run, wanted: usize) -> usize {
 /// of the first output that differs, or `None` if no difference is found.
 pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option<String> {
     let program = external_program_source(run)?;
-    let mut incarnations = external::replay_incarnations(&run.kernel_setup()).ok()?;
+    let mut incarnations = external::replay_incarnations(&run.simulator_setup()).ok()?;
     incarnations.truncate(max_processes);
     external::find_nondeterminism(program, &incarnations).map(|sentence| escape_control_chars(&sentence))
 }
 
 /// Warns if the run's external program is not deterministic. Returns `exit_code`, except that a warning turns success into
 /// [`EXIT_INCONCLUSIVE`]. Every process of a failing run is checked, but only the first of a passing run, as a spot check.
-pub(super) fn warn_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Console<'_, '_>) -> u8 {
+pub(super) fn downgrade_success_if_nondeterministic(
+    run: &Run,
+    exit_code: u8,
+    out: &mut Console<'_, '_>,
+) -> u8 {
     let max_processes = if exit_code == EXIT_OK { 1 } else { usize::MAX };
     let Some(sentence) = describe_nondeterminism(run, max_processes) else { return exit_code };
     out.print_error(&format!("potholes: this run will not repeat. {sentence}"));
@@ -114,11 +122,11 @@ pub(super) fn save_run(
 ) -> Result<(), CliError> {
     let mut saved = run.clone();
     if let Some(program) = external_program_source(run) {
-        let incarnations = external::replay_incarnations(&run.kernel_setup()).ok();
+        let incarnations = external::replay_incarnations(&run.simulator_setup()).ok();
         let recorded = incarnations.and_then(|incarnations| external::with_recording(program, &incarnations));
         let is_recorded = recorded.is_some();
         saved.parameters.set_code(recorded);
-        if !is_recorded || !saved.fits_size_limit(0) {
+        if !is_recorded || !saved.has_room_for_command(0) {
             saved = run.clone();
             out.print_error(&format!(
                 "potholes: warning: the program's output exceeds {} kB when compressed, so {} opens only with --bin. Shorten the \
@@ -133,5 +141,5 @@ pub(super) fn save_run(
 
 /// The hint that a report prints instead of a link when the nodes run an external program. A link would be too long if it
 /// included the program's output, and useless if it did not.
-pub(super) const SAVE_AND_OPEN_HINT: &str =
+pub(super) const OPEN_EXTERNAL_RUN_HINT: &str =
     "Open:    Add --save FILE, then run `potholes FILE`. Add --bin there to try other faults.";

@@ -16,8 +16,8 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write, run_spec, trunca
 use crate::background::BackgroundFigureComputation;
 use crate::canvas::labels::LabelCache;
 use crate::number_format::format_number;
-use crate::panels::figures::{figure_chart, reference_curve_provenance};
-use crate::plot::svg::chart_to_svg_with_provenance;
+use crate::panels::figures::{figure_chart, reference_curve_data_sources};
+use crate::plot::svg::chart_to_svg_with_sources;
 use crate::plot::titles::CurveTitles;
 use crate::raster::{self, ScreenshotOptions};
 use crate::theme::{self, Palette};
@@ -47,11 +47,11 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
     let curves = figures.computation().curves();
     if let (Some(path), Some(ending)) = (&args.output, ending) {
         let (titles, sources) =
-            (CurveTitles::new(lab, figure, &curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) = titles.apply_titles(figure_chart(figure, &curves), &sources);
+            (CurveTitles::new(lab, figure, &curves), reference_curve_data_sources(lab, figure));
+        let (chart, sources) = titles.rename_curves_for_display(figure_chart(figure, &curves), &sources);
         let file = match ending {
             ImageFormat::Svg => {
-                chart_to_svg_with_provenance(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
+                chart_to_svg_with_sources(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
             }
             ImageFormat::Png => {
                 let theme = if palette.dark { Theme::Dark } else { Theme::Light };
@@ -63,7 +63,7 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
                     labels.begin_frame(ui.ctx());
                     theme::canvas_background_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
                         ui.set_min_size(ui.available_size());
-                        chart.show_with_provenance(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
+                        chart.show_with_sources(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
                     });
                 });
                 raster::encode_png(&image)

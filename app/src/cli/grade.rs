@@ -20,7 +20,7 @@ use sim::kit::pluralize;
 
 use super::marking::{AssignmentFile, GradingResult};
 use super::terminal::Console;
-use super::wording::to_sentence;
+use super::wording::punctuate_as_sentence;
 use super::worker::{self, ResourceLimits, WorkerFailure, WorkerJob};
 use super::{
     CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, receipt, run_spec,
@@ -94,7 +94,7 @@ pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_, '_>) -> 
     let mut earlier_submissions: Vec<(String, SubmissionFingerprint)> = Vec::new();
     let mut codes = Vec::new();
     let limits = ResourceLimits { cpu_seconds: args.time_limit, memory_bytes: args.memory_limit };
-    let resubmitted = receipt::resubmission_notes(&sources);
+    let resubmitted = receipt::resubmission_notes_by_path(&sources);
     // Grade in batches, so that results stay in order but appear early. A class can take minutes.
     for batch in named.chunks(8 * rayon::current_num_threads()) {
         let graded = batch
@@ -132,7 +132,7 @@ fn read_assignment_file(path: &Path, out: &mut Console<'_, '_>) -> Result<Assign
 }
 
 /// How deeply folders may be nested. Some course systems create one folder per student.
-const MAX_FOLDER_DEPTH: u8 = 3;
+const MAX_SUBMISSION_FOLDER_DEPTH: u8 = 3;
 
 /// Returns `submissions` with each folder replaced by the files in it, except for `excluded_file`.
 fn list_submissions(submissions: &[String], excluded_file: Option<&Path>) -> Result<Vec<String>, CliError> {
@@ -145,7 +145,7 @@ fn list_submissions(submissions: &[String], excluded_file: Option<&Path>) -> Res
             continue;
         }
         let mut files = Vec::new();
-        collect_files_recursively(path, MAX_FOLDER_DEPTH, &mut files)?;
+        collect_files_recursively(path, MAX_SUBMISSION_FOLDER_DEPTH, &mut files)?;
         files.retain(|file| file.canonicalize().ok() != excluded_file);
         all.extend(files.into_iter().map(|file| file.to_string_lossy().into_owned()));
     }
@@ -349,7 +349,7 @@ fn print_grade(
             let verdict = mark.done.map_or("not decided", |done| if done { "passed" } else { "not passed" });
             (verdict, format_grade_details(mark, &graded.task_title, similar, args.assignment.is_some()))
         }
-        Err(wrong) => ("unreadable", to_sentence(wrong)),
+        Err(wrong) => ("unreadable", punctuate_as_sentence(wrong)),
     };
     out.print_line(&format!("{verdict:<11}  {:<name_width$}  {details}", replace_control_chars(name)))
 }
@@ -380,7 +380,7 @@ fn format_grade_details(
         let how = if similarity.how.is_empty() { String::new() } else { format!(" ({})", similarity.how) };
         parts.push(format!("{relation} {}{how}", replace_control_chars(name)));
     }
-    parts.iter().map(|part| to_sentence(part)).collect::<Vec<_>>().join(" ")
+    parts.iter().map(|part| punctuate_as_sentence(part)).collect::<Vec<_>>().join(" ")
 }
 
 /// Replaces control characters, so that each submission takes exactly one line whatever its name is.

@@ -3,7 +3,7 @@
 mod text;
 
 use ::run::{Run, api};
-use lessons::condition::{NamesSeenInSampleRuns, collect_names_from_sample_runs};
+use lessons::condition::{ObservedProtocolNames, collect_names_from_sample_runs};
 use serde_json::{Value, json};
 use sim::names::{Name, NameKind};
 use sim::rules::{PseudocodeLine, Rule, RuleCard};
@@ -14,7 +14,7 @@ use super::terminal::Console;
 use super::{CliError, EXIT_OK, run_spec};
 
 /// The kinds of ID in the `names` array of `potholes lab --json`, with the value of their `kind` key.
-const NAME_KIND_JSON_LABELS: [(NameKind, &str); 9] = [
+const JSON_LABEL_BY_NAME_KIND: [(NameKind, &str); 9] = [
     (NameKind::Fact, "fact"),
     (NameKind::Field, "field"),
     (NameKind::Message, "message"),
@@ -44,16 +44,16 @@ pub(crate) fn list_labs(json: bool, out: &mut Console<'_, '_>) -> Result<u8, Cli
 
 /// Collects the IDs of the facts, messages and fields that occur in sample runs, with the default settings of each of the lab's
 /// revisions. An ID that occurs only with an old default is still valid in conditions.
-fn names_from_sample_runs(lab: &'static dyn Lab) -> NamesSeenInSampleRuns {
+fn trace_ids_from_sample_runs(lab: &'static dyn Lab) -> ObservedProtocolNames {
     let mut defaults: Vec<Parameters> = (1..=lab.about().revision.max(1))
         .map(|revision| Parameters::defaults_at_revision(lab.parameters(), revision))
         .collect();
     defaults.dedup();
-    let mut all = NamesSeenInSampleRuns::default();
+    let mut all = ObservedProtocolNames::default();
     for parameters in defaults {
         let mut run = Run::new(lab);
         run.parameters = parameters;
-        let NamesSeenInSampleRuns { facts, messages, fields } = collect_names_from_sample_runs(&run);
+        let ObservedProtocolNames { facts, messages, fields } = collect_names_from_sample_runs(&run);
         all.facts.extend(facts);
         all.messages.extend(messages);
         all.fields.extend(fields);
@@ -64,7 +64,7 @@ fn names_from_sample_runs(lab: &'static dyn Lab) -> NamesSeenInSampleRuns {
 /// Runs `potholes lab`: prints a description of the lab with this ID, as text or JSON, and returns the exit code.
 pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let lab = run_spec::find_lab(id)?;
-    let observed = names_from_sample_runs(lab);
+    let observed = trace_ids_from_sample_runs(lab);
     if json {
         out.print_json(&lab_json(lab, &observed))?;
     } else {
@@ -73,7 +73,7 @@ pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_, '_>) -> R
     Ok(EXIT_OK)
 }
 
-fn lab_json(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Value {
+fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames) -> Value {
     let mut document = api::lab_to_json(lab);
     for (key, ids) in
         [("facts", &observed.facts), ("messages", &observed.messages), ("fields", &observed.fields)]
@@ -82,21 +82,21 @@ fn lab_json(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Value {
     }
     let names = lab.names();
     let mut entries = Vec::new();
-    for (kind, word) in NAME_KIND_JSON_LABELS {
-        for id in sorted_ids_of_kind(lab, observed, kind) {
-            let alias = names.get(kind, id).and_then(Name::alias_word);
+    for (kind, word) in JSON_LABEL_BY_NAME_KIND {
+        for id in lab_vocabulary_of_kind(lab, observed, kind) {
+            let alias = names.get(kind, id).and_then(Name::user_facing_alias);
             entries.push(json!({ "kind": word, "id": id, "title": names.title(kind, id), "alias": alias }));
         }
     }
     document["names"] = entries.into();
-    let card = rule_card(lab);
+    let card = protocol_rule_summary(lab);
     document["rules"] = card.rules.iter().map(rule_json).collect();
     document["differences"] = card.differences_from_real_system.into();
     document
 }
 
 /// Returns the lab's rule card (a summary of its protocol's roles, state and rules), or an empty card if it has none.
-fn rule_card(lab: &dyn Lab) -> RuleCard {
+fn protocol_rule_summary(lab: &dyn Lab) -> RuleCard {
     RuleCard::parse(lab.card()).unwrap_or_default()
 }
 
@@ -113,7 +113,11 @@ fn rule_json(rule: &Rule) -> Value {
 }
 
 /// The sorted IDs of one kind: those that the lab declares or names, and those seen in its sample runs.
-fn sorted_ids_of_kind(lab: &dyn Lab, observed: &NamesSeenInSampleRuns, kind: NameKind) -> Vec<&'static str> {
+fn lab_vocabulary_of_kind(
+    lab: &dyn Lab,
+    observed: &ObservedProtocolNames,
+    kind: NameKind,
+) -> Vec<&'static str> {
     let mut ids: Vec<&'static str> = match kind {
         NameKind::Fact => observed.facts.iter().copied().collect(),
         NameKind::Field => observed.fields.iter().copied().collect(),

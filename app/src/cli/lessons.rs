@@ -4,7 +4,7 @@ use std::path::Path;
 
 use ::lessons::folder::CourseManifest;
 use ::lessons::{
-    Assignment, Lesson, LessonFileError, LessonHandle, LessonStep, TeachingFileKind, check, closest_match,
+    Assignment, CourseFileKind, Lesson, LessonFileError, LessonHandle, LessonStep, check, closest_match,
     guessability, link_encoding, warnings,
 };
 use serde_json::json;
@@ -57,7 +57,7 @@ impl From<LessonFileError> for LessonDiagnostic {
 #[derive(Default)]
 struct LessonCheckResult {
     step_count: usize,
-    event_count: u64,
+    simulated_event_count: u64,
     errors: Vec<LessonDiagnostic>,
     /// Likely mistakes that do not make the file unusable.
     warnings: Vec<LessonDiagnostic>,
@@ -69,7 +69,7 @@ struct LessonCheckResult {
 }
 
 impl LessonCheckResult {
-    fn from_error(error: Option<LessonDiagnostic>) -> LessonCheckResult {
+    fn from_optional_error(error: Option<LessonDiagnostic>) -> LessonCheckResult {
         LessonCheckResult { errors: error.into_iter().collect(), ..LessonCheckResult::default() }
     }
 }
@@ -82,7 +82,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
             file,
             LessonCheckResult {
                 step_count,
-                event_count,
+                simulated_event_count,
                 errors,
                 warnings,
                 questions_with_answers,
@@ -107,7 +107,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
                 "lesson": name,
                 "holds": errors.is_empty(),
                 "steps": step_count,
-                "events": event_count,
+                "events": simulated_event_count,
                 "wrong": reasons,
                 "lines": located(&errors),
                 "warnings": located(&warnings),
@@ -142,7 +142,7 @@ fn check_lesson(lesson: ::lessons::LessonHandle) -> LessonCheckResult {
         checked.wrong.into_iter().map(|wrong| LessonDiagnostic { line: wrong.line, reason: wrong.reason });
     LessonCheckResult {
         step_count: checked.steps,
-        event_count: checked.events,
+        simulated_event_count: checked.events,
         errors: wrong.collect(),
         ..LessonCheckResult::default()
     }
@@ -152,12 +152,15 @@ fn check_lesson(lesson: ::lessons::LessonHandle) -> LessonCheckResult {
 /// one, passes.
 fn check_assignment(assignment: &Assignment) -> LessonCheckResult {
     if let Err(reason) = assignment.check_not_already_solved() {
-        return LessonCheckResult::from_error(Some(LessonDiagnostic { line: 1, reason }));
+        return LessonCheckResult::from_optional_error(Some(LessonDiagnostic { line: 1, reason }));
     }
     let remark = match (&assignment.solution, assignment.grade_solution()) {
         (Some(solution), Some(mark)) if mark.done != Some(true) => {
             let reason = format!("the solution does not pass: {}", mark.why.join("; "));
-            return LessonCheckResult::from_error(Some(LessonDiagnostic { line: solution.line, reason }));
+            return LessonCheckResult::from_optional_error(Some(LessonDiagnostic {
+                line: solution.line,
+                reason,
+            }));
         }
         (Some(_), _) => "the solution passes",
         (None, _) => "there is no “solution:” block, so the assignment may not be solvable",
@@ -168,8 +171,8 @@ fn check_assignment(assignment: &Assignment) -> LessonCheckResult {
 /// Checks a file according to its kind: a lesson, an assignment or a course's list of lessons.
 fn check_lesson_file(path: &str, text: &str) -> LessonCheckResult {
     let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy().into_owned();
-    match TeachingFileKind::detect(&name, text) {
-        Some(TeachingFileKind::Assignment) => match Assignment::parse(&name, text) {
+    match CourseFileKind::detect(&name, text) {
+        Some(CourseFileKind::Assignment) => match Assignment::parse(&name, text) {
             Ok(assignment) => {
                 let is_goal = |line: &str| {
                     line.split(':').next().is_some_and(|key| key.trim().eq_ignore_ascii_case("goal"))
@@ -180,12 +183,12 @@ fn check_lesson_file(path: &str, text: &str) -> LessonCheckResult {
                     .map(|reason| LessonDiagnostic { line, reason });
                 LessonCheckResult { warnings: warnings.collect(), ..check_assignment(&assignment) }
             }
-            Err(error) => LessonCheckResult::from_error(Some(error.into())),
+            Err(error) => LessonCheckResult::from_optional_error(Some(error.into())),
         },
-        Some(TeachingFileKind::Course) => {
-            LessonCheckResult::from_error(CourseManifest::parse(text).err().map(LessonDiagnostic::from))
-        }
-        Some(TeachingFileKind::Lesson) | None => match Lesson::parse(&name, text) {
+        Some(CourseFileKind::Course) => LessonCheckResult::from_optional_error(
+            CourseManifest::parse(text).err().map(LessonDiagnostic::from),
+        ),
+        Some(CourseFileKind::Lesson) | None => match Lesson::parse(&name, text) {
             Ok(lesson) => {
                 let lesson = LessonHandle::from(lesson);
                 let mut outcome = check_lesson(lesson.clone());
@@ -212,7 +215,7 @@ fn check_lesson_file(path: &str, text: &str) -> LessonCheckResult {
                 outcome.errors.sort_by_key(|wrong| wrong.line);
                 outcome
             }
-            Err(error) => LessonCheckResult::from_error(Some(error.into())),
+            Err(error) => LessonCheckResult::from_optional_error(Some(error.into())),
         },
     }
 }
@@ -230,10 +233,10 @@ fn resolve_lessons_to_check(names: &[String]) -> Result<Vec<LessonToCheck>, CliE
         } else if path.is_dir() {
             // Reading the folder also checks that its course list names only files that exist.
             let whole = lesson_files::load_lesson_content(path).map_err(CliError::Other)?;
-            let files = lesson_files::read_file_or_folder(path).map_err(CliError::Other)?;
+            let files = lesson_files::read_lesson_texts_by_name(path).map_err(CliError::Other)?;
             let ours = files
                 .into_iter()
-                .filter(|(name, text)| whole.is_some() && TeachingFileKind::detect(name, text).is_some());
+                .filter(|(name, text)| whole.is_some() && CourseFileKind::detect(name, text).is_some());
             let told = |file: &str| path.join(file).to_string_lossy().into_owned();
             targets.extend(ours.map(|(name, text)| LessonToCheck::File(told(&name), text)));
         } else if path.exists() || run_spec::looks_like_file_name(name) {
@@ -254,7 +257,7 @@ pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, ou
 
 /// The text of a lesson's or an assignment's file.
 pub(super) fn read_lesson_text(path: &Path) -> Result<String, CliError> {
-    let files = lesson_files::read_file_or_folder(path).map_err(CliError::Other)?;
+    let files = lesson_files::read_lesson_texts_by_name(path).map_err(CliError::Other)?;
     files
         .into_iter()
         .next()
@@ -288,7 +291,7 @@ fn write_draft_lesson(
     output: Option<&Path>,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let opened = run_spec::open_run(file_or_link)?;
+    let opened = run_spec::load_run(file_or_link)?;
     let name = output.and_then(Path::file_name).map(|name| name.to_string_lossy().into_owned());
     let text = ::lessons::draft::draft_lesson(&opened.run, name.as_deref().unwrap_or("My first lesson"))
         .map_err(CliError::Other)?;
@@ -320,12 +323,12 @@ fn print_lesson_link(
 ) -> Result<u8, CliError> {
     let text = read_lesson_text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let fragment = match (TeachingFileKind::detect(&name, &text), lecture_layout) {
-        (Some(TeachingFileKind::Assignment), Some(_)) => {
+    let fragment = match (CourseFileKind::detect(&name, &text), lecture_layout) {
+        (Some(CourseFileKind::Assignment), Some(_)) => {
             let told = "only a lesson can be presented, and this file is an assignment";
             return Err(CliError::Other(format!("{}: {told}", path.display())));
         }
-        (Some(TeachingFileKind::Assignment), None) => {
+        (Some(CourseFileKind::Assignment), None) => {
             let assignment = Assignment::parse(&name, &text).map_err(CliError::from_display)?;
             print_assignment_warnings(path, &assignment, out);
             format!("assignment={}", link_encoding::encode_text_for_url(&assignment.text))

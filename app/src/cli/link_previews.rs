@@ -15,7 +15,7 @@ const PREVIEW_TAGS_START_MARKER: &str = "<!-- card -->";
 const PREVIEW_TAGS_END_MARKER: &str = "<!-- /card -->";
 /// An HTML tag that tells the web app that this server generates link previews, so the links that it copies can use the `?r=`
 /// form.
-const LINK_PREVIEW_SUPPORT_META_TAG: &str = "<meta name=\"potholes-cards\" content=\"\">";
+const PREVIEWS_SUPPORTED_HTML_TAG: &str = "<meta name=\"potholes-cards\" content=\"\">";
 /// The maximum length of a link that gets a preview, in bytes. Chat apps would truncate a longer one.
 const MAX_LINK_LENGTH: usize = 4_000;
 /// The maximum number of previews in one cache. They are cached because every chat client that displays a link requests its
@@ -28,26 +28,29 @@ const PREVIEW_WORKER_LIMITS: ResourceLimits = ResourceLimits { cpu_seconds: 5, m
 /// result, so it is not retried.
 #[derive(Default)]
 struct PreviewCache {
-    results_by_link: Mutex<Vec<(String, Vec<u8>)>>,
+    previews_by_link: Mutex<Vec<(String, Vec<u8>)>>,
     /// Held while a preview is generated, so that the machine is not overloaded when many students open links at once.
-    job_lock: Mutex<()>,
+    preview_generation_lock: Mutex<()>,
 }
 
 impl PreviewCache {
-    fn cached_result(&self, link: &str) -> Option<Vec<u8>> {
-        let results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);
+    fn cached_preview(&self, link: &str) -> Option<Vec<u8>> {
+        let results = self.previews_by_link.lock().unwrap_or_else(PoisonError::into_inner);
         results.iter().find(|(known, _)| known == link).map(|(_, bytes)| bytes.clone())
     }
 
     /// Returns the cached result for `link`, or else runs `job` and caches its result. Returns `None` if the job fails, or if
     /// another job is running and `wait_if_busy` is false.
-    fn get_or_run_job(&self, link: &str, job: WorkerJob, wait_if_busy: bool) -> Option<Vec<u8>> {
-        let result = self.cached_result(link).or_else(|| {
-            let _running =
-                if wait_if_busy { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
-            self.cached_result(link).or_else(|| {
+    fn get_or_generate_preview(&self, link: &str, job: WorkerJob, wait_if_busy: bool) -> Option<Vec<u8>> {
+        let result = self.cached_preview(link).or_else(|| {
+            let _running = if wait_if_busy {
+                self.preview_generation_lock.lock().ok()?
+            } else {
+                self.preview_generation_lock.try_lock().ok()?
+            };
+            self.cached_preview(link).or_else(|| {
                 let bytes = worker::run_job_with_limits(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
-                let mut results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut results = self.previews_by_link.lock().unwrap_or_else(PoisonError::into_inner);
                 let excess = (results.len() + 1).saturating_sub(MAX_CACHED_PREVIEWS);
                 results.drain(..excess);
                 results.push((link.to_owned(), bytes.clone()));
@@ -68,15 +71,18 @@ pub(super) fn preview_handler(files: StaticFiles) -> Box<ResponseGenerator> {
             "/" | "/index.html" => {
                 let page = String::from_utf8(files.read("index.html")?).ok()?;
                 // A person may be waiting for this page, and needs no card.
-                let card =
-                    cards.get_or_run_job(link, WorkerJob::DescribeLink { link: link.to_owned() }, false)?;
+                let card = cards.get_or_generate_preview(
+                    link,
+                    WorkerJob::DescribeLink { link: link.to_owned() },
+                    false,
+                )?;
                 let bytes =
                     insert_preview_tags(&page, &serde_json::from_slice(&card).ok()?, link, request.host)?
                         .into_bytes();
                 Some(GeneratedResponse { name: "index.html".to_owned(), bytes })
             }
             "/card.png" => {
-                let bytes = pictures.get_or_run_job(
+                let bytes = pictures.get_or_generate_preview(
                     link,
                     WorkerJob::RenderPreview { link: link.to_owned() },
                     true,
@@ -109,7 +115,7 @@ fn insert_preview_tags(
     let tag = |kind: &str, name: &str, text: &str| {
         format!("<meta {kind}=\"{name}\" content=\"{}\">\n", escape_html_attribute(text))
     };
-    let mut tags = format!("{LINK_PREVIEW_SUPPORT_META_TAG}\n");
+    let mut tags = format!("{PREVIEWS_SUPPORTED_HTML_TAG}\n");
     for (name, text) in [
         ("og:type", "website"),
         ("og:site_name", "Potholes"),
@@ -151,7 +157,7 @@ fn escape_html_attribute(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::card_content::describe_link;
+    use crate::cli::card_content::build_link_preview;
 
     const PAGE: &str = "<head><!-- card --><meta property=\"og:title\" content=\"any\"><!-- /card --></head>";
 
@@ -164,7 +170,8 @@ mod tests {
     #[test]
     fn a_page_speaks_of_its_run_and_only_text_comes_from_outside() {
         let link = format!("{}&say=Ouch%22%3E%3Cscript%3E", link());
-        let page = insert_preview_tags(PAGE, &describe_link(&link).unwrap(), &link, "here:8080").unwrap();
+        let page =
+            insert_preview_tags(PAGE, &build_link_preview(&link).unwrap(), &link, "here:8080").unwrap();
         assert!(page.contains("property=\"og:title\" content=\"Ouch&quot;&gt;&lt;script&gt;\""), "{page}");
         assert!(
             page.contains("n2 crashes") && !page.contains("content=\"any\"") && !page.contains("<script"),
@@ -174,7 +181,7 @@ mod tests {
             page.contains(&format!("http://here:8080/card.png?r={}", link.replace('&', "&amp;"))),
             "{page}"
         );
-        assert!(describe_link("2nonsense").is_none());
+        assert!(build_link_preview("2nonsense").is_none());
         assert!(!is_html_safe_link("2abc\"><x") && !is_html_safe_link(&"2".repeat(MAX_LINK_LENGTH + 1)));
     }
 

@@ -46,7 +46,7 @@ pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&Assignm
     if let Some(goal) =
         embedded_assignment.as_ref().and_then(|embedded_assignment| embedded_assignment.goal.as_ref())
     {
-        mark.remarks.extend(::lessons::warnings::condition_unknown_name_warnings(goal, &run));
+        mark.remarks.extend(::lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
     }
     Ok((assignment.title.clone(), mark, SubmissionFingerprint::new(assignment, &run)))
 }

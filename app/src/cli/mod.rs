@@ -152,7 +152,7 @@ pub fn run_with_environment(
     environment: &mut CliEnvironment<'_>,
 ) -> u8 {
     let mut out = Console::new(environment);
-    let words = args::normalize_option_dashes(args.into_iter().collect());
+    let words = args::restore_double_hyphens(args.into_iter().collect());
     let is_node = words.get(1).is_some_and(|command| command == "node");
     let cli = match Cli::try_parse_from(words) {
         Ok(cli) => cli,
@@ -180,11 +180,11 @@ pub fn run_with_environment(
 
 fn dispatch_command(command: CliCommand, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
-    run_spec::print_input_run_warnings(&command, out);
+    run_spec::warn_about_referenced_runs(&command, out);
     match command {
         CliCommand::Labs { json } => labs::list_labs(json, out),
         CliCommand::Lab { id, json } => labs::describe_lab(&id, json, out),
-        CliCommand::Run { what, to } => run::run_lab_command(&what, &to, out),
+        CliCommand::Run { what, to } => run::run_simulation_command(&what, &to, out),
         CliCommand::Sweep(args) => sweep::run_sweep_command(&args, out),
         CliCommand::Break(args) => violation_search::run_violation_search(&args, out),
         CliCommand::Replay { from, to } => run::run_replay_command(&from, &to, out),
@@ -208,7 +208,7 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_, '_>) -> Result<u8
 
 /// A second signal that arrives within this time of the first is ignored as a duplicate. The `timeout` command causes such pairs,
 /// because it signals both the program and its process group.
-const DUPLICATE_SIGNAL_WINDOW: Duration = Duration::from_millis(300);
+const INTERRUPT_DEBOUNCE_WINDOW: Duration = Duration::from_millis(300);
 
 /// Returns the flag that Ctrl-C or a termination signal sets. A second signal exits immediately, and kills any node programs.
 fn interrupt_flag() -> Arc<AtomicBool> {
@@ -219,7 +219,7 @@ fn interrupt_flag() -> Arc<AtomicBool> {
         let mut first: Option<Instant> = None;
         let listening = ctrlc::set_handler(move || {
             let since = first.get_or_insert_with(Instant::now).elapsed();
-            if heard.swap(true, Ordering::Relaxed) && since > DUPLICATE_SIGNAL_WINDOW {
+            if heard.swap(true, Ordering::Relaxed) && since > INTERRUPT_DEBOUNCE_WINDOW {
                 ::node::kill_all_daemons();
                 std::process::exit(130);
             }

@@ -63,7 +63,7 @@ pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Re
         }
         if args.store.is_none() && !args.no_store {
             // The user did not ask for these files, so a failure to write them does not change the exit code.
-            match store::write_to_default_store(&finished_run) {
+            match store::write_default_results_folder(&finished_run) {
                 Ok(_) if args.json => {}
                 Ok(folder) => out.print_line(&format!("\nSaved the results in {}", folder.display()))?,
                 Err(error) => {
@@ -103,7 +103,7 @@ fn run_real_time_test(
     };
     let mut finished_run =
         ::node::run_cluster(plan, &interrupted, &mut on_event).map_err(CliError::from_display)?;
-    finished_run.check_remaining_isolation_models(&args.consistency_models, &interrupted);
+    finished_run.check_models_lacking_equivalent_guarantee(&args.consistency_models, &interrupted);
     Ok(finished_run)
 }
 
@@ -121,10 +121,12 @@ fn write_output_files(
         }));
     }
     if let Some(path) = &args.save {
-        done.push(atomic_write::write_atomically_with(path, |file| finished_run.write_run_file(file)));
+        done.push(atomic_write::write_atomically_with(path, |file| {
+            finished_run.write_run_as_json_lines(file)
+        }));
     }
     if let Some(folder) = &args.store {
-        done.push(store::write_store_folder(folder, finished_run));
+        done.push(store::write_results_folder(folder, finished_run));
     }
     for &(path, format) in exports {
         done.push(
@@ -187,7 +189,7 @@ fn build_run_config(args: &NodeArgs) -> Result<RunConfig, CliError> {
         interval: args.nemesis_interval,
         topology: args.topology,
         overhears: MessageTracingOptions { sent: args.log_net_send, received: args.log_net_recv },
-        levels: transaction_guarantees(args),
+        levels: requested_transaction_guarantees(args),
         availability: args.availability,
         seed: args.seed.unwrap_or_else(random_seed),
         ..plan
@@ -196,7 +198,7 @@ fn build_run_config(args: &NodeArgs) -> Result<RunConfig, CliError> {
 
 /// Returns the guarantees to check for the requested consistency models. Falls back to read uncommitted if none of the models
 /// corresponds to a guarantee.
-fn transaction_guarantees(args: &NodeArgs) -> Vec<Guarantee> {
+fn requested_transaction_guarantees(args: &NodeArgs) -> Vec<Guarantee> {
     let guarantees: Vec<Guarantee> =
         args.consistency_models.iter().copied().filter_map(::node::guarantee_for_model).collect();
     if guarantees.is_empty() { vec![Guarantee::ReadUncommitted] } else { guarantees }
@@ -232,7 +234,7 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
         ),
     ];
     lines.extend(report.open.iter().map(|why| format!("Note: {why}")));
-    append_finding_lines(&report.findings, "Errors", &mut lines);
+    append_misbehaviour_lines(&report.findings, "Errors", &mut lines);
     let mut guarantees = verdicts::guarantee_results_table(&report.claims);
     for result in &finished_run.model_verdicts {
         let status =
@@ -244,12 +246,12 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
     for operation in
         claims.iter_mut().flat_map(|claim| &mut claim.evidence).flat_map(|proof| &mut proof.operations)
     {
-        operation.client = describe_operation_context(finished_run, operation);
+        operation.client = describe_operation_route_with_fault(finished_run, operation);
         operation.line = operation.line.filter(|_| has_history_file);
     }
     verdicts::append_counterexample_lines(&claims, &mut lines);
     append_fault_lines(&finished_run.faults, &mut lines);
-    append_finding_lines(&report.notes, "Warnings", &mut lines);
+    append_misbehaviour_lines(&report.notes, "Warnings", &mut lines);
     if !report.functions.is_empty() {
         append_statistics_lines(report, &mut lines);
     }
@@ -257,7 +259,10 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
 }
 
 /// Names an operation's client, its node and the fault at the time, such as `c0 → n2, during the partition at 1.204 s`.
-fn describe_operation_context(finished_run: &FinishedRun, operation: &CounterexampleOperation) -> String {
+fn describe_operation_route_with_fault(
+    finished_run: &FinishedRun,
+    operation: &CounterexampleOperation,
+) -> String {
     let node = finished_run.node_of(operation).map(|node| format!(" → {node}"));
     let fault = finished_run.first_fault_active_during(operation);
     let fault = fault.map(|fault| format!(", during the {} at {:.3} s", fault.kind, fault.started_at));
@@ -299,7 +304,7 @@ fn format_verdict(report: &ClusterRunReport) -> String {
     verdicts::format_verdict(&report.claims)
 }
 
-fn append_finding_lines(findings: &[MisbehaviourFinding], heading: &str, lines: &mut Vec<String>) {
+fn append_misbehaviour_lines(findings: &[MisbehaviourFinding], heading: &str, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(0..1);
     for MisbehaviourFinding { node, at, sentence: text, line, times, .. } in
         findings.iter().take(MAX_PRINTED_FINDINGS)

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::CliError;
-use args::{CliCommand, LessonCommand, RunOptions, RunOutputOptions};
+use args::{CliCommand, LessonCommand, RunOutputOptions, SimulationOptions};
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {
@@ -71,7 +71,7 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
 
 /// Returns the paths that building a run may read: `source`, the program and its arguments, the code file and the script.
 /// `source` is left out if it is a lab's ID, which takes precedence over a file of the same name.
-fn files_read_by_run<'a>(source: Option<&'a str>, options: &'a RunOptions) -> Vec<&'a Path> {
+fn files_read_by_run<'a>(source: Option<&'a str>, options: &'a SimulationOptions) -> Vec<&'a Path> {
     let file = source.filter(|source| catalog::lab(source).is_none()).map(Path::new);
     let program = options.program.arguments.iter().map(Path::new).chain(options.program.bin.as_deref());
     file.into_iter().chain(program).chain(options.code.as_deref()).chain(options.script.as_deref()).collect()

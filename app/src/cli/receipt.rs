@@ -58,7 +58,7 @@ impl fmt::Display for SubmissionReceipt {
 
 /// Finds students who submitted more than once, and returns a note for each of their files, keyed by path. The note says which
 /// submission is the latest.
-pub(super) fn resubmission_notes(files: &[String]) -> BTreeMap<&str, String> {
+pub(super) fn resubmission_notes_by_path(files: &[String]) -> BTreeMap<&str, String> {
     let mut by_name: BTreeMap<String, Vec<(SubmissionReceipt, &str)>> = BTreeMap::new();
     for file in files {
         if let Some(receipt) = SubmissionReceipt::read_from_file(Path::new(file)) {

@@ -16,17 +16,17 @@ use crate::export;
 use args::{RunOutputOptions, RunSpecArgs};
 
 /// The number of simulated events, or checker steps, between updates of the progress display.
-const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
+const STEPS_PER_PROGRESS_UPDATE: u64 = 200_000;
 
 /// Runs `potholes run`: simulates the run that the arguments describe, prints its report and returns the exit code.
-pub(crate) fn run_lab_command(
+pub(crate) fn run_simulation_command(
     run_spec: &RunSpecArgs,
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let run = super::run_spec::run_from_spec(run_spec)?;
+    let run = super::run_spec::build_run_from_args(run_spec)?;
     validate_output_options(output_options)?;
-    let execution = simulate_and_check(&run, out);
+    let execution = simulate_with_guarantee_checks(&run, out);
     write_outputs_and_report(&run, &execution, None, output_options, out)
 }
 
@@ -36,13 +36,13 @@ pub(crate) fn run_replay_command(
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let opened = run_spec::open_run(file_or_link)?;
+    let opened = run_spec::load_run(file_or_link)?;
     if let Some(warning) = &opened.warning {
         out.print_error(&format!("potholes: {warning}"));
     }
     validate_output_options(output_options)?;
     let run = opened.run;
-    let execution = simulate_and_check(&run, out);
+    let execution = simulate_with_guarantee_checks(&run, out);
     let digest = || match opened.shown == RunPosition::end_of(run.end) {
         true => execution.trace_digest(),
         // The digest was recorded at the moment shown.
@@ -73,9 +73,9 @@ pub(super) fn trace_digest_at(run: &Run, moment: RunPosition) -> u64 {
 }
 
 /// Simulates a run to its end and checks its guarantees.
-pub(super) fn simulate_and_check(run: &Run, out: &mut Console<'_, '_>) -> RunExecution {
+pub(super) fn simulate_with_guarantee_checks(run: &Run, out: &mut Console<'_, '_>) -> RunExecution {
     let mut execution = RunExecution::new(run);
-    while !execution.advance_and_check_ended(SIMULATED_EVENTS_PER_SLICE) {
+    while !execution.poll_run_ended(STEPS_PER_PROGRESS_UPDATE) {
         out.show_progress(&format!(
             "Running: {:.0} %, {} events",
             execution.fraction_of_virtual_time_elapsed() * 100.0,
@@ -83,8 +83,8 @@ pub(super) fn simulate_and_check(run: &Run, out: &mut Console<'_, '_>) -> RunExe
         ));
     }
     let mut left = DEFAULT_CHECKER_STEP_BUDGET;
-    while left > 0 && !execution.advance_checkers_and_check_done(SIMULATED_EVENTS_PER_SLICE) {
-        left = left.saturating_sub(SIMULATED_EVENTS_PER_SLICE);
+    while left > 0 && !execution.poll_checkers_done(STEPS_PER_PROGRESS_UPDATE) {
+        left = left.saturating_sub(STEPS_PER_PROGRESS_UPDATE);
         out.show_progress(&format!(
             "Checking: {:.0} %",
             100.0 * (1.0 - left as f64 / DEFAULT_CHECKER_STEP_BUDGET as f64)
@@ -152,7 +152,7 @@ fn export_run(
     if let Some(window) = parse_export_window(output_options)? {
         part = ExportSelection::time_range(window.from, window.to.unwrap_or(part.to));
     }
-    let title = export::export_title(run);
+    let title = export::title_for_export(run);
     let promises = execution.guarantee_statuses();
     let evidence = execution.counterexample();
     let broken = promises.iter().filter_map(|promise| promise.broken.as_ref()).map(|broken| broken.at);
@@ -185,5 +185,5 @@ pub(super) fn write_outputs_and_report(
     } else {
         out.print_line(&text::format_report(run, execution, &document, page_url, output_options.coverage))?;
     }
-    Ok(external::warn_if_nondeterministic(run, document.report.exit_code(), out))
+    Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
 }

@@ -7,36 +7,36 @@ use ::run::api::RunRequest;
 use ::run::pasted_link::{self, ExtractLinkError};
 use ::run::text_format::split_first_word;
 use ::run::{ParsedRun, Run};
-use lessons::{Assignment, Lesson, TeachingFileKind, session};
+use lessons::{Assignment, CourseFileKind, Lesson, session};
 use sim::kit::capitalized;
 use sim::{Lab, ProgramSource, RunPosition, TimedCommand};
 
 use super::terminal::Console;
 use super::{CliError, truncate_for_error_message};
 use crate::state::link_params::ParsedLinkParams;
-use args::{CliCommand, LessonCommand, RunOptions, RunSpecArgs};
+use args::{CliCommand, LessonCommand, RunSpecArgs, SimulationOptions};
 
 /// The size limit for run files and scripts.
-const MAX_INPUT_FILE_BYTES: u64 = ::run::text_format::MAX_TEXT_BYTES as u64;
+const MAX_INPUT_FILE_BYTES: u64 = ::run::text_format::MAX_RUN_TEXT_BYTES as u64;
 
 /// Builds the run that these arguments describe.
-pub(super) fn run_from_spec(spec: &RunSpecArgs) -> Result<Run, CliError> {
+pub(super) fn build_run_from_args(spec: &RunSpecArgs) -> Result<Run, CliError> {
     build_run(&spec.how, &spec.lab)
 }
 
 /// Builds a run from a lab's ID, a file or a link, and applies `options` to it. The `--script` file is applied first, so the
 /// other options override it.
-pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run, CliError> {
+pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Result<Run, CliError> {
     let given = match find_lab(lab_or_source) {
         Ok(lab) => Run::new(lab),
-        Err(_) if is_file_or_link(lab_or_source) => open_run(lab_or_source)?.run,
+        Err(_) if is_file_or_link(lab_or_source) => load_run(lab_or_source)?.run,
         Err(unknown) => return Err(unknown),
     };
     let lab = given.lab();
-    let script = options.script.as_deref().map(|path| ScriptFileContents::read(path, lab)).transpose()?;
+    let script = options.script.as_deref().map(|path| CommandScriptContents::read(path, lab)).transpose()?;
     let (base, script) = match script {
-        Some(ScriptFileContents::Run(run)) => (*run, Vec::new()),
-        Some(ScriptFileContents::Commands(commands)) => (given, commands),
+        Some(CommandScriptContents::Run(run)) => (*run, Vec::new()),
+        Some(CommandScriptContents::Commands(commands)) => (given, commands),
         None => (given, Vec::new()),
     };
     let request = RunRequest {
@@ -61,9 +61,9 @@ pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run
             "--bin needs the program's workload. Add an option such as -w broadcast".to_owned(),
         ));
     }
-    super::external::attach_program(&options.program, &mut run)?;
+    super::external::attach_external_program(&options.program, &mut run)?;
     if is_new_program && !is_set("fault_model") {
-        super::external::select_fault_model(&mut run)?;
+        super::external::infer_program_fault_model(&mut run)?;
     }
     let (locations, commands): (Vec<String>, Vec<TimedCommand>) = script.into_iter().unzip();
     let before = run.commands.len();
@@ -75,7 +75,7 @@ pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run
     if run.commands.len() > ::run::run::MAX_COMMANDS {
         return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TooManyCommands));
     }
-    if !run.fits_size_limit(0) {
+    if !run.has_room_for_command(0) {
         return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TextTooLong));
     }
     run.resolve_aliases();
@@ -94,29 +94,29 @@ pub(super) fn find_lab(id: &str) -> Result<&'static dyn Lab, CliError> {
 }
 
 /// The contents of a `--script` file.
-enum ScriptFileContents {
+enum CommandScriptContents {
     /// A complete run, which replaces the run that the script would otherwise add commands to.
     Run(Box<Run>),
     /// Commands, each with its location for error messages.
     Commands(Vec<(String, TimedCommand)>),
 }
 
-impl ScriptFileContents {
+impl CommandScriptContents {
     /// Wraps a run that was read from the script file at `path`. Fails if it is a run of a lab other than `lab`.
-    fn try_from_run(path: &Path, run: Run, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
+    fn try_from_run(path: &Path, run: Run, lab: &dyn Lab) -> Result<CommandScriptContents, CliError> {
         let (path, actual_lab, expected_lab) = (path.display(), run.lab_id(), lab.about().id);
         if actual_lab != expected_lab {
             return Err(CliError::Other(format!(
                 "{path} contains a run of the lab “{actual_lab}”, not “{expected_lab}”"
             )));
         }
-        Ok(ScriptFileContents::Run(Box::new(run)))
+        Ok(CommandScriptContents::Run(Box::new(run)))
     }
 
-    fn read(path: &Path, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
+    fn read(path: &Path, lab: &dyn Lab) -> Result<CommandScriptContents, CliError> {
         let text = read_text_file(path)?;
-        if let Some(run) = parse_exercise_initial_run(path, &text)? {
-            return ScriptFileContents::try_from_run(path, run, lab);
+        if let Some(run) = initial_run_of_teaching_file(path, &text)? {
+            return CommandScriptContents::try_from_run(path, run, lab);
         }
         let lines = text.lines().map(str::trim);
         let mut lines =
@@ -125,7 +125,7 @@ impl ScriptFileContents {
             let run = Run::parse(&text, catalog::labs())
                 .map_err(|error| CliError::Other(format!("{}: {error}", path.display())))?
                 .run;
-            return ScriptFileContents::try_from_run(path, run, lab);
+            return CommandScriptContents::try_from_run(path, run, lab);
         }
         let commands = lines.map(|(number, line): (u32, _)| {
             let location = format!("{}, line {number}", path.display());
@@ -150,7 +150,7 @@ impl ScriptFileContents {
                 Err(error) => Err(CliError::Other(format!("{location}: {error}"))),
             }
         });
-        Ok(ScriptFileContents::Commands(commands.collect::<Result<_, _>>()?))
+        Ok(CommandScriptContents::Commands(commands.collect::<Result<_, _>>()?))
     }
 }
 
@@ -189,17 +189,17 @@ fn is_file_or_link(file_or_link: &str) -> bool {
 }
 
 /// The initial run of an assignment or a lesson. Returns `None` if the file is neither.
-fn parse_exercise_initial_run(path: &Path, text: &str) -> Result<Option<Run>, CliError> {
+fn initial_run_of_teaching_file(path: &Path, text: &str) -> Result<Option<Run>, CliError> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    Ok(match TeachingFileKind::detect(&name, text) {
-        Some(TeachingFileKind::Assignment) => {
+    Ok(match CourseFileKind::detect(&name, text) {
+        Some(CourseFileKind::Assignment) => {
             Assignment::parse(&name, text).map_err(CliError::from_display)?.given.map(|given| given.run)
         }
-        Some(TeachingFileKind::Lesson) => {
+        Some(CourseFileKind::Lesson) => {
             let lesson = Lesson::parse(&name, text).map_err(CliError::from_display)?;
             Some(session::starting_run(&lesson).map_err(CliError::Other)?)
         }
-        Some(TeachingFileKind::Course) => {
+        Some(CourseFileKind::Course) => {
             return Err(CliError::Other(format!(
                 "{} is a list of lessons. Specify a single lesson instead",
                 path.display()
@@ -242,7 +242,7 @@ pub(super) fn parse_run_or_link(text: &str) -> Result<RunOrLink, String> {
 }
 
 /// Opens a link's run, or the initial run of its assignment or lesson.
-fn open_link(link: &str) -> Result<ParsedRun, String> {
+fn load_run_from_link(link: &str) -> Result<ParsedRun, String> {
     Run::from_link(link, catalog::labs()).or_else(|error| {
         let ParsedLinkParams { run: None, assignment, text, wrong: damage, .. } =
             ParsedLinkParams::parse(link)
@@ -257,20 +257,23 @@ fn open_link(link: &str) -> Result<ParsedRun, String> {
 }
 
 /// Parses the contents of a run file or a pasted link. Returns the run and its link, without the leading `#`.
-fn parse_run_with_link(text: &str) -> Result<(ParsedRun, String), String> {
+fn parse_run_returning_link(text: &str) -> Result<(ParsedRun, String), String> {
     match parse_run_or_link(text)? {
         RunOrLink::Run(opened) => {
             let link = opened.run.to_link(opened.shown, opened.digest);
             Ok((*opened, link))
         }
-        RunOrLink::Link(link) => Ok((open_link(&link)?, ::run::link::url_payload(&link).to_owned())),
+        RunOrLink::Link(link) => Ok((load_run_from_link(&link)?, ::run::link::url_payload(&link).to_owned())),
     }
 }
 
 /// Prints any warning, such as a version mismatch, for the runs that a command opens.
 /// `replay` and `grade` report their own.
-pub(super) fn print_input_run_warnings(command: &CliCommand, out: &mut Console<'_, '_>) {
-    fn referenced_run_files_or_links<'a>(lab: Option<&'a str>, options: &'a RunOptions) -> Vec<&'a str> {
+pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console<'_, '_>) {
+    fn referenced_run_files_or_links<'a>(
+        lab: Option<&'a str>,
+        options: &'a SimulationOptions,
+    ) -> Vec<&'a str> {
         let run = lab.filter(|lab| catalog::lab(lab).is_none());
         run.into_iter().chain(options.script.as_deref().and_then(Path::to_str)).collect()
     }
@@ -287,34 +290,34 @@ pub(super) fn print_input_run_warnings(command: &CliCommand, out: &mut Console<'
         CliCommand::Serve(serve) => Vec::from_iter(serve.open.as_deref()),
         _ => Vec::new(),
     };
-    sources.into_iter().for_each(|file_or_link| print_run_warning(file_or_link, out));
+    sources.into_iter().for_each(|file_or_link| print_run_load_warning(file_or_link, out));
 }
 
 /// Opens the run in a file or a link, and prints any warning that results, such as a version mismatch.
-pub(super) fn print_run_warning(file_or_link: &str, out: &mut Console<'_, '_>) {
+pub(super) fn print_run_load_warning(file_or_link: &str, out: &mut Console<'_, '_>) {
     // A pipe can be read only once, and the command needs it.
     let is_pipe = std::fs::metadata(file_or_link).is_ok_and(|found| !found.is_file());
-    if !is_pipe && let Ok(ParsedRun { warning: Some(warning), .. }) = open_run(file_or_link) {
+    if !is_pipe && let Ok(ParsedRun { warning: Some(warning), .. }) = load_run(file_or_link) {
         out.print_error(&format!("potholes: {warning}"));
     }
 }
 
 /// Opens the run in a file or a link.
-pub(super) fn open_run(file_or_link: &str) -> Result<ParsedRun, CliError> {
-    open_run_with_link(file_or_link).map(|(opened, _)| opened)
+pub(super) fn load_run(file_or_link: &str) -> Result<ParsedRun, CliError> {
+    load_run_returning_link(file_or_link).map(|(opened, _)| opened)
 }
 
 /// Opens the run in a file or a link. Also returns its link, including any options but without the `#`.
-pub(super) fn open_run_with_link(file_or_link: &str) -> Result<(ParsedRun, String), CliError> {
+pub(super) fn load_run_returning_link(file_or_link: &str) -> Result<(ParsedRun, String), CliError> {
     let path = Path::new(file_or_link);
     // Pipes count as files, as in `potholes replay <(…)`.
     if std::fs::metadata(path).is_ok_and(|found| !found.is_dir()) {
         let text = read_text_file(path)?;
-        if let Some(run) = parse_exercise_initial_run(path, &text)? {
+        if let Some(run) = initial_run_of_teaching_file(path, &text)? {
             let link = run.to_link(RunPosition::START, None);
             return Ok((ParsedRun { run, shown: RunPosition::START, digest: None, warning: None }, link));
         }
-        return parse_run_with_link(&text).map_err(|error| {
+        return parse_run_returning_link(&text).map_err(|error| {
             // In these cases the error already says what was expected.
             let is_explained = ::run::text_format::has_run_header(&text)
                 || pasted_link::extract_link(&text) == Err(ExtractLinkError::NoLinkFound)
@@ -324,7 +327,7 @@ pub(super) fn open_run_with_link(file_or_link: &str) -> Result<(ParsedRun, Strin
             CliError::Other(format!("{}: {what}{error}", path.display()))
         });
     }
-    parse_run_with_link(file_or_link).map_err(|error| {
+    parse_run_returning_link(file_or_link).map_err(|error| {
         let shown = truncate_for_error_message(file_or_link);
         if path.is_dir() {
             return CliError::Other(format!("“{shown}” is a folder, not a file"));

@@ -18,7 +18,7 @@ use crate::state::State;
 use crate::state::lesson::ActiveLesson;
 use crate::state::link_params;
 use crate::state::saved_state::SavedState;
-use args::{RunOptions, ScreenshotArgs};
+use args::{ScreenshotArgs, SimulationOptions};
 
 /// The smallest width or height that can show anything, in points.
 const MIN_IMAGE_SIDE_POINTS: u16 = 64;
@@ -69,13 +69,16 @@ fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), Cl
         ))
     };
     state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-        link_params::parse_run_variation(setting_or_lab_id).ok_or_else(wrong)?,
+        link_params::parse_compared_run_difference(setting_or_lab_id).ok_or_else(wrong)?,
     )));
     if state.beside.is_none() {
         let why = state.toasts.visible_toasts().last().map_or_else(String::new, |toast| toast.text.clone());
-        return Err(CliError::Other(format!("--beside {}: {why}", truncate_for_error_message(setting_or_lab_id))));
+        return Err(CliError::Other(format!(
+            "--beside {}: {why}",
+            truncate_for_error_message(setting_or_lab_id)
+        )));
     }
-    state.finish_background_work();
+    state.run_frames_until_idle();
     Ok(())
 }
 
@@ -164,8 +167,8 @@ fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<S
 /// Builds the app's state for a screenshot of a lesson, a link or the start screen. Each has a fixed run, so this fails if an
 /// option would change the run; `--for` may still choose the moment shown.
 fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> {
-    let of_a_run = RunOptions { length: None, ..args.how.clone() };
-    if of_a_run != RunOptions::default() {
+    let of_a_run = SimulationOptions { length: None, ..args.how.clone() };
+    if of_a_run != SimulationOptions::default() {
         let own = "--seed, --set, --at, --script, --code and --chaos require a lab. The start screen, lessons and \
              links have fixed runs; use --for to choose which moment is shown";
         return Err(CliError::Other(own.to_owned()));
@@ -199,7 +202,7 @@ fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> 
         (None, None) => {
             let mut state = State::at_welcome_screen(SavedState::default());
             state.pause_playback();
-            state.playback.jump_to(RunPosition::end_of(screenshot::WELCOME_SCREENSHOT_TIME));
+            state.playback.jump_to(RunPosition::end_of(screenshot::WELCOME_SCREENSHOT_SIMULATED_TIME));
             state
         }
     };

@@ -23,7 +23,7 @@ use crate::widgets::qr::{self, QUIET_ZONE_MODULES};
 use args::ServeArgs;
 
 /// The location of an installed web app, relative to the executable's folder.
-const INSTALLED_APP_PATH: &str = "../share/potholes/page";
+const INSTALLED_WEB_APP_FOLDER: &str = "../share/potholes/page";
 /// Folders that may contain the web app: its build output in the workspace, and a copy shipped beside the executable. Each is
 /// tried relative to the working directory and to the executable's folder.
 const WEB_APP_FOLDERS: [&str; 2] = ["web/dist", "page"];
@@ -35,7 +35,7 @@ const ACCEPTS_SUBMISSIONS_META_TAG: &str = "<meta name=\"potholes-collects\" con
 /// Serves the page until Ctrl-C.
 pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let files = find_web_app(args.folder.as_deref())?;
-    let LandingPageContent { url_fragment, supporting_files } = args
+    let LandingPageContent { url_fragment, extra_file_contents_by_name } = args
         .open
         .as_deref()
         .map(|file_or_link| load_landing_content(file_or_link, out))
@@ -45,7 +45,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> 
     let collector =
         args.collect.as_deref().map(|folder| SubmissionCollector::new(folder, outcome_sender)).transpose()?;
     let site = Website {
-        maker: generated_response_handler(files.clone(), supporting_files, collector.is_some()),
+        maker: build_response_generator(files.clone(), extra_file_contents_by_name, collector.is_some()),
         taker: collector.map(|collector| -> Box<server::SubmissionHandler> {
             Box::new(move |request| collector.accept_submission(request))
         }),
@@ -103,7 +103,7 @@ fn print_submission_outcomes(
 #[derive(Default)]
 struct LandingPageContent {
     url_fragment: String,
-    supporting_files: Vec<(String, String)>,
+    extra_file_contents_by_name: Vec<(String, String)>,
 }
 
 fn load_landing_content(
@@ -115,8 +115,8 @@ fn load_landing_content(
         if path.exists() { lesson_files::load_lesson_content(path).map_err(CliError::Other)? } else { None };
     let Some(own) = own else {
         return Ok(LandingPageContent {
-            url_fragment: format!("#{}", run_spec::open_run_with_link(file_or_link)?.1),
-            supporting_files: Vec::new(),
+            url_fragment: format!("#{}", run_spec::load_run_returning_link(file_or_link)?.1),
+            extra_file_contents_by_name: Vec::new(),
         });
     };
     Ok(match own {
@@ -125,7 +125,7 @@ fn load_landing_content(
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             LandingPageContent {
                 url_fragment: format!("#assignment={}", percent_encode(&name)),
-                supporting_files: vec![(name, assignment.text)],
+                extra_file_contents_by_name: vec![(name, assignment.text)],
             }
         }
         UserLessonContent::Lessons(folder) => {
@@ -140,14 +140,14 @@ fn load_landing_content(
             }
             LandingPageContent {
                 url_fragment: format!("#lesson={}", percent_encode(&first)),
-                supporting_files: extra_files,
+                extra_file_contents_by_name: extra_files,
             }
         }
     })
 }
 
 /// Returns the handler for generated responses: link previews, lesson files and the page that accepts submissions.
-fn generated_response_handler(
+fn build_response_generator(
     files: StaticFiles,
     extra_files: Vec<(String, String)>,
     accepts_submissions: bool,
@@ -186,7 +186,7 @@ fn find_web_app(requested_folder: Option<&Path>) -> Result<StaticFiles, CliError
     }
     let program = std::env::current_exe().and_then(std::fs::canonicalize).ok();
     let beside = program.as_deref().and_then(Path::parent);
-    let installed = beside.map(|folder| folder.join(INSTALLED_APP_PATH));
+    let installed = beside.map(|folder| folder.join(INSTALLED_WEB_APP_FOLDER));
     let places = [Some(Path::new("")), beside].into_iter().flatten();
     let copied = places.flat_map(|place| WEB_APP_FOLDERS.map(|folder| place.join(folder)));
     installed

@@ -49,21 +49,21 @@ impl SeedShard {
         }
     }
 
-    fn seed_at(self, index: u64) -> Option<u64> {
+    fn nth_seed(self, index: u64) -> Option<u64> {
         (index < self.seed_count).then(|| self.first_seed + index * self.seed_stride)
     }
 }
 
 /// The template for every run in a sweep: a base run, and whether each seed also randomises the lab's settings (`--vary`).
 #[derive(Clone)]
-struct SweepPlan {
+struct SweepRunTemplate {
     base_run: Run,
-    varies_settings_per_seed: bool,
+    randomizes_settings_per_seed: bool,
 }
 
-impl SweepPlan {
-    fn run_for_seed(&self, seed: u64) -> Run {
-        if self.varies_settings_per_seed {
+impl SweepRunTemplate {
+    fn build_run_for_seed(&self, seed: u64) -> Run {
+        if self.randomizes_settings_per_seed {
             randomize::randomized_run(&self.base_run, seed)
         } else {
             self.base_run.with_seed(seed)
@@ -84,9 +84,9 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
     if args.what.how.seed.is_some() {
         return Err(CliError::Other("a sweep uses --seeds A..B instead of --seed".to_owned()));
     }
-    let plan = SweepPlan {
-        base_run: super::run_spec::run_from_spec(&args.what)?,
-        varies_settings_per_seed: args.vary,
+    let plan = SweepRunTemplate {
+        base_run: super::run_spec::build_run_from_args(&args.what)?,
+        randomizes_settings_per_seed: args.vary,
     };
     external::ensure_program_available(&plan.base_run)?;
     let seeds: SeedRange = args
@@ -95,7 +95,7 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
         .map_err(|wrong: sweep::ParseSeedRangeError| CliError::Other(format!("--seeds: {wrong}")))?;
     let (shard, shard_count) = parse_shard_index_and_count(args.shard.as_deref())?;
     let seed_shard = SeedShard::new(seeds, shard, shard_count);
-    let jobs = external::parallel_run_count(&plan.base_run, resolve_job_count(args.jobs)?);
+    let jobs = external::allowed_parallel_runs(&plan.base_run, resolve_job_count(args.jobs)?);
 
     let began = Instant::now();
     let interrupted = out.interrupt_flag();
@@ -145,7 +145,7 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
 
 /// Reruns a failing seed and writes the files that `output_options` asks for: the saved run, its history and any exports.
 fn save_failing_seed(
-    plan: &SweepPlan,
+    plan: &SweepRunTemplate,
     seed: u64,
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
@@ -153,8 +153,8 @@ fn save_failing_seed(
     if output_options.save.is_none() && output_options.history.is_none() && output_options.export.is_empty() {
         return Ok(());
     }
-    let broken = plan.run_for_seed(seed);
-    let execution = run::simulate_and_check(&broken, out);
+    let broken = plan.build_run_for_seed(seed);
+    let execution = run::simulate_with_guarantee_checks(&broken, out);
     run::write_output_files(&broken, &execution, output_options, out)
 }
 
@@ -165,7 +165,7 @@ struct SweepWorkerPool {
 }
 
 impl SweepWorkerPool {
-    fn start(plan: &SweepPlan, seed_shard: SeedShard, jobs: usize) -> Self {
+    fn start(plan: &SweepRunTemplate, seed_shard: SeedShard, jobs: usize) -> Self {
         let (send, completed_seed_receiver) = mpsc::channel();
         let stop_requested = Arc::new(AtomicBool::new(false));
         let next = Arc::new(AtomicU64::new(0));
@@ -176,7 +176,7 @@ impl SweepWorkerPool {
             std::thread::spawn(move || {
                 while !stop_requested.load(Ordering::Relaxed) {
                     let index = next.fetch_add(1, Ordering::Relaxed);
-                    let Some(seed) = seed_shard.seed_at(index) else { break };
+                    let Some(seed) = seed_shard.nth_seed(index) else { break };
                     if send.send(run_seed(&plan, index, seed)).is_err() {
                         break;
                     }
@@ -192,20 +192,25 @@ impl SweepWorkerPool {
 }
 
 /// Runs one seed. A panic is a bug in the lab or in Potholes; it is reported with its seed, and the sweep continues.
-fn run_seed(plan: &SweepPlan, seed_index: u64, seed: u64) -> CompletedSeed {
+fn run_seed(plan: &SweepRunTemplate, seed_index: u64, seed: u64) -> CompletedSeed {
     let was_rerun_to_check_determinism = seed_index.is_multiple_of(DETERMINISM_CHECK_SEED_INTERVAL);
     let worked = catch_unwind(AssertUnwindSafe(|| {
-        let run = plan.run_for_seed(seed);
+        let run = plan.build_run_for_seed(seed);
         let mut result = sweep::execute_run_for_sweep(&run);
         if was_rerun_to_check_determinism && let Err(difference) = sweep::check_run_determinism(&run) {
             let sentence = difference.to_string();
-            result.violations.push(internal_bug_violation(plan, seed, DETERMINISM_INVARIANT_ID, sentence));
+            result.violations.push(violation_for_internal_bug(
+                plan,
+                seed,
+                DETERMINISM_INVARIANT_ID,
+                sentence,
+            ));
         }
         if (was_rerun_to_check_determinism || !result.violations.is_empty())
             && let Some(sentence) = external::describe_nondeterminism(&run, usize::MAX)
         {
             let blame = "The program depends on something that virtual time does not control.".to_owned();
-            let violation = internal_bug_violation(plan, seed, DETERMINISM_INVARIANT_ID, sentence);
+            let violation = violation_for_internal_bug(plan, seed, DETERMINISM_INVARIANT_ID, sentence);
             result.violations.push(SweepViolationRecord { blame, ..violation });
         }
         result
@@ -218,7 +223,12 @@ fn run_seed(plan: &SweepPlan, seed_index: u64, seed: u64) -> CompletedSeed {
             seed,
             events: 0,
             digest: 0,
-            violations: vec![internal_bug_violation(plan, seed, NO_PANIC_INVARIANT_ID, message.to_owned())],
+            violations: vec![violation_for_internal_bug(
+                plan,
+                seed,
+                NO_PANIC_INVARIANT_ID,
+                message.to_owned(),
+            )],
             undecided: Vec::new(),
             reached: Vec::new(),
             measures: Vec::new(),
@@ -230,8 +240,8 @@ fn run_seed(plan: &SweepPlan, seed_index: u64, seed: u64) -> CompletedSeed {
     CompletedSeed { seed_index, result, was_rerun_to_check_determinism }
 }
 
-fn internal_bug_violation(
-    plan: &SweepPlan,
+fn violation_for_internal_bug(
+    plan: &SweepRunTemplate,
     seed: u64,
     invariant: &'static str,
     sentence: String,
@@ -250,7 +260,7 @@ fn internal_bug_violation(
         at_ns: 0,
         sentence,
         blame,
-        replay: sweep::replay_command_line(&plan.run_for_seed(seed)),
+        replay: sweep::replay_command_line(&plan.build_run_for_seed(seed)),
     }
 }
 
@@ -356,7 +366,10 @@ fn violated_property_id(violation: &SweepViolationRecord) -> &'static str {
 
 /// Returns the text that reports nondeterminism or a panic, as `(name of the check, description of the failure)`. Returns `None`
 /// if `invariant_id` is an ordinary guarantee or invariant.
-fn internal_bug_labels(lab: &dyn Lab, invariant_id: &str) -> Option<(&'static str, &'static str)> {
+fn describe_internal_check_failure(
+    lab: &dyn Lab,
+    invariant_id: &str,
+) -> Option<(&'static str, &'static str)> {
     match invariant_id {
         DETERMINISM_INVARIANT_ID => Some(("Determinism", "Two runs with the same seed differ")),
         NO_PANIC_INVARIANT_ID if ::run::is_third_party_lab(lab) => Some(("No panics", "The lab panicked")),
@@ -367,7 +380,7 @@ fn internal_bug_labels(lab: &dyn Lab, invariant_id: &str) -> Option<(&'static st
 
 fn violation_json(lab: &dyn Lab, violation: &SweepViolationRecord) -> Result<serde_json::Value, CliError> {
     let mut document = serde_json::to_value(violation)?;
-    match internal_bug_labels(lab, violated_property_id(violation)) {
+    match describe_internal_check_failure(lab, violated_property_id(violation)) {
         Some((title, _)) => document["title"] = title.into(),
         None => wording::add_guarantee_title_to_json(&mut document, lab, violated_property_id(violation)),
     }
@@ -423,7 +436,7 @@ mod tests {
             let mut all = Vec::new();
             for shard in 0..of {
                 let share = SeedShard::new(seeds, shard, of);
-                let mine: Vec<u64> = (0..).map_while(|place| share.seed_at(place)).collect();
+                let mine: Vec<u64> = (0..).map_while(|place| share.nth_seed(place)).collect();
                 assert_eq!(
                     mine,
                     seeds.seeds_for_shard(shard, of).collect::<Vec<_>>(),

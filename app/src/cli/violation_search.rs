@@ -14,14 +14,14 @@ use sim::{RunPosition, Span};
 use super::run::trace_digest_at;
 use super::table::Table;
 use super::terminal::Console;
-use super::wording::{self, to_sentence};
+use super::wording::{self, punctuate_as_sentence};
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external};
 use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
 use args::ViolationSearchArgs;
 
 /// The value of the JSON report's `guarantee` field for `--guarantee any`. It must not change, because users' scripts may compare
 /// against it.
-const ANY_GUARANTEE_JSON_VALUE: &str = "any promise";
+const JSON_VALUE_FOR_ANY_GUARANTEE: &str = "any promise";
 /// The default simulated duration of each run when the search tests an external program (`--bin`). Shorter runs let the search
 /// try more of them.
 const DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION: sim::Time = sim::Time::millis(15_000);
@@ -33,7 +33,7 @@ pub(crate) fn run_violation_search(
     args: &ViolationSearchArgs,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let mut base_run = super::run_spec::run_from_spec(&args.what)?;
+    let mut base_run = super::run_spec::build_run_from_args(&args.what)?;
     external::ensure_program_available(&base_run)?;
     if args.what.how.program.bin.is_some()
         && args.what.how.length.is_none()
@@ -99,7 +99,7 @@ pub(crate) fn run_violation_search(
         external::save_run(run, shown, trace_digest_at(run, shown), path, out)?;
     }
     Ok(match &status.best {
-        Some((run, ..)) => external::warn_if_nondeterministic(run, EXIT_VIOLATION, out),
+        Some((run, ..)) => external::downgrade_success_if_nondeterministic(run, EXIT_VIOLATION, out),
         None if stopped_early || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
         None => EXIT_OK,
     })
@@ -161,7 +161,7 @@ fn json_report(
     });
     match goal {
         SearchGoal::AnyViolation => {
-            document["guarantee"] = ANY_GUARANTEE_JSON_VALUE.into();
+            document["guarantee"] = JSON_VALUE_FOR_ANY_GUARANTEE.into();
             document["title"] = "Any guarantee".into();
         }
         _ => wording::add_guarantee_title_to_json(&mut document, lab, goal.guarantee_id(lab)),
@@ -202,21 +202,21 @@ fn format_report(
     };
     let mut lines =
         vec![verdict, format!("The search tried {effort}, using both random and targeted faults.")];
-    suggested_potholes_table(base_run, goal)
+    potholes_to_enable_table(base_run, goal)
         .append_to(&mut lines, "To see a violation, enable one of these potholes (planted bugs)");
     lines.join("\n")
 }
 
 /// Returns a table of the potholes (planted bugs) that could cause the violation being searched for, each with the `--set` option
 /// that enables it. The table is empty if one of them is already enabled.
-fn suggested_potholes_table(base_run: &Run, goal: SearchGoal) -> Table {
+fn potholes_to_enable_table(base_run: &Run, goal: SearchGoal) -> Table {
     let known: Vec<_> = relevant_potholes::potholes_able_to_violate(base_run, goal).collect();
     let mut table = Table::new();
     if !known.iter().any(|pothole| relevant_potholes::is_pothole_enabled(base_run, pothole)) {
         for pothole in known {
             table.add_row([
                 pothole.title,
-                &format!("--set {}", base_run.lab().names().assignment_with_aliases(pothole.set)),
+                &format!("--set {}", base_run.lab().names().format_setting_with_aliases(pothole.set)),
             ]);
         }
     }
@@ -239,8 +239,8 @@ fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkSta
             guarantees::describe_guarantee(lab, id).title,
             wording::guarantee_cli_name(lab, id)
         ),
-        format!("  {}", to_sentence(&violation.sentence)),
-        format!("  {}", to_sentence(&violation.blame.describe_for_lab(lab))),
+        format!("  {}", punctuate_as_sentence(&violation.sentence)),
+        format!("  {}", punctuate_as_sentence(&violation.blame.describe_for_lab(lab))),
     ];
     let mut steps = Table::new();
     for timed in run.commands.iter().filter(|timed| !timed.disabled) {
@@ -263,7 +263,7 @@ fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkSta
     );
     lines.push(format!("\nReplay:  {}", sweep::replay_command_line(run)));
     lines.push(match run.has_external_program() {
-        true => external::SAVE_AND_OPEN_HINT.to_owned(),
+        true => external::OPEN_EXTERNAL_RUN_HINT.to_owned(),
         false => format!("Link:    #{}", link_to_failing_run(run, violation)),
     });
     lines

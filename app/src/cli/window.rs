@@ -49,7 +49,7 @@ pub(crate) fn run_window_command(
         None => file_or_link.map(resolve_launch_target).transpose()?,
     };
     if let (Some(file_or_link), Some(LaunchTarget::Run(_))) = (file_or_link, &target) {
-        run_spec::print_run_warning(file_or_link, out);
+        run_spec::print_run_load_warning(file_or_link, out);
     }
     out.open_window(target).map_err(|wrong| CliError::Other(format!("{wrong}\n{HEADLESS_COMMANDS_HELP}")))?;
     Ok(EXIT_OK)
@@ -66,8 +66,8 @@ fn open_run_with_program(
                 .to_owned(),
         )
     })?;
-    let mut opened = run_spec::open_run(file_or_link)?;
-    super::external::attach_program(program, &mut opened.run)?;
+    let mut opened = run_spec::load_run(file_or_link)?;
+    super::external::attach_external_program(program, &mut opened.run)?;
     Ok(opened)
 }
 
@@ -84,7 +84,7 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
     {
         return Ok(LaunchTarget::Run(link));
     }
-    let not_a_run = match run_spec::open_run_with_link(file_or_link) {
+    let not_a_run = match run_spec::load_run_returning_link(file_or_link) {
         Ok((_, link)) => return Ok(LaunchTarget::Run(link)),
         Err(wrong) => wrong,
     };

@@ -4,23 +4,26 @@ use ::run::guarantees;
 use ::run::report::OperationCounts;
 use serde_json::Value;
 use sim::Lab;
-use sim::kit::{capitalized, join_and, plural, pluralize};
+use sim::kit::{capitalized, join_as_prose_list, plural, pluralize};
 use sim::names::{Name, NameKind};
 
 use crate::number_format::format_number;
 
 /// The verdict that the command line prints when every required guarantee holds.
-pub(super) const NO_VIOLATION_VERDICT: &str = "No guarantee is violated.";
+pub(super) const NO_VIOLATION_MESSAGE: &str = "No guarantee is violated.";
 
 /// The verdict when the guarantees with these titles could not be decided.
 pub(super) fn format_inconclusive_verdict(guarantee_titles: &[String]) -> String {
-    let subject =
-        if guarantee_titles.len() > 2 { pluralize(guarantee_titles.len() as u64, "guarantee") } else { join_and(guarantee_titles) };
+    let subject = if guarantee_titles.len() > 2 {
+        pluralize(guarantee_titles.len() as u64, "guarantee")
+    } else {
+        join_as_prose_list(guarantee_titles)
+    };
     format!("Inconclusive: the checker could not decide {subject}.")
 }
 
 /// Turns a clause into a sentence with a full stop. It gets a capital letter unless it starts with an ID or a file name.
-pub(super) fn to_sentence(text: &str) -> String {
+pub(super) fn punctuate_as_sentence(text: &str) -> String {
     let stop = if text.ends_with(['.', '?', '!']) { "" } else { "." };
     let starts_with_id = text.split(' ').next().is_some_and(|word| word.contains(['_', '=', '.', '/']));
     format!("{}{stop}", if starts_with_id { text.to_owned() } else { capitalized(text) })
@@ -34,7 +37,8 @@ pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
 /// Adds a guarantee's `title` and `alias` (null if it has none) to a JSON object.
 pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, guarantee_id: &str) {
     object["title"] = guarantees::describe_guarantee(lab, guarantee_id).title.into();
-    object["alias"] = lab.names().get(NameKind::Guarantee, guarantee_id).and_then(Name::alias_word).into();
+    object["alias"] =
+        lab.names().get(NameKind::Guarantee, guarantee_id).and_then(Name::user_facing_alias).into();
 }
 
 /// Formats the number of operations or transactions with each outcome, such as `Operations: 8 succeeded, 1 failed`. `noun` is the
@@ -56,18 +60,18 @@ pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, in_progres
 }
 
 /// A measure's value: whole numbers without decimals, others with three significant digits.
-pub(super) fn format_measure_value(value: f64) -> String {
+pub(super) fn format_metric_value(value: f64) -> String {
     if value.is_finite() { format_number(value) } else { "–".to_owned() }
 }
 
 /// Returns a unit as it should be printed after a number: `1/s` becomes `per second`, and other units are unchanged.
-pub(super) fn unit_label(unit: &str) -> &str {
+pub(super) fn spell_out_rate_unit(unit: &str) -> &str {
     if unit == "1/s" { "per second" } else { unit }
 }
 
 /// Returns a footnote that says how many unanswered operations the latency figures exclude, or `None` if none of the lab's
 /// measures is affected.
-pub(super) fn latency_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
+pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
     lab.measures().iter().any(|measure| operations.unanswered_requests_caveat(measure.id).is_some()).then(
         || {
             format!(

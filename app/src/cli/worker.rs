@@ -20,7 +20,7 @@ use super::{card_content, marking};
 pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
 /// The wall-clock timeout of a worker subprocess, as a multiple of its CPU time limit. It stops a worker that is blocked or
 /// starved of CPU time.
-const WALL_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
+const TIMEOUT_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
 /// The maximum number of bytes that are read from a worker subprocess's standard output.
 const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
 
@@ -86,7 +86,7 @@ pub(super) fn run_job_with_limits(job: WorkerJob, limits: ResourceLimits) -> Res
         Some(Ok(program)) => {
             let request =
                 serde_json::to_vec(&WorkerRequest { job, limits }).map_err(|error| other(&error))?;
-            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * WALL_TO_CPU_LIMIT_RATIO;
+            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * TIMEOUT_TO_CPU_LIMIT_RATIO;
             run_child_with_timeout(Command::new(program).arg(WORKER_MODE_FLAG), &request, timeout)
                 .map_err(|error| other(&error))?
         }
@@ -162,7 +162,7 @@ fn execute_job_in_process(job: &WorkerJob) -> Vec<u8> {
         WorkerJob::GradeSubmission { submission, assignment } => {
             serde_json::to_vec(&marking::grade_submission_text(submission, assignment.as_ref()))
         }
-        WorkerJob::DescribeLink { link } => serde_json::to_vec(&card_content::describe_link(link)),
+        WorkerJob::DescribeLink { link } => serde_json::to_vec(&card_content::build_link_preview(link)),
         WorkerJob::RenderPreview { link } => {
             return card_content::render_preview_png(link).unwrap_or_default();
         }

@@ -1,6 +1,6 @@
 //! The labs' Rust source code. The desktop program has it built in, and the web app downloads one lab at a time.
 //!
-//! [`source_files`] records that a lab's code is needed. `page.js` polls [`next_lab_to_download`], downloads that lab's file, which
+//! [`source_files`] records that a lab's code is needed. `page.js` polls [`lab_awaiting_source_download`], downloads that lab's file, which
 //! `web/tool/src/sources.rs` describes, and passes it to [`receive_source_download`].
 
 use std::cell::RefCell;
@@ -38,7 +38,7 @@ pub fn source_files(lab_id: &'static str) -> LoadState<&'static [SourceFile]> {
 }
 
 /// The ID of a lab whose source code is waiting to be downloaded.
-pub fn next_lab_to_download() -> Option<&'static str> {
+pub fn lab_awaiting_source_download() -> Option<&'static str> {
     DOWNLOADS_BY_LAB_ID.with_borrow(|downloads| {
         downloads
             .iter()
@@ -51,18 +51,18 @@ pub fn next_lab_to_download() -> Option<&'static str> {
 /// failed download.
 pub fn receive_source_download(lab_id: &str, contents: String) {
     let Some(texts) = parse_text_bundle(contents) else {
-        return set_download_status(lab_id, LoadState::Failed);
+        return set_source_download_status(lab_id, LoadState::Failed);
     };
     let files: Vec<SourceFile> = texts.iter().map(|(path, text)| SourceFile::new(path, text)).collect();
-    set_download_status(lab_id, LoadState::Ready(files.leak()));
+    set_source_download_status(lab_id, LoadState::Ready(files.leak()));
 }
 
 /// Retries the download of a lab's source code if it failed.
-pub fn retry_download(lab_id: &str) {
-    set_download_status(lab_id, LoadState::Loading);
+pub fn retry_source_download(lab_id: &str) {
+    set_source_download_status(lab_id, LoadState::Loading);
 }
 
-fn set_download_status(lab_id: &str, status: SourceDownload) {
+fn set_source_download_status(lab_id: &str, status: SourceDownload) {
     DOWNLOADS_BY_LAB_ID.with_borrow_mut(|downloads| {
         if let Some((_, download)) = downloads.iter_mut().find(|(id, _)| *id == lab_id) {
             *download = status;

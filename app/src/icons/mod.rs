@@ -163,7 +163,7 @@ pub fn show_icon(ui: &mut Ui, icon: Icon, size: f32, colour: Color32) -> Respons
 fn draw_icon(icon: Icon, pen: &IconPen<'_>, background: Color32) {
     match icon {
         Icon::Logo | Icon::LeaderCrown | Icon::StaleLeaderCrown | Icon::Theme | Icon::Link | Icon::Flag => {
-            draw_logo_or_crown_icon(icon, pen)
+            draw_emblem_icon(icon, pen)
         }
         Icon::Play
         | Icon::Pause
@@ -187,7 +187,7 @@ fn draw_icon(icon: Icon, pen: &IconPen<'_>, background: Color32) {
         Icon::Undo | Icon::Redo | Icon::ArrowUp | Icon::ArrowDown | Icon::ArrowLeft | Icon::ArrowRight => {
             draw_arrow_icon(icon, pen);
         }
-        _ => draw_general_icon(icon, pen),
+        _ => draw_common_ui_icon(icon, pen),
     }
 }
 
@@ -196,7 +196,7 @@ fn mirror_horizontally<const N: usize>(points: [[f32; 2]; N]) -> [[f32; 2]; N] {
     points.map(|[x, y]| [pen::ICON_GRID_SIZE - x, y])
 }
 
-fn draw_logo_or_crown_icon(icon: Icon, pen: &IconPen<'_>) {
+fn draw_emblem_icon(icon: Icon, pen: &IconPen<'_>) {
     match icon {
         Icon::Logo => {
             pen.with_scaled_stroke_width(1.3).stroke_circle([12.0, 12.0], 10.2);
@@ -385,7 +385,7 @@ fn draw_fault_icon(icon: Icon, pen: &IconPen<'_>) {
     }
 }
 
-fn draw_general_icon(icon: Icon, pen: &IconPen<'_>) {
+fn draw_common_ui_icon(icon: Icon, pen: &IconPen<'_>) {
     match icon {
         Icon::Search => {
             pen.stroke_circle([10.5, 10.5], 6.8);

@@ -89,7 +89,7 @@ impl AssignmentForm {
         });
         ui.label(theme::heading_text("Maximum number of faults"));
         let names = ["no limit", "1", "2", "3", "4", "5"];
-        if let Some(at) = widgets::segmented_control_or_radio_rows(ui, &names, self.max_faults as usize) {
+        if let Some(at) = widgets::responsive_option_picker(ui, &names, self.max_faults as usize) {
             self.max_faults = at as u32;
         }
         if let Some(error) = &self.error {
@@ -122,7 +122,7 @@ impl AssignmentForm {
     fn build_assignment(&mut self, state: &State) -> Result<Assignment, String> {
         self.error = None;
         let faults = (self.max_faults > 0).then_some(self.max_faults);
-        let text = Assignment::generate_file_text(
+        let text = Assignment::generate_assignment_file_text(
             state.playback.run(),
             &self.task_description,
             &self.success_condition,

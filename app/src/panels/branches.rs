@@ -2,7 +2,7 @@
 
 use eframe::egui::{Key, Popup, PopupCloseBehavior, ScrollArea, Ui};
 
-use crate::action::{AlternativeRunsAction, RunEdit, UiAction};
+use crate::action::{RunEdit, UiAction, WhatIfAnalysisAction};
 use crate::icons::Icon;
 use crate::state::State;
 use crate::theme::{self, spacing};
@@ -92,7 +92,7 @@ impl BranchMenu {
                 .on_hover_text("Show where this branch diverges from the current one")
                 .clicked()
             {
-                actions.push(UiAction::Futures(AlternativeRunsAction::Compare(Some(index))));
+                actions.push(UiAction::Futures(WhatIfAnalysisAction::Compare(Some(index))));
             }
             if widgets::icon_button(ui, Icon::Close, &format!("Delete {}", branch.name), "").clicked() {
                 actions.push(UiAction::Edit(RunEdit::ForgetBranch(index)));
@@ -121,7 +121,7 @@ fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
             ui.close();
         }
         if Button::secondary("Stop comparing").show(ui).clicked() {
-            actions.push(UiAction::Futures(AlternativeRunsAction::Compare(None)));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::Compare(None)));
         }
     });
 }

@@ -44,7 +44,7 @@ impl ClientRequestForm {
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         *client_index = (*client_index).min(clients.len() - 1);
         *operation_type_index = (*operation_type_index).min(verbs.len() - 1);
-        if let Some(index) = widgets::segmented_control_or_radio_rows(ui, &names, *client_index) {
+        if let Some(index) = widgets::responsive_option_picker(ui, &names, *client_index) {
             *client_index = index;
         }
         ui.add_space(spacing::TIGHT_GAP);
@@ -55,8 +55,7 @@ impl ClientRequestForm {
             })
             .collect();
         let verb_names: Vec<&str> = titles.iter().map(String::as_str).collect();
-        if let Some(index) = widgets::segmented_control_or_radio_rows(ui, &verb_names, *operation_type_index)
-        {
+        if let Some(index) = widgets::responsive_option_picker(ui, &verb_names, *operation_type_index) {
             (*operation_type_index, *error) = (index, None);
         }
         ui.add_space(spacing::TIGHT_GAP);

@@ -28,7 +28,7 @@ const LOG_HEIGHT_FRACTION: f32 = 0.4;
 /// The text in the editor.
 struct EditorBuffer {
     /// The program that the nodes were running when this text was loaded.
-    base_program_text: String,
+    running_program_at_load: String,
     /// The key under which the text is saved as a draft. It identifies the open lesson step or assignment, and is `None` if
     /// neither is open.
     draft_storage_key: Option<String>,
@@ -68,7 +68,7 @@ fn editor_id() -> Id {
 
 impl ProgramPanel {
     /// Returns the editor's text if the learner has just edited it, so that it can be saved.
-    pub fn take_edited_text(&mut self) -> Option<String> {
+    pub fn take_edited_program_text(&mut self) -> Option<String> {
         self.text_edited_this_frame.take()
     }
 
@@ -79,7 +79,7 @@ impl ProgramPanel {
 
     /// Defers key presses that follow a click in the editor to the next frame, so that they apply at the new cursor position.
     /// Call it before anything else reads the frame's input.
-    pub(crate) fn defer_keys_after_click(&mut self, context: &Context) {
+    pub(crate) fn defer_keys_after_editor_click(&mut self, context: &Context) {
         self.deferred_keys.delay_keys_typed_after_click(context);
     }
 
@@ -131,14 +131,14 @@ impl ProgramPanel {
             }
             return;
         }
-        let mut buffer = self.take_or_reload_buffer(ui.ctx(), state, running);
+        let mut buffer = self.take_current_editor_buffer(ui.ctx(), state, running);
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
             self.show_title_row(ui, is_phone_layout, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
-            request = show_run_buttons(ui, &buffer, actions);
+            request = show_program_run_buttons(ui, &buffer, actions);
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 let more = widgets::icon_button(ui, Icon::More, "More program actions", "");
                 Popup::menu(&more).show(|ui| {
@@ -176,7 +176,7 @@ impl ProgramPanel {
 
     /// Takes the editor's buffer out of `self`. If the running program or the exercise has changed, returns a new buffer with
     /// the saved draft, or else with the running program.
-    fn take_or_reload_buffer(
+    fn take_current_editor_buffer(
         &mut self,
         context: &Context,
         state: &State,
@@ -185,7 +185,7 @@ impl ProgramPanel {
         let draft_storage_key = state.editor_draft_storage_key();
         match self.buffer.take() {
             Some(buffer)
-                if buffer.base_program_text == running_program
+                if buffer.running_program_at_load == running_program
                     && buffer.draft_storage_key == draft_storage_key =>
             {
                 return buffer;
@@ -197,9 +197,14 @@ impl ProgramPanel {
             }
             _ => {}
         }
-        let text = state.draft_to_restore().unwrap_or(running_program).to_owned();
+        let text = state.restorable_program_draft().unwrap_or(running_program).to_owned();
         let syntax_error = state.lab().read_code(&text).err();
-        EditorBuffer { base_program_text: running_program.to_owned(), draft_storage_key, text, syntax_error }
+        EditorBuffer {
+            running_program_at_load: running_program.to_owned(),
+            draft_storage_key,
+            text,
+            syntax_error,
+        }
     }
 
     fn show_title_row(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
@@ -295,7 +300,7 @@ impl ProgramPanel {
 
 impl EditorBuffer {
     fn is_modified(&self) -> bool {
-        self.text != self.base_program_text
+        self.text != self.running_program_at_load
     }
 
     fn can_run(&self) -> bool {
@@ -303,7 +308,7 @@ impl EditorBuffer {
     }
 }
 
-fn show_run_buttons(
+fn show_program_run_buttons(
     ui: &mut Ui,
     buffer: &EditorBuffer,
     actions: &mut Vec<UiAction>,
@@ -327,7 +332,7 @@ fn show_program_menu(
 ) -> Option<EditorButtonAction> {
     if let Some(default) = state
         .built_in_program_source()
-        .filter(|default| !buffer.is_modified() && *default != buffer.base_program_text)
+        .filter(|default| !buffer.is_modified() && *default != buffer.running_program_at_load)
     {
         let restore = ui.button("Restore the default program");
         if restore.on_hover_text("You can get your own program back with Undo").clicked() {

@@ -5,7 +5,7 @@ use eframe::egui::{Align2, Area, Event, Id, Key, Modal, Modifiers, ScrollArea, U
 
 use crate::action::UiAction;
 use crate::state::State;
-use crate::state::palette_search::{self, SearchEntry, SearchEntryEffect, SearchEntryKind, SearchIndex};
+use crate::state::palette_search::{self, SearchEntry, SearchEntryAction, SearchEntryKind, SearchIndex};
 use crate::theme::{self, spacing};
 use crate::widgets::{self, SearchResultRow};
 use crate::within::Within;
@@ -20,7 +20,7 @@ pub struct CommandSearch {
     /// egui's input events.
     wants_focus: bool,
     /// Whether Enter was pressed and has yet to be applied to the results.
-    has_unhandled_enter_press: bool,
+    should_activate_highlighted_result: bool,
     /// Whether an arrow key has moved the highlight, which must then be scrolled into view.
     should_scroll_to_highlight: bool,
     /// The search index, built when the search began.
@@ -35,9 +35,9 @@ const MAX_DESCRIPTION_LINES: usize = 2;
 
 impl CommandSearch {
     /// Focuses the search field and applies `typed_events`, the key presses and text that arrived before the field had the focus.
-    pub fn focus_and_type(&mut self, typed_events: &[Event]) {
+    pub fn focus_with_early_input(&mut self, typed_events: &[Event]) {
         self.wants_focus = true;
-        self.apply_typed_events(typed_events);
+        self.apply_keyboard_events(typed_events);
     }
 
     /// Starts a new search for `query`.
@@ -55,14 +55,16 @@ impl CommandSearch {
         self.query.trim().is_empty()
     }
 
-    fn apply_typed_events(&mut self, typed_events: &[Event]) {
+    fn apply_keyboard_events(&mut self, typed_events: &[Event]) {
         for event in typed_events {
             match event {
                 Event::Text(text) | Event::Paste(text) => self.query.push_str(text),
                 Event::Key { key: Key::Backspace, pressed: true, .. } => {
                     self.query.pop();
                 }
-                Event::Key { key: Key::Enter, pressed: true, .. } => self.has_unhandled_enter_press = true,
+                Event::Key { key: Key::Enter, pressed: true, .. } => {
+                    self.should_activate_highlighted_result = true
+                }
                 _ => {}
             }
         }
@@ -75,7 +77,7 @@ impl CommandSearch {
                 let is_typed = |event: &mut Event| matches!(event, Event::Text(_) | Event::Paste(_));
                 input.events.extract_if(.., is_typed).collect::<Vec<_>>()
             });
-            self.apply_typed_events(&typed_events);
+            self.apply_keyboard_events(&typed_events);
         }
         let field = widgets::text_field(ui, &mut self.query, hint, "Search");
         if self.wants_focus {
@@ -107,21 +109,21 @@ impl CommandSearch {
             self.highlighted_index = to.min(self.results.len().saturating_sub(1));
             self.should_scroll_to_highlight = up || down;
         }
-        self.has_unhandled_enter_press |=
+        self.should_activate_highlighted_result |=
             ui.input(|input| input.key_pressed(Key::Enter)) && (field.has_focus() || field.lost_focus());
     }
 
     /// Shows the results. Returns true if the user activated one, which ends the search.
-    pub fn show_results_and_check_activated(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool {
+    pub fn pick_from_results(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool {
         if self.search_index.is_none() {
             // The query was set in this frame, so the results arrive in the next one.
             ui.ctx().request_repaint();
             return false;
         }
-        let entered = std::mem::take(&mut self.has_unhandled_enter_press);
+        let entered = std::mem::take(&mut self.should_activate_highlighted_result);
         let mut chosen = self.results.get(self.highlighted_index).filter(|_| entered).cloned();
         let complete =
-            super::loading::show_notice_unless_downloaded(ui, "the lessons, failures and definitions");
+            super::loading::check_downloaded_or_show_status(ui, "the lessons, failures and definitions");
         for (index, entry) in self.results.iter().enumerate() {
             let row = show_result_row(ui, entry, index == self.highlighted_index);
             if index == self.highlighted_index && std::mem::take(&mut self.should_scroll_to_highlight) {
@@ -140,9 +142,9 @@ impl CommandSearch {
             self.wants_focus |= entered;
         }
         match chosen.map(|entry| (entry.chosen, entry.label)) {
-            Some((SearchEntryEffect::Does(does), _)) => actions.extend(does),
-            Some((SearchEntryEffect::Opens(text), _)) => actions.push(UiAction::OpenText(text)),
-            Some((SearchEntryEffect::NoAction, word)) => {
+            Some((SearchEntryAction::Does(does), _)) => actions.extend(does),
+            Some((SearchEntryAction::Opens(text), _)) => actions.push(UiAction::OpenText(text)),
+            Some((SearchEntryAction::NoAction, word)) => {
                 self.start_search(&word);
                 ui.ctx().request_repaint();
                 return false;
@@ -183,7 +185,7 @@ impl CommandPalette {
     /// Opens the command palette and applies `typed_events`, the key presses and text that arrived before it opened.
     pub fn open(&mut self, typed_events: &[Event]) {
         *self = Self { is_open: true, ..Self::default() };
-        self.search_field.focus_and_type(typed_events);
+        self.search_field.focus_with_early_input(typed_events);
     }
 
     /// Whether the palette is open.
@@ -206,7 +208,7 @@ impl CommandPalette {
             let tall = (room.y * 0.84 - 90.0).within(80.0, 480.0);
             // Use the full available height, even if the previous search had fewer results.
             let list = ScrollArea::vertical().max_height(tall).min_scrolled_height(tall);
-            let list = list.show(ui, |ui| self.search_field.show_results_and_check_activated(ui, actions));
+            let list = list.show(ui, |ui| self.search_field.pick_from_results(ui, actions));
             list.inner
         });
         if modal.should_close() || modal.inner {

@@ -66,9 +66,10 @@ impl CommandListPanel {
             let check = ui.add(eframe::egui::Checkbox::without_text(&mut on));
             let check = eframe::egui::Response::accessible_name(check, name);
             if check.on_hover_text("Enable or disable this command without deleting it").changed() {
-                actions.push(UiAction::Edit(RunEdit::Commands(edit_and_sort_commands(commands, |list| {
-                    list[index].disabled = !on
-                }))));
+                actions
+                    .push(UiAction::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
+                        list[index].disabled = !on
+                    }))));
             }
             let words = theme::mono_text(text.clone());
             let words =
@@ -122,9 +123,10 @@ impl CommandListPanel {
                 actions.push(UiAction::Seek(timed.at));
             }
             if widgets::icon_button(ui, Icon::Close, &format!("Delete {text}"), "").clicked() {
-                actions.push(UiAction::Edit(RunEdit::Commands(edit_and_sort_commands(commands, |list| {
-                    drop(list.remove(index))
-                }))));
+                actions
+                    .push(UiAction::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
+                        drop(list.remove(index))
+                    }))));
             }
         });
     }
@@ -144,7 +146,7 @@ impl CommandListPanel {
                 match parse_and_validate_command(state, &text) {
                     Ok(timed) => {
                         let commands = &state.playback.run().commands;
-                        let edited = edit_and_sort_commands(commands, |list| match list.get_mut(index) {
+                        let edited = sorted_commands_after_edit(commands, |list| match list.get_mut(index) {
                             Some(old) => *old = TimedCommand { disabled: old.disabled, ..timed },
                             None => list.push(timed),
                         });
@@ -177,7 +179,7 @@ fn parse_and_validate_command(state: &State, text: &str) -> Result<TimedCommand,
     Ok(timed)
 }
 
-fn edit_and_sort_commands(
+fn sorted_commands_after_edit(
     commands: &[TimedCommand],
     change: impl FnOnce(&mut Vec<TimedCommand>),
 ) -> Vec<TimedCommand> {

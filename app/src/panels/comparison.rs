@@ -5,7 +5,7 @@ use run::Playback;
 use sim::Lab;
 
 use super::guarantees;
-use crate::action::{self, ComparedRunDifference, SidePanelTab, UiAction};
+use crate::action::{self, ComparisonVariation, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
 use crate::state::comparison::{FirstDifferenceBetweenRuns, SideBySideComparison};
@@ -17,7 +17,7 @@ use crate::widgets::{self, Button};
 /// The state of the comparison panel's text fields.
 #[derive(Default)]
 pub struct ComparisonPanel {
-    setting_assignment_text: String,
+    setting_override_input: String,
     lab_search_query: String,
     /// The labs that match the query, cached until the query changes.
     labs_matching_query: Option<Vec<&'static dyn Lab>>,
@@ -47,7 +47,7 @@ impl ComparisonPanel {
         Popup::menu(&picker).show(|ui| {
             for pothole in state.lab().potholes() {
                 if ui.button(pothole.title).clicked() {
-                    compare(ComparedRunDifference::Setting(pothole_toggle_setting(state, pothole.set)));
+                    compare(ComparisonVariation::Setting(setting_that_toggles_pothole(state, pothole.set)));
                     ui.close();
                 }
             }
@@ -55,13 +55,13 @@ impl ComparisonPanel {
         ui.add_space(spacing::TIGHT_GAP);
         let field = widgets::text_field(
             ui,
-            &mut self.setting_assignment_text,
+            &mut self.setting_override_input,
             "nodes=7",
             "Setting to change, as name=value",
         );
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
-        if entered && self.setting_assignment_text.contains('=') {
-            compare(ComparedRunDifference::Setting(self.setting_assignment_text.trim().to_owned()));
+        if entered && self.setting_override_input.contains('=') {
+            compare(ComparisonVariation::Setting(self.setting_override_input.trim().to_owned()));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::heading_text("Compare with another lab"));
@@ -82,11 +82,11 @@ impl ComparisonPanel {
             && !self.lab_search_query.trim().is_empty()
             && let Some(first) = labs.first()
         {
-            compare(ComparedRunDifference::Lab(first.about().id));
+            compare(ComparisonVariation::Lab(first.about().id));
         }
         for lab in labs {
             if Button::secondary(lab.about().title).full_width().show(ui).clicked() {
-                compare(ComparedRunDifference::Lab(lab.about().id));
+                compare(ComparisonVariation::Lab(lab.about().id));
             }
         }
     }
@@ -94,7 +94,7 @@ impl ComparisonPanel {
 
 /// Returns the `name=value` setting that toggles a pothole (a planted bug). `pothole_setting` is the setting that enables it; if
 /// the open run already has that value, the result restores the default instead.
-fn pothole_toggle_setting(state: &State, pothole_setting: &str) -> String {
+fn setting_that_toggles_pothole(state: &State, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
     let parameters = &state.playback.run().parameters;
     let Some(parameter) = state.lab().parameters().iter().find(|parameter| parameter.id == id) else {
@@ -114,7 +114,7 @@ fn show_active_comparison(
     comparison: &SideBySideComparison,
     actions: &mut Vec<UiAction>,
 ) {
-    let same_lab = matches!(comparison.variation(), ComparedRunDifference::Setting(_));
+    let same_lab = matches!(comparison.variation(), ComparisonVariation::Setting(_));
     if same_lab {
         show_first_difference(
             ui,
@@ -180,10 +180,10 @@ fn show_first_difference(
     };
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
         let event = match comparison.variation() {
-            ComparedRunDifference::Setting(_) => {
-                comparison.variant_playback().actor_roles().prefix_ids_with_kinds(event)
+            ComparisonVariation::Setting(_) => {
+                comparison.variant_playback().actor_roles().label_ids_with_actor_kinds(event)
             }
-            ComparedRunDifference::Lab(_) => event.clone(),
+            ComparisonVariation::Lab(_) => event.clone(),
         };
         if widgets::timed_event_row(ui, &difference.at.to_string(), &format!("{title}: {event}")).clicked() {
             actions.push(UiAction::Beside(action::ComparisonAction::ToDifference(difference.at)));

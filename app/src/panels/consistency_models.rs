@@ -5,7 +5,7 @@
 
 use check::check::model_map::{ConsistencyModelWithStatus, ModelStatus, ModelStatusMap};
 use check::isolation::lattice::{
-    Model, ModelHierarchyDiagram, ModelHistoryKind, ModelSet, PartitionAvailability,
+    Model, ModelHierarchyDiagram, ModelSet, OperationGranularity, PartitionAvailability,
 };
 use eframe::egui::{
     Align, Color32, CornerRadius, Layout, Painter, Pos2, Rect, RichText, Role, Sense, Shape, Stroke,
@@ -25,7 +25,7 @@ use crate::within::Within;
 /// The maximum width of the page, in points.
 pub const MAX_PAGE_WIDTH: f32 = 1_180.0;
 /// The minimum page width, in points, at which the consistency models are shown as a diagram instead of a list.
-const MIN_MAP_WIDTH: f32 = 620.0;
+const MIN_WIDTH_FOR_MODEL_DIAGRAM: f32 = 620.0;
 /// The minimum page width, in points, at which the selected model's explanation goes beside the diagram instead of below it.
 const MIN_TWO_COLUMN_WIDTH: f32 = 900.0;
 /// The width, in points, of the pane that explains the selected consistency model when that pane is beside the diagram.
@@ -35,7 +35,7 @@ const MODEL_BOX_HEIGHT: f32 = 36.0;
 /// The maximum width of a consistency model's box in the diagram, in points.
 const MAX_MODEL_BOX_WIDTH: f32 = 140.0;
 /// The vertical distance between rows of the consistency model diagram, in points.
-const MAP_LAYER_SPACING: f32 = 60.0;
+const MODEL_DIAGRAM_ROW_SPACING: f32 = 60.0;
 /// The height, in points, of the timeline that shows a counterexample to a consistency model.
 const COUNTEREXAMPLE_TIMELINE_HEIGHT: f32 = 210.0;
 
@@ -44,7 +44,7 @@ const COUNTEREXAMPLE_TIMELINE_HEIGHT: f32 = 210.0;
 #[derive(Default)]
 pub struct ConsistencyModelsPage {
     counterexample_timeline: Timeline,
-    cached_layout: Option<(ModelHistoryKind, ModelHierarchyDiagram)>,
+    cached_layout: Option<(OperationGranularity, ModelHierarchyDiagram)>,
 }
 
 impl ConsistencyModelsPage {
@@ -53,7 +53,7 @@ impl ConsistencyModelsPage {
         let Some(map) = state.model_status_map() else {
             ui.label(theme::muted_text(
                 ui,
-                state.history.as_ref().and_then(|h| h.check_error()).unwrap_or("…"),
+                state.history.as_ref().and_then(|h| h.uncheckable_reason()).unwrap_or("…"),
             ));
             return;
         };
@@ -62,7 +62,7 @@ impl ConsistencyModelsPage {
         let available_width = ui.available_width();
         let scope = state.displayed_history_kind();
         let selected = state.selected_model_entry();
-        if available_width < MIN_MAP_WIDTH {
+        if available_width < MIN_WIDTH_FOR_MODEL_DIAGRAM {
             show_model_explanation(ui, state, selected);
             self.show_counterexample_timeline(ui, state, actions);
             widgets::full_width_separator(ui);
@@ -70,14 +70,14 @@ impl ConsistencyModelsPage {
             return;
         }
         if available_width < MIN_TWO_COLUMN_WIDTH {
-            self.show_model_map(ui, map, scope, selected, actions);
+            self.show_model_diagram(ui, map, scope, selected, actions);
             show_model_explanation(ui, state, selected);
         } else {
             ui.horizontal_top(|ui| {
                 let size = vec2(available_width - EXPLANATION_PANE_WIDTH - spacing::SECTION_GAP, 0.0);
                 ui.allocate_ui_with_layout(size, Layout::top_down(Align::Min), |ui| {
                     ui.set_width(size.x);
-                    self.show_model_map(ui, map, scope, selected, actions);
+                    self.show_model_diagram(ui, map, scope, selected, actions);
                 });
                 ui.add_space(spacing::WIDE_GAP);
                 ui.vertical(|ui| {
@@ -89,19 +89,20 @@ impl ConsistencyModelsPage {
         self.show_counterexample_timeline(ui, state, actions);
     }
 
-    fn show_model_map(
+    fn show_model_diagram(
         &mut self,
         ui: &mut Ui,
         map: &ModelStatusMap,
-        scope: ModelHistoryKind,
+        scope: OperationGranularity,
         selected: Option<&ConsistencyModelWithStatus>,
         actions: &mut Vec<UiAction>,
     ) {
         if self.cached_layout.as_ref().is_none_or(|(of, _)| *of != scope) {
-            self.cached_layout = Some((scope, ModelHierarchyDiagram::from_models(models_in_scope(scope))));
+            self.cached_layout =
+                Some((scope, ModelHierarchyDiagram::from_models(models_for_history_kind(scope))));
         }
         let Some((_, layout)) = &self.cached_layout else { return };
-        let size = vec2(ui.available_width(), layout.layers as f32 * MAP_LAYER_SPACING);
+        let size = vec2(ui.available_width(), layout.layers as f32 * MODEL_DIAGRAM_ROW_SPACING);
         let (rect, _) = ui.allocate_exact_size(size, Sense::hover());
         let to_screen = |(x, y): (u32, u32)| {
             pos2(rect.left() + rect.width() * x as f32 / 1e3, rect.top() + rect.height() * y as f32 / 1e3)
@@ -109,10 +110,16 @@ impl ConsistencyModelsPage {
         paint_implication_lines(ui, layout, selected, &to_screen);
         for placed in &layout.models {
             let Some(node) = map.nodes.iter().find(|node| node.model == placed.model) else { continue };
-            let width = (min_spacing_in_layer(layout, placed.y) * rect.width() - spacing::STANDARD_GAP)
+            let width = (min_horizontal_spacing_in_row(layout, placed.y) * rect.width()
+                - spacing::STANDARD_GAP)
                 .within(44.0, MAX_MODEL_BOX_WIDTH);
             let rect = Rect::from_center_size(to_screen((placed.x, placed.y)), vec2(width, MODEL_BOX_HEIGHT));
-            if show_model_box(ui, node, rect, selected.is_some_and(|selected| selected.model == node.model)) {
+            if show_model_button(
+                ui,
+                node,
+                rect,
+                selected.is_some_and(|selected| selected.model == node.model),
+            ) {
                 actions.push(UiAction::Models(action::ConsistencyMapAction::Choose(node.model)));
             }
         }
@@ -132,7 +139,7 @@ impl ConsistencyModelsPage {
             None => (state.playback.timeline(), state.playback.timeline().end),
         };
         let moment = match &state.history {
-            Some(history) => history.current_moment(),
+            Some(history) => history.playhead_position(),
             None => state.playback.shown_moment(),
         };
         self.counterexample_timeline.set_lab_names(if state.history.is_some() {
@@ -179,14 +186,14 @@ fn violation_time(timeline: &sim::TimelineData, counterexample_operations: &[Ope
 
 /// Returns the consistency models for one kind of history (transactions or single-object operations). Strict serializability is
 /// always included, because it is the strongest model for both kinds.
-fn models_in_scope(history_kind: ModelHistoryKind) -> ModelSet {
+fn models_for_history_kind(history_kind: OperationGranularity) -> ModelSet {
     let shown = |model: &Model| model.history_kind() == history_kind || *model == Model::StrictSerializable;
     Model::ALL.into_iter().filter(shown).collect()
 }
 
 /// Returns the smallest horizontal distance between neighbours in row `y` of the consistency model diagram, as a fraction of the
 /// diagram's width. Both model boxes and the bends of connecting lines count.
-fn min_spacing_in_layer(layout: &ModelHierarchyDiagram, y: u32) -> f32 {
+fn min_horizontal_spacing_in_row(layout: &ModelHierarchyDiagram, y: u32) -> f32 {
     let mut places: Vec<u32> =
         layout.models.iter().filter(|placed| placed.y == y).map(|placed| placed.x).collect();
     let bends = layout.lines.iter().flat_map(|line| line.through.iter());
@@ -216,7 +223,7 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
     ui.label(theme::body_text(told));
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
-        let scopes = [ModelHistoryKind::SingleObjectOperations, ModelHistoryKind::Transactions];
+        let scopes = [OperationGranularity::SingleObjectOperations, OperationGranularity::Transactions];
         let at = scopes.iter().position(|scope| *scope == state.displayed_history_kind()).unwrap_or(0);
         if let Some(at) = widgets::segmented_control(ui, &["single-object", "transactional"], at) {
             actions.push(UiAction::Models(action::ConsistencyMapAction::Show(scopes[at])));
@@ -250,7 +257,7 @@ fn show_legend_entry(ui: &mut Ui, availability: PartitionAvailability) {
     }
     let (rect, _) =
         ui.allocate_exact_size(vec2(AVAILABILITY_DISC_DIAMETER, theme::control_height(ui)), Sense::hover());
-    paint_availability_disc(ui.painter(), rect.center(), availability, theme::palette(ui).soft);
+    paint_availability_marker(ui.painter(), rect.center(), availability, theme::palette(ui).soft);
     ui.label(galley);
 }
 
@@ -299,7 +306,7 @@ const fn status_label(status: ModelStatus) -> &'static str {
 }
 
 /// Paints a full disc for totally available, a half disc for sticky available, and a ring for unavailable.
-fn paint_availability_disc(
+fn paint_availability_marker(
     painter: &Painter,
     centre: Pos2,
     availability: PartitionAvailability,
@@ -351,7 +358,7 @@ fn paint_implication_lines(
 }
 
 /// Shows a model's box. Returns whether it was clicked.
-fn show_model_box(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is_selected: bool) -> bool {
+fn show_model_button(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is_selected: bool) -> bool {
     let palette = theme::palette(ui);
     let verdict = verdict_for_model_status(node.standing);
     let id = ui.scope_id().with(("model", node.model.name()));
@@ -384,7 +391,7 @@ fn show_model_box(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is
         colour,
         ground,
     );
-    paint_availability_disc(
+    paint_availability_marker(
         ui.painter(),
         rect.left_center() + vec2(12.0, 8.0),
         node.availability,
@@ -406,11 +413,11 @@ fn show_model_box(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is
 fn show_model_list(
     ui: &mut Ui,
     map: &ModelStatusMap,
-    scope: ModelHistoryKind,
+    scope: OperationGranularity,
     selected: Option<&ConsistencyModelWithStatus>,
     actions: &mut Vec<UiAction>,
 ) {
-    let shown = models_in_scope(scope);
+    let shown = models_for_history_kind(scope);
     for (status, head) in [
         (ModelStatus::Violated, "Violated"),
         (ModelStatus::Holds, "Satisfied"),

@@ -17,7 +17,7 @@ pub struct ExportDialog {
     /// The index of the chosen format in [`ExportFormat::ALL`].
     format_index: usize,
     time_range_text: String,
-    only_causes_and_effects: bool,
+    only_causally_related_events: bool,
     file_name: String,
     /// The time range that was visible on the timeline when the dialog opened.
     visible_time_range_text: Option<String>,
@@ -39,7 +39,7 @@ impl ExportDialog {
         self.visible_time_range_text = visible_range
             .filter(|(from, to)| from < to)
             .map(|(from, to)| format_time_range(from, to.min(end)));
-        self.only_causes_and_effects = state.highlighted_causal_cone().is_some();
+        self.only_causally_related_events = state.highlighted_causal_cone().is_some();
         self.reset_file_name(state);
     }
 
@@ -123,12 +123,12 @@ impl ExportDialog {
         if state.highlighted_causal_cone().is_some()
             && widgets::checkbox_row(
                 ui,
-                self.only_causes_and_effects,
+                self.only_causally_related_events,
                 "Only the causes and effects of the selection",
             )
             .clicked()
         {
-            self.only_causes_and_effects = !self.only_causes_and_effects;
+            self.only_causally_related_events = !self.only_causally_related_events;
         }
     }
 
@@ -145,7 +145,7 @@ impl ExportDialog {
         Ok(action::ExportRequest {
             format: self.format(),
             window,
-            causes: self.only_causes_and_effects,
+            causes: self.only_causally_related_events,
             name,
         })
     }

@@ -2,12 +2,12 @@
 
 use eframe::egui::{CornerRadius, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
 use run::failure_forecast::{
-    DEFAULT_FUTURES_PER_FORK, FailureForecaster, FailureProbabilityEstimate, FailureProbabilityJump,
-    PointOfNoReturn,
+    DEFAULT_CONTINUATIONS_PER_FORK, FailureForecaster, FailureProbabilityEstimate, FailureProbabilityJump,
+    ViolationOnsetEstimate,
 };
 use sim::Time;
 
-use crate::action::{AlternativeRunsAction, UiAction};
+use crate::action::{UiAction, WhatIfAnalysisAction};
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets::{self, Button};
@@ -24,12 +24,12 @@ const HOVER_HIT_DISTANCE: f32 = 14.0;
 
 /// Shows the "Point of no return" analysis, which replays a failing run from many points to find when the failure became
 /// inevitable. Until it has been started, shows only the button that starts it.
-pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(futures) = state.failure_forecast() else {
         let tip = "Finds when the failure became inevitable by replaying the run from many points, with the same faults \
              but different random choices. Pending timers and messages in flight keep their timing.";
         if Button::secondary("Find the point of no return").tooltip(tip).full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(AlternativeRunsAction::Begin(DEFAULT_FUTURES_PER_FORK)));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::Begin(DEFAULT_CONTINUATIONS_PER_FORK)));
         }
         return;
     };
@@ -39,29 +39,29 @@ pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiA
     if !state.forecast_matches_current_run() {
         ui.label(theme::secondary_text(ui, "These results are for another branch."));
         if Button::secondary("Switch to that branch").full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(AlternativeRunsAction::ReturnToOriginalRun));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::ReturnToOriginalRun));
         }
     }
     let steps = analysis.plan().fork_points().len();
     let text = format!(
         "The chart shows how often the failure recurs, based on {} started from {} in the run.",
-        crate::text_format::format_count_with_noun(analysis.finished_future_count(), "replay"),
+        crate::text_format::format_count_with_noun(analysis.finished_continuation_count(), "replay"),
         crate::text_format::format_count_with_noun(steps as u64, "point")
     );
     ui.label(theme::secondary_text(ui, text));
     let decided = analysis.estimate_when_violation_became_likely();
-    let jump = if let PointOfNoReturn::At(jump) = decided { Some(jump) } else { None };
+    let jump = if let ViolationOnsetEstimate::At(jump) = decided { Some(jump) } else { None };
     show_failure_rate_chart(ui, state, analysis, jump, actions);
     show_forecast_conclusion(ui, analysis, decided, futures.is_running(), actions);
     ui.horizontal(|ui| {
         if Button::secondary("Close").show(ui).clicked() {
-            actions.push(UiAction::Futures(AlternativeRunsAction::Close));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::Close));
         }
         // This button comes last, so that no other button moves under the pointer when it disappears.
         if futures.is_running()
             && Button::secondary("Stop").tooltip("Stop and keep the results so far").show(ui).clicked()
         {
-            actions.push(UiAction::Futures(AlternativeRunsAction::StopForecast));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::StopFailureForecast));
         }
     });
 }
@@ -81,29 +81,29 @@ fn format_percent(fraction: f64) -> String {
 fn show_forecast_conclusion(
     ui: &mut Ui,
     analysis: &FailureForecaster,
-    conclusion: PointOfNoReturn,
+    conclusion: ViolationOnsetEstimate,
     is_running: bool,
     actions: &mut Vec<UiAction>,
 ) {
     let counted = |at: usize| analysis.estimates().get(at).map(format_failure_count).unwrap_or_default();
-    let PointOfNoReturn::At(jump) = conclusion else {
+    let ViolationOnsetEstimate::At(jump) = conclusion else {
         let last = analysis.estimates().len().saturating_sub(1);
         let text = match (is_running, conclusion) {
             (true, _) => "No decisive event has been found yet.".to_owned(),
-            (false, PointOfNoReturn::TooFewSamples) => {
+            (false, ViolationOnsetEstimate::TooFewSamples) => {
                 "There were too few replays to draw a conclusion.".to_owned()
             }
-            (false, PointOfNoReturn::BeforeRunStart) => format!(
+            (false, ViolationOnsetEstimate::LikelyFromTheStart) => format!(
                 "The failure was likely from the start. With these faults, it occurred in {} replays of the whole \
                  run.",
                 counted(0)
             ),
-            (false, PointOfNoReturn::AvoidableUntilViolation) => format!(
+            (false, ViolationOnsetEstimate::AvoidableUntilViolation) => format!(
                 "The outcome was open until the very end. The failure occurred in only {} replays from the last \
                  point before the violation.",
                 counted(last)
             ),
-            (false, PointOfNoReturn::At(_) | PointOfNoReturn::ProbabilityRisesGradually) => {
+            (false, ViolationOnsetEstimate::At(_) | ViolationOnsetEstimate::ProbabilityRisesGradually) => {
                 "The failure became more likely gradually. No single event was decisive.".to_owned()
             }
         };
@@ -135,7 +135,7 @@ fn show_forecast_conclusion(
     let open = |ui: &mut Ui, label: &str, step: usize, breaks: bool, actions: &mut Vec<UiAction>| {
         let tip = "Opens a branch with the same faults but different random choices from that point on";
         if Button::secondary(label).tooltip(tip).full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(AlternativeRunsAction::Open { step, breaks }));
+            actions.push(UiAction::Futures(WhatIfAnalysisAction::Open { step, breaks }));
         }
     };
     if analysis.estimates().get(before).is_some_and(|point| point.escapes.is_some()) {

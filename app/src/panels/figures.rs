@@ -6,7 +6,7 @@ use run::figure::compare::{self, ReferenceComparison};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::provenance;
 use sim::Lab;
-use sim::figure::{CurveDataSource, Figure, FigureMethod};
+use sim::figure::{CurveDataSource, Figure, FigureReproductionMethod};
 use sim::names;
 
 use crate::action::{CustomFigureForm, FigureChoice, FiguresAction, UiAction};
@@ -15,7 +15,7 @@ use crate::number_format::format_number;
 use crate::plot::chart::{Chart, ChartAxis, Series, SeriesInterpolation};
 use crate::plot::titles::CurveTitles;
 use crate::state::State;
-use crate::state::figures::{self, FigureResult, SELECTABLE_RUN_COUNTS};
+use crate::state::figures::{self, CUSTOM_FIGURE_RUN_COUNT_OPTIONS, FigureResult};
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
@@ -65,9 +65,10 @@ impl FiguresPage {
         ui.add_space(spacing::STANDARD_GAP);
         let simulated_curves = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
         let (titles, sources) =
-            (CurveTitles::new(lab, figure, simulated_curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) = titles.apply_titles(figure_chart(figure, simulated_curves), &sources);
-        chart.show_with_provenance(ui, &mut self.label_cache, CHART_HEIGHT, &sources);
+            (CurveTitles::new(lab, figure, simulated_curves), reference_curve_data_sources(lab, figure));
+        let (chart, sources) =
+            titles.rename_curves_for_display(figure_chart(figure, simulated_curves), &sources);
+        chart.show_with_sources(ui, &mut self.label_cache, CHART_HEIGHT, &sources);
         ui.add_space(spacing::WIDE_GAP);
         show_comparison_table(
             ui,
@@ -229,7 +230,7 @@ fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure>
 
 /// Returns the name of each reference curve in `figure` with the source of its numbers: published, derived from a formula, or
 /// measured by this project. Curves with no declared source are omitted.
-pub fn reference_curve_provenance(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, CurveDataSource)> {
+pub fn reference_curve_data_sources(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, CurveDataSource)> {
     figure
         .published
         .iter()
@@ -242,7 +243,7 @@ pub fn figure_chart<'a>(
     figure: &'a Figure,
     simulated_curves: &'a [run::figure::SimulatedCurve],
 ) -> Chart<'a> {
-    let shares = matches!(figure.ours, FigureMethod::Distribution { .. });
+    let shares = matches!(figure.ours, FigureReproductionMethod::Distribution { .. });
     let kind = if shares { SeriesInterpolation::EmpiricalCdf } else { SeriesInterpolation::Linear };
     let names = compare::curve_names(figure, simulated_curves);
     let number = |name: &str| names.iter().position(|known| known == name).unwrap_or(0);
@@ -397,14 +398,15 @@ fn show_custom_figure_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, 
                 }
             });
         });
-        let names: Vec<String> = SELECTABLE_RUN_COUNTS
+        let names: Vec<String> = CUSTOM_FIGURE_RUN_COUNT_OPTIONS
             .iter()
             .map(|runs| format!("{} runs", format_number(*runs as f64)))
             .collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let index = SELECTABLE_RUN_COUNTS.iter().position(|runs| *runs == form.runs).unwrap_or(usize::MAX);
+        let index =
+            CUSTOM_FIGURE_RUN_COUNT_OPTIONS.iter().position(|runs| *runs == form.runs).unwrap_or(usize::MAX);
         if let Some(index) = widgets::segmented_control(ui, &names, index) {
-            filled.runs = SELECTABLE_RUN_COUNTS[index];
+            filled.runs = CUSTOM_FIGURE_RUN_COUNT_OPTIONS[index];
         }
         if form.along.is_none()
             && let Some(index) =
@@ -464,7 +466,7 @@ fn show_comparison_table(
             whats.push(&pair.what);
         }
     }
-    let by_curve = matches!(figure.ours, FigureMethod::Distribution { .. });
+    let by_curve = matches!(figure.ours, FigureReproductionMethod::Distribution { .. });
     let (rows, columns) = if by_curve { (curves, whats) } else { (whats, curves) };
     let find = |row: &str, column: &str| {
         let (curve, what) = if by_curve { (row, column) } else { (column, row) };
@@ -492,7 +494,7 @@ fn show_comparison_table(
             for row in rows {
                 ui.label(theme::body_text(&*names.current_wording(row)));
                 for column in &columns {
-                    show_comparison_cells(ui, find(row, column));
+                    show_reference_vs_simulated_cells(ui, find(row, column));
                 }
                 ui.end_row();
             }
@@ -501,15 +503,19 @@ fn show_comparison_table(
 }
 
 /// Shows three cells: the reference value, the simulated value and their relative difference.
-fn show_comparison_cells(ui: &mut Ui, comparison: Option<&ReferenceComparison>) {
+fn show_reference_vs_simulated_cells(ui: &mut Ui, comparison: Option<&ReferenceComparison>) {
     let told = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), format_three_significant_figures);
     let soft = theme::palette(ui).soft;
-    show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.published))).color(soft));
+    show_right_aligned(
+        ui,
+        theme::mono_text(told(comparison.and_then(|comparison| comparison.published))).color(soft),
+    );
     show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.ours))));
-    let words = comparison.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
-        let sign = if by > 0.0 { "+" } else { "" };
-        format!("{sign}{:.0} %", by * 100.0)
-    });
+    let words =
+        comparison.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
+            let sign = if by > 0.0 { "+" } else { "" };
+            format!("{sign}{:.0} %", by * 100.0)
+        });
     ui.label(theme::mono_text(words).color(soft));
 }
 
@@ -560,9 +566,9 @@ mod tests {
             let lab = catalog::lab(lab).unwrap();
             let figure = &lab.figures()[0];
             let (titles, sources) =
-                (CurveTitles::new(lab, figure, &[]), reference_curve_provenance(lab, figure));
-            let (chart, sources) = titles.apply_titles(figure_chart(figure, &[]), &sources);
-            chart.reference_legend_entries(&sources)
+                (CurveTitles::new(lab, figure, &[]), reference_curve_data_sources(lab, figure));
+            let (chart, sources) = titles.rename_curves_for_display(figure_chart(figure, &[]), &sources);
+            chart.data_source_legend_entries(&sources)
         };
         assert_eq!(entries("raft"), ["reference (published)"]);
         assert_eq!(entries("derived"), ["reference (ours)"]);

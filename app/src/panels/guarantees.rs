@@ -1,10 +1,10 @@
 //! The list of guarantees: each with its standard name, its definition and its status, followed by the coverage goals.
 
 use eframe::egui::{CollapsingHeader, Response, Ui};
-use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantApplicability};
+use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus};
 use run::guarantees::{self, GuaranteeDescription};
 use run::{Playback, ViolationCause};
-use sim::kit::{capitalized, join_and};
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Pothole};
 use sim::names::NameKind;
 use sim::{EventId, Lab, Time};
@@ -22,7 +22,7 @@ const DETAIL_INDENT: f32 = 22.0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum GuaranteeApplicability {
     Guaranteed,
-    GuaranteedAfterHealing,
+    GuaranteedOnceFaultsHeal,
     NotGuaranteed,
 }
 
@@ -48,8 +48,8 @@ impl GuaranteeRow {
     pub(super) fn from_status(status: &GuaranteeStatus, description: GuaranteeDescription) -> Self {
         let (applicability, why_not_guaranteed) = match &status.promised {
             GuaranteeOfferStatus::Offered => (GuaranteeApplicability::Guaranteed, String::new()),
-            GuaranteeOfferStatus::OfferedAfterHealing => {
-                (GuaranteeApplicability::GuaranteedAfterHealing, String::new())
+            GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
+                (GuaranteeApplicability::GuaranteedOnceFaultsHeal, String::new())
             }
             GuaranteeOfferStatus::No(why) | GuaranteeOfferStatus::Outside(why) => {
                 (GuaranteeApplicability::NotGuaranteed, why.clone())
@@ -82,13 +82,13 @@ impl GuaranteeRow {
             .map(|_| playback.attribute_violation(id))
         {
             None => match playback.invariant_applicability(id) {
-                InvariantApplicability::AppliesNow => {
+                InvariantGuaranteeStatus::AppliesNow => {
                     (GuaranteeApplicability::Guaranteed, Some(true), String::new())
                 }
-                InvariantApplicability::SuspendedUntilFaultsHeal => {
-                    (GuaranteeApplicability::GuaranteedAfterHealing, None, String::new())
+                InvariantGuaranteeStatus::SuspendedUntilFaultsHeal => {
+                    (GuaranteeApplicability::GuaranteedOnceFaultsHeal, None, String::new())
                 }
-                InvariantApplicability::NotGuaranteed => {
+                InvariantGuaranteeStatus::NotGuaranteed => {
                     (GuaranteeApplicability::NotGuaranteed, Some(true), String::new())
                 }
             },
@@ -211,7 +211,7 @@ pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mu
             section = row.applicability;
             ui.add_space(spacing::STANDARD_GAP);
             ui.label(theme::heading_text(match section {
-                GuaranteeApplicability::GuaranteedAfterHealing => "Checked once all faults have healed",
+                GuaranteeApplicability::GuaranteedOnceFaultsHeal => "Checked once all faults have healed",
                 GuaranteeApplicability::Guaranteed | GuaranteeApplicability::NotGuaranteed => {
                     "Not guaranteed in this run"
                 }
@@ -290,7 +290,7 @@ pub(super) fn describe_broken_guarantees(lab: &dyn Lab, pothole: &Pothole) -> St
     if titles.is_empty() {
         "Does not violate any guarantee.".to_owned()
     } else {
-        format!("Can violate {}.", join_and(titles))
+        format!("Can violate {}.", join_as_prose_list(titles))
     }
 }
 

@@ -70,7 +70,12 @@ impl HistoryViewer {
         let shown = timeline::TimelineInputs {
             proof: &proof,
             broken_at: history.violated_at(),
-            ..timeline::TimelineInputs::new(story, history.current_moment(), story.end, history.selection())
+            ..timeline::TimelineInputs::new(
+                story,
+                history.playhead_position(),
+                story.end,
+                history.selection(),
+            )
         };
         let wanted = timeline::preferred_height(story).within(160.0, ui.available_height().max(160.0));
         let asked =
@@ -120,15 +125,15 @@ fn history_summary(history: &ImportedHistorySession) -> String {
 /// Shows the verdict at the current time. A violation counts only once playback has reached it.
 fn show_verdict_badge(ui: &mut Ui, history: &ImportedHistorySession) {
     let Some(judged) = history.consistency_check() else { return };
-    let broken = history.violated_at().is_some_and(|at| at <= history.current_moment().at);
+    let broken = history.violated_at().is_some_and(|at| at <= history.playhead_position().at);
     let name = history
         .selected_guarantee()
         .map(|chosen| describe_standard_guarantee(chosen.name()).violation_name)
         .unwrap_or_default();
     let mut asked =
-        judged.guarantee_results().iter().filter(|claim| history.is_guarantee_expected(claim.guarantee));
+        judged.guarantee_results().iter().filter(|claim| history.is_expected_to_satisfy(claim.guarantee));
     let all_hold = asked.all(|claim| claim.holds == Some(true));
-    let is_asked = history.selected_guarantee().is_none_or(|chosen| history.is_guarantee_expected(chosen));
+    let is_asked = history.selected_guarantee().is_none_or(|chosen| history.is_expected_to_satisfy(chosen));
     let (verdict, words) = match (broken, history.violated_at(), judged.is_done()) {
         (true, ..) if !is_asked => (Verdict::NotGuaranteed, format!("{name} (allowed)")),
         (true, ..) => (Verdict::Violated, name.into_owned()),
@@ -158,14 +163,14 @@ fn show_playback_controls(ui: &mut Ui, history: &ImportedHistorySession, actions
         press(top_bar::command_icon_button(ui, key).clicked(), key);
     }
     ui.add_space(spacing::STANDARD_GAP);
-    let now = history.current_moment().at.to_string();
+    let now = history.playhead_position().at.to_string();
     ui.label(eframe::egui::RichText::new(now).font(theme::mono_medium_font(TextSize::Subtitle)));
 }
 
 fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<UiAction>) {
     ScrollArea::vertical().auto_shrink([false, false]).show(ui, |ui| {
         show_selected_operation(ui, history);
-        if let Some(why_not) = history.check_error() {
+        if let Some(why_not) = history.uncheckable_reason() {
             widgets::verdict_heading(ui, Verdict::Undecided, "This history cannot be checked");
             ui.label(theme::body_text(why_not));
             return;
@@ -182,16 +187,16 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
         let (asked, besides): (Vec<&GuaranteeResult>, Vec<&GuaranteeResult>) = judged
             .guarantee_results()
             .iter()
-            .partition(|claim| history.is_guarantee_expected(claim.guarantee));
+            .partition(|claim| history.is_expected_to_satisfy(claim.guarantee));
         for claim in asked {
-            show_check_result(ui, claim, true, chosen == Some(claim.guarantee), actions);
+            show_guarantee_check_result(ui, claim, true, chosen == Some(claim.guarantee), actions);
         }
         if !besides.is_empty() {
             ui.add_space(spacing::STANDARD_GAP);
             ui.label(theme::secondary_text(ui, "Also checked, but not required"));
         }
         for claim in besides {
-            show_check_result(ui, claim, false, chosen == Some(claim.guarantee), actions);
+            show_guarantee_check_result(ui, claim, false, chosen == Some(claim.guarantee), actions);
         }
         ui.add_space(spacing::STANDARD_GAP);
         if Button::secondary(Key::ShowConsistencyModels.entry().label).full_width().show(ui).clicked() {
@@ -201,7 +206,7 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
     });
 }
 
-fn show_check_result(
+fn show_guarantee_check_result(
     ui: &mut Ui,
     result: &GuaranteeResult,
     is_required: bool,

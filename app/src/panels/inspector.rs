@@ -4,7 +4,7 @@ use eframe::egui::{Align, Label, Layout, Popup, Rect, Response, Sense, Stroke, U
 use sim::kit::capitalized;
 use sim::names::NameKind;
 use sim::rules::RuleFiring;
-use sim::timeline_data::{MessageArrow, RoleCategory, TimelineLane, TimelineState};
+use sim::timeline_data::{MessageArrow, RoleCategory, TimelineActorState, TimelineLane};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Command, EventId, MessageId, RunPosition, TimelineData};
 
@@ -21,15 +21,15 @@ use crate::widgets::{self, Button};
 /// The state of the inspector. It caches the displayed chain of causes, which takes a pass over the trace to compute.
 #[derive(Default)]
 pub struct Inspector {
-    cached_explanation_steps: Option<(ExplanationCacheKey, Vec<run::ExplanationStep>)>,
-    /// For each step in `cached_explanation_steps`, the rule firings that led to that step.
+    cached_causal_chain: Option<(CausalChainCacheKey, Vec<run::ExplanationStep>)>,
+    /// For each step in `cached_causal_chain`, the rule firings that led to that step.
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
 }
 
 /// The cache key for a chain of causes: the event, how far the run was simulated (or shown, if the answer depends on that), and
 /// the number of violations analysed so far.
-type ExplanationCacheKey = (EventId, RunPosition, usize);
+type CausalChainCacheKey = (EventId, RunPosition, usize);
 
 impl Inspector {
     /// Shows the selection, or the verdict if nothing is selected.
@@ -67,7 +67,7 @@ impl Inspector {
     /// Shows the chain of causes of the event that the user asked about or selected. For a selected actor, it explains how the
     /// actor reached its current role or status.
     fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let Some((question, event)) = event_to_explain(state) else { return };
+        let Some((question, event)) = why_question_for_selection(state) else { return };
         // For an actor rather than an event, the answer refers to the current time.
         let actor = match &state.selection {
             Selection::Actor(actor) if state.why.is_none() => state.playback.view().actor(*actor),
@@ -77,17 +77,17 @@ impl Inspector {
         let upto =
             if is_stale { state.playback.shown_moment() } else { state.playback.latest_simulated_moment() };
         let asked = (event, upto, state.playback.finished_counterfactual_search_count());
-        if self.cached_explanation_steps.as_ref().is_none_or(|(of, _)| *of != asked) {
+        if self.cached_causal_chain.as_ref().is_none_or(|(of, _)| *of != asked) {
             let steps = match actor {
                 Some(actor) => state.playback.explain_role(actor.id, event),
                 None => state.playback.explain_event(event),
             };
-            if self.cached_explanation_steps.as_ref().is_none_or(|(_, before)| *before != steps) {
+            if self.cached_causal_chain.as_ref().is_none_or(|(_, before)| *before != steps) {
                 self.rule_firings_per_cause = state.playback.rules_explaining_steps(&steps);
             }
-            self.cached_explanation_steps = Some((asked, steps));
+            self.cached_causal_chain = Some((asked, steps));
         }
-        let Some((_, steps)) = &self.cached_explanation_steps else { return };
+        let Some((_, steps)) = &self.cached_causal_chain else { return };
         if steps.is_empty() {
             return;
         }
@@ -106,8 +106,11 @@ impl Inspector {
         for (index, step) in steps.iter().enumerate() {
             // Each later row is an earlier event, which may only have preceded this one on the same node.
             let after = if index == 0 { "" } else { "after " };
-            let sentence =
-                if parts_differ { cast.prefix_ids_with_kinds(&step.sentence) } else { step.sentence.clone() };
+            let sentence = if parts_differ {
+                cast.label_ids_with_actor_kinds(&step.sentence)
+            } else {
+                step.sentence.clone()
+            };
             let row = widgets::timed_event_row(ui, &step.at.to_string(), &format!("{after}{sentence}"));
             let reasons = self.rule_firings_per_cause.get(index).map_or(&[][..], Vec::as_slice);
             let note = step.note.as_deref().filter(|_| reasons.is_empty());
@@ -121,7 +124,7 @@ impl Inspector {
                 ui.add(Label::new(theme::secondary_text(ui, reason)).wrap());
             }
         }
-        show_causal_cone_sizes(ui, state);
+        show_causally_related_event_counts(ui, state);
         ui.add_space(spacing::TIGHT_GAP);
         let button = Button::secondary("What if …")
             .tooltip("Rewind to just before one of these events and try something different")
@@ -140,7 +143,7 @@ impl Inspector {
 
 /// Shows how many events are in the causal past and the causal future of the event that the user asked about, and how many are
 /// concurrent with it. The past and the future are the events that are highlighted.
-fn show_causal_cone_sizes(ui: &mut Ui, state: &State) {
+fn show_causally_related_event_counts(ui: &mut Ui, state: &State) {
     let Some(cone) = state.highlighted_causal_cone() else { return };
     let all = state.playback.trace().events.len() as u64;
     let (past, future) = (cone.causal_past().len(), cone.causal_future().len());
@@ -159,7 +162,7 @@ fn show_causal_cone_sizes(ui: &mut Ui, state: &State) {
 
 /// Returns the question that the inspector answers for the selection, such as "Why is n1 down?", and the event whose causes
 /// answer it. Returns `None` if there is nothing to explain.
-fn event_to_explain(state: &State) -> Option<(String, EventId)> {
+fn why_question_for_selection(state: &State) -> Option<(String, EventId)> {
     if let Some(event) = state.why {
         return Some(("Why did this happen?".to_owned(), event));
     }
@@ -200,8 +203,8 @@ fn event_to_explain(state: &State) -> Option<(String, EventId)> {
 fn role_ever_changes(timeline: &TimelineData, role_label: &str) -> bool {
     let changes = |lane: &TimelineLane| {
         let mut has_role = lane.bands.iter().filter_map(|band| match band.state {
-            TimelineState::Role(role) => Some(role.label == role_label),
-            TimelineState::Up | TimelineState::Down | TimelineState::Paused => None,
+            TimelineActorState::Role(role) => Some(role.label == role_label),
+            TimelineActorState::Up | TimelineActorState::Down | TimelineActorState::Paused => None,
         });
         has_role.next().is_some_and(|first| has_role.any(|later| later != first))
     };
@@ -251,7 +254,7 @@ fn show_actor_header(
     ui.add_space(spacing::STANDARD_GAP);
 }
 
-fn theme_role_of(actor: &ActorView) -> NodeRole {
+fn role_for_styling(actor: &ActorView) -> NodeRole {
     match (actor.status, actor.role.map(|role| role.rank)) {
         (ActorStatus::Down | ActorStatus::NotStarted, _) => NodeRole::Down,
         (_, Some(RoleCategory::Leader)) => NodeRole::Leader,
@@ -262,7 +265,7 @@ fn theme_role_of(actor: &ActorView) -> NodeRole {
 
 /// Returns the lab's one-line summary of an actor's state, such as `Leader of term 1`. Without one, returns the title of the
 /// actor's role if the actor is up.
-fn actor_headline(state: &State, actor: &ActorView) -> Option<String> {
+fn actor_state_summary(state: &State, actor: &ActorView) -> Option<String> {
     if !actor.headline.is_empty() {
         return Some(actor.headline.clone());
     }
@@ -272,22 +275,22 @@ fn actor_headline(state: &State, actor: &ActorView) -> Option<String> {
 
 fn show_actor_details(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
     let name = state.actor_display_name(actor.id);
-    let headline = actor_headline(state, actor).unwrap_or_else(|| name.clone());
-    ui.label(theme::overline_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
-    show_actor_header(ui, &name, theme_role_of(actor), actor.id.is_client(), &headline, &actor.subline);
+    let headline = actor_state_summary(state, actor).unwrap_or_else(|| name.clone());
+    ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
+    show_actor_header(ui, &name, role_for_styling(actor), actor.id.is_client(), &headline, &actor.subline);
     if let Some(aborted) = &actor.aborted {
         ui.label(theme::body_text(format!("This node shut itself down: {}", aborted.reason)));
     }
     // The available faults depend on the actor's true state, even when viewing from another node's point of view.
     show_fault_buttons(ui, state, state.playback.view().actor(actor.id).unwrap_or(actor), actions);
     show_fault_preview(ui, state);
-    show_point_of_view_toggle(ui, state, actor.id, actions);
+    show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);
     show_actor_fields(ui, state, actor, actions);
 }
 
 /// Shows the button that switches between viewing the whole cluster and viewing only what `actor` can know.
-fn show_point_of_view_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
+fn show_node_knowledge_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
     let label = match state.point_of_view_actor() {
         None => format!("What can {} know?", state.actor_display_name(actor)),
         Some(of) if of == actor => "Show the whole cluster".to_owned(),
@@ -349,7 +352,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         ui.add_space(gap - ui.spacing().item_spacing.y);
     }
     let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
-    attach_fault_menu(&more, faults::misc_fault_menu(actor.id, lab), state, actions);
+    attach_fault_menu(&more, faults::advanced_actor_fault_menu(actor.id, lab), state, actions);
 }
 
 fn fault_command_for_shortcut(key: Key, state: &State, actor: &ActorView) -> Option<Command> {
@@ -421,7 +424,7 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
             continue;
         }
         let since = (row.hovered() || row.clicked())
-            .then(|| state.playback.latest_fact_occurrence(actor.id, field.since))
+            .then(|| state.playback.when_actor_last_recorded_fact(actor.id, field.since))
             .flatten();
         let Some((at, event)) = since else { continue };
         if row.on_hover_text(format!("Last changed at {at}")).clicked() {
@@ -627,7 +630,7 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
     if Button::primary("Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::ShowEvent(violation.event));
     }
-    super::failure_forecast::show_point_of_no_return(ui, state, actions);
+    super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
 }
 
 /// Shows the lab's summary for visitors who arrive by link. It is hidden in lessons, where it would give away answers.
@@ -636,7 +639,7 @@ fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if state.lesson.is_none() && !summary.is_empty() {
         ui.label(theme::heading_text("About this lab"));
         ui.label(theme::secondary_text(ui, summary));
-        rules::show_rule_card_links(ui, state, actions);
+        rules::show_protocol_rules_links(ui, state, actions);
         widgets::full_width_separator(ui);
     }
 }
@@ -651,7 +654,7 @@ pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
         let name = state.actor_display_name(actor.id);
         let told = match &actor.waiting {
             Some((what, beside)) => format!("{what}, {beside}"),
-            None => actor_headline(state, actor)
+            None => actor_state_summary(state, actor)
                 .unwrap_or_else(|| crate::text_format::capitalize_first(actor.status.id())),
         };
         ui.horizontal(|ui| {
@@ -693,7 +696,7 @@ mod tests {
         let actors: Vec<ActorId> = state.playback.view().actors.iter().map(|actor| actor.id).collect();
         let ask = |actor| {
             state.selection = Selection::Actor(actor);
-            event_to_explain(&state).map(|(text, _)| text)
+            why_question_for_selection(&state).map(|(text, _)| text)
         };
         actors.into_iter().filter_map(ask).collect()
     }

@@ -24,7 +24,7 @@ fn bar_height_for_font(ui: &Ui, state: &State, size: TextSize) -> f32 {
     state.lecture_captions().map(height).fold(size.line_height(), f32::max) + 2.0 * spacing::STANDARD_GAP
 }
 
-fn fitting_font_size(ui: &Ui, state: &State) -> TextSize {
+fn largest_fitting_caption_size(ui: &Ui, state: &State) -> TextSize {
     let max_height = ui.ctx().content_rect().height() * MAX_CAPTION_HEIGHT_FRACTION;
     let fits = |size: &TextSize| bar_height_for_font(ui, state, *size) <= max_height;
     [TextSize::Headline, TextSize::Title, TextSize::Body].into_iter().find(fits).unwrap_or(TextSize::Body)
@@ -32,12 +32,12 @@ fn fitting_font_size(ui: &Ui, state: &State) -> TextSize {
 
 /// The height of the caption bar, in points.
 pub fn caption_bar_height(ui: &Ui, state: &State) -> f32 {
-    bar_height_for_font(ui, state, fitting_font_size(ui, state))
+    bar_height_for_font(ui, state, largest_fitting_caption_size(ui, state))
 }
 
 /// Shows the bar with the lecturer's caption for the current simulated time.
 pub fn show_caption_bar(ui: &mut Ui, state: &State) {
-    let size = fitting_font_size(ui, state);
+    let size = largest_fitting_caption_size(ui, state);
     ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
         ui.add(Label::new(caption_text(state.current_lecture_caption(), size)).wrap());
     });

@@ -6,7 +6,7 @@ use eframe::egui::accesskit::Live;
 use eframe::egui::{
     Align, FontId, Id, Key, Layout, Response, ScrollArea, Ui, text::LayoutJob, text::TextFormat, vec2,
 };
-use lessons::condition::EventsVisibleToCondition;
+use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::session::LearnerAnswer;
 use lessons::{HintKind, StepPhase};
@@ -24,7 +24,7 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
 /// Below this height, the panel uses a compact layout that shows only the essentials.
-const MIN_HEIGHT_FOR_FULL_LAYOUT: f32 = 440.0;
+const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
 
 /// Shows the desktop's left column: the step's text, the primary button, and a footer with Back, Leave and Skip.
 pub fn show_lesson_panel(
@@ -34,7 +34,7 @@ pub fn show_lesson_panel(
     actions: &mut Vec<UiAction>,
 ) {
     let whole = ui.available_height();
-    if whole < MIN_HEIGHT_FOR_FULL_LAYOUT {
+    if whole < COMPACT_PANEL_HEIGHT_THRESHOLD {
         return LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, whole, true, actions);
     }
     let height = whole - theme::control_height(ui) - spacing::STANDARD_GAP;
@@ -46,7 +46,7 @@ pub fn show_lesson_panel(
 }
 
 /// Shows the lesson in the phone layout's bottom sheet. The title is omitted because the top bar shows it.
-pub fn show_lesson_sheet(
+pub fn show_lesson_in_bottom_sheet(
     ui: &mut Ui,
     state: &State,
     active_lesson: &ActiveLesson,
@@ -125,16 +125,17 @@ impl LessonStepRenderer<'_> {
         if ui.data_mut(|data| std::mem::replace(data.get_temp_mut_or(page, id), id)) != id {
             area = area.vertical_scroll_offset(0.0);
         }
-        let scrolled = area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
-            if shows_header {
-                self.show_header(ui);
-            }
-            self.show_step_text(ui, actions);
-        });
+        let scrolled =
+            area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
+                if shows_header {
+                    self.show_header(ui);
+                }
+                self.show_step_text(ui, actions);
+            });
         ui.data_mut(|data| data.insert_temp(id, scrolled.content_size.y + row + spacing::STANDARD_GAP));
         ui.add_space(spacing::TIGHT_GAP);
         if !self.is_compact {
-            self.show_primary_action(ui, actions);
+            self.show_primary_button_or_status(ui, actions);
         } else {
             // Back and Skip share a row with the primary button.
             ui.horizontal(|ui| {
@@ -146,7 +147,7 @@ impl LessonStepRenderer<'_> {
                 ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                     show_skip_button(ui, active_lesson, actions);
                     ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                        self.show_primary_action(ui, actions)
+                        self.show_primary_button_or_status(ui, actions)
                     });
                 });
             });
@@ -158,7 +159,7 @@ impl LessonStepRenderer<'_> {
         if !self.is_compact {
             let place = learning_path_position_text(active_lesson);
             if !place.is_empty() {
-                ui.label(theme::overline_text(ui, &place));
+                ui.label(theme::uppercase_label_text(ui, &place));
             }
             ui.label(theme::title_text(lesson.title.as_str()));
             widgets::step_progress_dots(ui, active_lesson.step_index(), lesson.steps.len());
@@ -173,7 +174,7 @@ impl LessonStepRenderer<'_> {
 
     fn show_step_text(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, is_compact } = *self;
-        if recap::is_path_summary_shown(ui, active_lesson) {
+        if recap::is_learning_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary(ui, active_lesson.lesson(), actions);
         }
         let phase = active_lesson.phase();
@@ -182,7 +183,8 @@ impl LessonStepRenderer<'_> {
             || phase == StepPhase::Done && !is_compact && !state.is_beginner_mode();
         // While the run plays towards an outcome, hide the text that describes that outcome.
         let told = told
-            || phase == StepPhase::AutoPlaying && active_lesson.session().step_waiting_message().is_none();
+            || phase == StepPhase::AutoPlaying
+                && active_lesson.session().current_step_status_message().is_none();
         // When space is short, the question matters more than the title.
         if !(is_compact && phase == StepPhase::AwaitingPrediction) {
             ui.label(theme::heading_text(active_lesson.current_step().title.as_str()));
@@ -199,7 +201,7 @@ impl LessonStepRenderer<'_> {
             StepPhase::Done => self.show_step_outcome(ui, actions),
         }
         if active_lesson.lesson().is_review_lesson() {
-            recap::show_path_summary_toggle(ui, active_lesson);
+            recap::show_learning_path_summary_toggle(ui, active_lesson);
         } else if !state.is_beginner_mode() {
             show_glossary_terms(ui, state, active_lesson);
         }
@@ -224,7 +226,7 @@ impl LessonStepRenderer<'_> {
                 if row.clicked() {
                     actions.push(UiAction::Lesson(LessonAction::Choose(at)));
                     // After a choice made with the keyboard, move the focus to the primary button.
-                    pass_focus_if_keyboard_activated(ui, &row);
+                    request_focus_after_keyboard_press(ui, &row);
                 }
             }
         };
@@ -241,11 +243,11 @@ impl LessonStepRenderer<'_> {
 
     fn show_task_and_hints(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
-        if let Some(told) = prediction_reminder(active_lesson) {
+        if let Some(told) = format_learner_prediction(active_lesson) {
             ui.label(theme::muted_text(ui, told));
         }
         let has_button = !active_lesson.current_step().button.is_empty();
-        self.show_program_restore_options(ui, actions);
+        self.show_saved_program_links(ui, actions);
         let mut lists = Vec::new();
         for hint in active_lesson.hints_due_after_idle_time() {
             match hint {
@@ -259,14 +261,14 @@ impl LessonStepRenderer<'_> {
                 HintKind::OfferSolution if has_button => {}
                 HintKind::OfferSolution => {
                     if Button::secondary("Do it for me").show(ui).clicked() {
-                        actions.push(UiAction::Lesson(LessonAction::PerformStepForLearner));
+                        actions.push(UiAction::Lesson(LessonAction::PerformStepAutomatically));
                     }
                 }
             }
         }
         let has_begun = !active_lesson.session().is_run_unchanged_this_step(&self.state.playback);
         let is_challenge =
-            active_lesson.session().base_run_for_program_search(self.state.playback.run()).is_some();
+            active_lesson.session().base_run_for_testing_program(self.state.playback.run()).is_some();
         if !has_button
             && !is_challenge
             && has_begun
@@ -298,23 +300,23 @@ impl LessonStepRenderer<'_> {
     fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
         let spans = Paragraph::parse(text).map_or_else(
             |_| vec![RenderedProseSpan::Plain(text.to_owned())],
-            |paragraph| paragraph.render(&self.state.playback, EventsVisibleToCondition::default()),
+            |paragraph| paragraph.render(&self.state.playback, ConditionEventWindow::default()),
         );
         show_styled_spans(ui, &spans, prominence);
     }
 
     /// Shows whether this stage of a programming lesson continues with the learner's program or the provided one, with links
     /// that load the alternatives and earlier drafts.
-    fn show_program_restore_options(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_saved_program_links(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
         let mut offer = |ui: &mut Ui, label: &str, program: &str| {
             if state.program_text() != Some(program) && widgets::wrapped_link(ui, label).clicked() {
                 actions.push(UiAction::Edit(RunEdit::Code(program.to_owned())));
             }
         };
-        if active_lesson.current_step().continued_lesson_and_step_ids(active_lesson.lesson()).is_some() {
+        if active_lesson.current_step().step_supplying_starting_program(active_lesson.lesson()).is_some() {
             let starter = active_lesson.session().run_at_step_start().and_then(|run| run.parameters.code());
-            match (state.program_from_previous_step(), state.saved_draft()) {
+            match (state.program_from_previous_step(), state.saved_program_draft()) {
                 (Some(own), None) if state.program_text() == Some(own) => {
                     ui.label(theme::secondary_text(ui, "You are continuing with your own program."));
                     if let Some(starter) = starter {
@@ -365,11 +367,12 @@ impl LessonStepRenderer<'_> {
                 actions.push(UiAction::Seek(moment));
             }
             if reply.right != Some(true) {
-                recap::show_link_to_teaching_step(ui, active_lesson, actions);
+                recap::show_revisit_step_link(ui, active_lesson, actions);
             }
         }
-        let survived = state.playback.other_runs_without_violation_count();
-        if survived > 0 && active_lesson.session().base_run_for_program_search(state.playback.run()).is_some()
+        let survived = state.playback.violation_free_search_run_count();
+        if survived > 0
+            && active_lesson.session().base_run_for_testing_program(state.playback.run()).is_some()
         {
             widgets::verdict_heading(
                 ui,
@@ -389,10 +392,10 @@ impl LessonStepRenderer<'_> {
     }
 
     /// Shows the primary button or, if there is none, what the step is waiting for.
-    fn show_primary_action(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_primary_button_or_status(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
-        if recap::is_path_summary_shown(ui, active_lesson) {
-            return recap::show_path_summary_toggle(ui, active_lesson);
+        if recap::is_learning_path_summary_shown(ui, active_lesson) {
+            return recap::show_learning_path_summary_toggle(ui, active_lesson);
         }
         let Some(main) = active_lesson.main(&state.saved) else {
             let session = active_lesson.session();
@@ -405,13 +408,13 @@ impl LessonStepRenderer<'_> {
                 }
                 return;
             }
-            let words = match (active_lesson.phase(), session.step_waiting_message()) {
+            let words = match (active_lesson.phase(), session.current_step_status_message()) {
                 (StepPhase::AutoPlaying, Some(meanwhile)) => meanwhile.to_owned(),
                 (StepPhase::AutoPlaying, None) => "The simulation is running".to_owned(),
                 (_, Some(waiting)) => format!("Waiting for: {waiting}"),
                 (_, None) => return,
             };
-            let row = widgets::waiting_hint_row(ui, &words);
+            let row = widgets::lesson_waiting_hint_row(ui, &words);
             ui.ctx().accesskit_node_builder(row.id, |node| node.set_live(Live::Polite));
             return;
         };
@@ -424,7 +427,7 @@ impl LessonStepRenderer<'_> {
             focus_on_first_tab_press(ui, &button);
         }
         if button.clicked() {
-            pass_focus_if_keyboard_activated(ui, &button);
+            request_focus_after_keyboard_press(ui, &button);
             actions.push(UiAction::Lesson(main.ask));
         }
         // The learner can also act manually, so show what the step is waiting for. The compact layout has no room for this.
@@ -432,22 +435,22 @@ impl LessonStepRenderer<'_> {
             self.is_compact,
             state.pace.is_playing(),
             active_lesson.phase(),
-            active_lesson.session().step_waiting_message(),
+            active_lesson.session().current_step_status_message(),
         ) {
-            widgets::waiting_hint_row(ui, &format!("Waiting for: {waiting}"));
+            widgets::lesson_waiting_hint_row(ui, &format!("Waiting for: {waiting}"));
         }
     }
 }
 
-fn focus_request_id() -> Id {
+fn primary_control_focus_request_id() -> Id {
     Id::unique("lesson by key")
 }
 
 /// If `pressed` was activated with the keyboard, requests the focus for the next primary control that the lesson shows, so that
 /// the learner can continue without the mouse.
-fn pass_focus_if_keyboard_activated(ui: &Ui, pressed: &Response) {
+fn request_focus_after_keyboard_press(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
-    ui.data_mut(|data| data.insert_temp(focus_request_id(), by_key));
+    ui.data_mut(|data| data.insert_temp(primary_control_focus_request_id(), by_key));
 }
 
 /// Gives the focus to the widget of `response` when Tab is pressed while nothing has the focus. The widget also gets the focus if
@@ -456,7 +459,8 @@ fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     let had_focus = Id::unique("lesson had focus");
     let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
     let before: bool = ui.data(|data| data.get_temp(had_focus)).unwrap_or(false);
-    let goes_on = ui.data_mut(|data| data.remove_temp::<bool>(focus_request_id())).unwrap_or(false);
+    let goes_on =
+        ui.data_mut(|data| data.remove_temp::<bool>(primary_control_focus_request_id())).unwrap_or(false);
     if tabbed && !before || goes_on {
         response.request_focus();
     }
@@ -465,7 +469,7 @@ fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
 }
 
 /// The reminder of the learner's answer, such as `Your prediction: ok`.
-fn prediction_reminder(active_lesson: &ActiveLesson) -> Option<String> {
+fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
     let prediction = active_lesson.current_step().predict.as_ref()?;
     match active_lesson.session().current_answer()? {
         LearnerAnswer::Choice(at) => Some(format!("Your prediction: {}", prediction.choices.get(at)?.text)),
@@ -486,10 +490,10 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
         ui.label(theme::secondary_text(ui, lesson.source.as_str()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    super::loading::show_notice_unless_downloaded(ui, "the other lessons");
+    super::loading::check_downloaded_or_show_status(ui, "the other lessons");
     // Leave out the next lesson, which already has the primary button.
     let next = active_lesson.main(&state.saved).map(|main| UiAction::Lesson(main.ask));
-    let links = lesson.next.iter().filter_map(|place| resolve_whats_next_entry(place));
+    let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place));
     let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
     if !links.is_empty() {
         ui.label(theme::secondary_text(ui, "Where to go next:"));
@@ -514,7 +518,7 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
 /// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
 /// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
 /// matches nothing.
-fn resolve_whats_next_entry(entry: &str) -> Option<(String, UiAction)> {
+fn link_for_suggested_next_activity(entry: &str) -> Option<(String, UiAction)> {
     if let Some(asked) = entry.strip_prefix("failure ") {
         let failure =
             gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;

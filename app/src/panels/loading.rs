@@ -8,8 +8,8 @@ use crate::widgets::Button;
 
 /// Returns true if the app's downloadable text is ready. Otherwise shows a loading or error notice and returns false.
 /// `content_name` says in the notice what is missing, such as "the lessons".
-pub fn show_notice_unless_downloaded(ui: &mut Ui, content_name: &str) -> bool {
-    match downloads::download_status() {
+pub fn check_downloaded_or_show_status(ui: &mut Ui, content_name: &str) -> bool {
+    match downloads::text_bundle_download_status() {
         LoadState::Ready(()) => return true,
         LoadState::Loading => {
             ui.label(theme::secondary_text(ui, format!("Loading {content_name}…")));
@@ -17,7 +17,7 @@ pub fn show_notice_unless_downloaded(ui: &mut Ui, content_name: &str) -> bool {
         LoadState::Failed => {
             ui.label(theme::body_text(format!("Could not download {content_name}. Check your connection.")));
             if Button::secondary("Try again").show(ui).clicked() {
-                downloads::retry_text_download();
+                downloads::retry_text_bundle_download();
                 ui.ctx().request_repaint();
             }
         }

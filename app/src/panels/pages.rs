@@ -6,7 +6,7 @@ use eframe::egui::Key::{ArrowDown, ArrowUp, PageDown, PageUp};
 use eframe::egui::{FocusDirection, Frame, Grid, Id, Margin, Modal, Modifiers, ScrollArea, Ui, vec2};
 
 use super::{assignment, consistency_models, figures, submission};
-use crate::action::{AppPage, RecoveryBackupAction, UiAction};
+use crate::action::{AppPage, AppStateBackupAction, UiAction};
 use crate::command::{Command as Key, CommandCategory};
 use crate::icons::Icon;
 use crate::state::State;
@@ -26,7 +26,7 @@ pub struct ModalPages {
 }
 
 /// Shows the open page, if any. Returns the new preferences if the user changed them.
-pub fn show_open_page(
+pub fn show_current_modal_page(
     ui: &mut Ui,
     state: &State,
     pages: &mut ModalPages,
@@ -60,10 +60,10 @@ pub fn show_open_page(
             match page {
                 // These are sections of the home page, which is not a modal.
                 AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => {}
-                AppPage::ViolationsCausedByLearner => show_violations_caused_by_user(ui, state, actions),
+                AppPage::UserViolationList => show_violations_caused_by_user(ui, state, actions),
                 AppPage::Glossary => pages.glossary.show(ui, state.lab()),
                 AppPage::Settings => {
-                    show_session_backup(ui, state, actions);
+                    show_session_recovery_options(ui, state, actions);
                     show_preferences(ui, &mut preferences);
                 }
                 AppPage::Figures => pages.figures.show(ui, state, actions),
@@ -96,7 +96,7 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
 fn page_title(page: AppPage) -> &'static str {
     match page {
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
-        AppPage::ViolationsCausedByLearner => Key::ShowCausedFailures.entry().label,
+        AppPage::UserViolationList => Key::ShowCausedFailures.entry().label,
         AppPage::Glossary => Key::ShowGlossary.entry().label,
         AppPage::Settings => Key::ShowPreferences.entry().label,
         AppPage::Figures => Key::ShowFigures.entry().label,
@@ -130,7 +130,7 @@ fn show_violations_caused_by_user(ui: &mut Ui, state: &State, actions: &mut Vec<
 }
 
 /// Shows the backup of a previous session, if there is one, with links to reopen, save or discard it.
-fn show_session_backup(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if state.aside.is_none() {
         return;
     }
@@ -141,9 +141,9 @@ fn show_session_backup(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) 
     ));
     ui.horizontal_wrapped(|ui| {
         let ways = [
-            ("Reopen the run", RecoveryBackupAction::OpenBackedUpRun),
-            ("Save as a file", RecoveryBackupAction::SaveToFile),
-            ("Discard", RecoveryBackupAction::Delete),
+            ("Reopen the run", AppStateBackupAction::OpenBackedUpRun),
+            ("Save as a file", AppStateBackupAction::SaveToFile),
+            ("Discard", AppStateBackupAction::Delete),
         ];
         for (name, way) in ways {
             if widgets::text_link(ui, name).clicked() {

@@ -45,28 +45,28 @@ pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<
     }
 }
 
-fn path_summary_open_id(active_lesson: &ActiveLesson) -> Id {
+fn summary_visibility_id(active_lesson: &ActiveLesson) -> Id {
     Id::unique(("path summary", active_lesson.lesson_id()))
 }
 
 /// Whether a review lesson currently shows the summary of its path instead of a question. The summary is open by default on
 /// the first step.
-pub(super) fn is_path_summary_shown(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
+pub(super) fn is_learning_path_summary_shown(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
     active_lesson.lesson().is_review_lesson()
         && ui
-            .data(|data| data.get_temp(path_summary_open_id(active_lesson)))
+            .data(|data| data.get_temp(summary_visibility_id(active_lesson)))
             .unwrap_or(active_lesson.step_index() == 0)
 }
 
 /// Shows the button that switches between a review lesson's summary and its questions.
-pub(super) fn show_path_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
-    let is_open = is_path_summary_shown(ui, active_lesson);
+pub(super) fn show_learning_path_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
+    let is_open = is_learning_path_summary_shown(ui, active_lesson);
     let switch = match is_open {
         true => Button::primary("Go to the questions").show(ui),
         false => widgets::wrapped_link(ui, "Show this path's rules and terms"),
     };
     if switch.clicked() {
-        ui.data_mut(|data| data.insert_temp(path_summary_open_id(active_lesson), !is_open));
+        ui.data_mut(|data| data.insert_temp(summary_visibility_id(active_lesson), !is_open));
     }
 }
 
@@ -87,12 +87,8 @@ pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, ac
 
 /// Shows a link to the lesson step that teaches the answer to the current review question. It is meant to follow a wrong
 /// answer.
-pub(super) fn show_link_to_teaching_step(
-    ui: &mut Ui,
-    active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
-) {
-    let Some((lesson, step)) = active_lesson.current_step().step_under_review() else { return };
+pub(super) fn show_revisit_step_link(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+    let Some((lesson, step)) = active_lesson.current_step().original_step_being_reviewed() else { return };
     if widgets::wrapped_link(ui, &format!("Revisit “{}” in “{}”", step.title, lesson.title)).clicked()
     {
         actions.push(UiAction::Lesson(action::LessonAction::Begin(

@@ -28,7 +28,7 @@ const MAX_FIRINGS_SHOWN: usize = 6;
 #[derive(Default)]
 pub struct RuleFiringsCache {
     /// The cache key: the event and the trace's revision ([`Playback::trace_version`]).
-    cache_key: Option<(EventId, u64)>,
+    event_and_trace_version: Option<(EventId, u64)>,
     firings: Vec<RuleFiring>,
 }
 
@@ -36,7 +36,7 @@ impl RuleFiringsCache {
     /// Looks up the rules that fired during `event`. Returns whether the event or the trace has changed since the last call.
     pub fn refresh_if_event_changed(&mut self, playback: &Playback, event: Option<EventId>) -> bool {
         let of = event.map(|event| (event, playback.trace_version()));
-        let is_new = std::mem::replace(&mut self.cache_key, of) != of;
+        let is_new = std::mem::replace(&mut self.event_and_trace_version, of) != of;
         if is_new {
             self.firings = event.map(|event| playback.rules_fired_in(event)).unwrap_or_default();
             self.firings.truncate(MAX_FIRINGS_SHOWN);
@@ -96,7 +96,7 @@ impl RulesTab {
             return;
         }
         let ui = &mut ui.new_child(UiBuilder::new().max_rect(body).id_salt(state.lab().about().id));
-        let Some(card) = rule_card_or_show_loading(ui, state) else { return };
+        let Some(card) = load_rule_card_showing_status(ui, state) else { return };
         let latest = state
             .playback
             .shown_event_count()
@@ -106,7 +106,7 @@ impl RulesTab {
             .filter(|_| state.pace.motion == PlaybackDirection::Paused);
         let is_new =
             self.fired_rules.refresh_if_event_changed(&state.playback, selected_event(state).or(latest));
-        let target = self.rule_to_scroll_to(ui, state, card, is_new);
+        let target = self.rule_id_to_scroll_to(ui, state, card, is_new);
         ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(ui, |ui| {
             show_rule_card(ui, &state.playback, card, &self.fired_rules.firings, target);
         });
@@ -115,7 +115,7 @@ impl RulesTab {
     /// Returns the ID of the rule to scroll into view, if any. The first choice is a rule that fired in a newly selected event,
     /// then one that a newly enabled pothole changes, then one that has just fired. When the card has just been opened, every
     /// enabled pothole counts as new, and a fired rule counts only if an event is selected.
-    fn rule_to_scroll_to(
+    fn rule_id_to_scroll_to(
         &mut self,
         ui: &Ui,
         state: &State,
@@ -155,7 +155,7 @@ fn is_pothole_enabled(playback: &Playback, pothole_id: &str) -> bool {
 
 /// Shows the rules that an enabled pothole changes, for the settings panel.
 pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
-    let Some(card) = rule_card_or_show_loading(ui, state) else { return };
+    let Some(card) = load_rule_card_showing_status(ui, state) else { return };
     for rule in card.rules.iter().filter(|rule| rule.is_changed_by_pothole(pothole_id)) {
         show_boxed_section(ui, &rule_heading(rule), false, &mut |ui| {
             show_pseudocode(ui, &state.playback, rule)
@@ -164,14 +164,14 @@ pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
 }
 
 /// Returns the lab's rule card. If the card is still loading or failed to download, shows a notice and returns `None`.
-fn rule_card_or_show_loading(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
+fn load_rule_card_showing_status(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
     match downloads::rule_card(state.lab()) {
         LoadState::Ready(card) => return Some(card),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the lab's rules …"))),
         LoadState::Failed => {
             ui.label(theme::secondary_text(ui, "The lab's rules could not be downloaded."));
             if widgets::text_link(ui, "Try again").clicked() {
-                downloads::retry_text_download();
+                downloads::retry_text_bundle_download();
             }
         }
     }
@@ -190,13 +190,16 @@ fn show_rule_card(
     ui.columns(count, |columns| {
         show_boxed_section(&mut columns[0], "Roles", false, &mut |ui| {
             for (role, text) in &card.roles {
-                show_card_text(ui, &format!("{role}: {text}"));
+                show_text_without_backticks(ui, &format!("{role}: {text}"));
             }
         });
         show_boxed_section(shortest_column(columns), "State", false, &mut |ui| {
             for variable in &card.state_variables {
                 let durable = if variable.is_durable { " (durable)" } else { "" };
-                show_card_text(ui, &format!("{}{durable}: {}", variable.owner_role, variable.description));
+                show_text_without_backticks(
+                    ui,
+                    &format!("{}{durable}: {}", variable.owner_role, variable.description),
+                );
             }
         });
         for rule in &card.rules {
@@ -211,7 +214,7 @@ fn show_rule_card(
             show_real_system_differences(ui, card)
         });
         let ui = shortest_column(columns);
-        ui.label(theme::secondary_text(ui, format!("Section numbers refer to: {}", card.source_document)));
+        ui.label(theme::secondary_text(ui, format!("Section numbers refer to: {}", card.cited_document)));
     });
 }
 
@@ -226,13 +229,13 @@ pub const REAL_SYSTEM_DIFFERENCES_HEADING: &str = "How this differs from the rea
 
 fn show_real_system_differences(ui: &mut Ui, card: &RuleCard) {
     for difference in &card.differences_from_real_system {
-        show_card_text(ui, &format!("• {difference}"));
+        show_text_without_backticks(ui, &format!("• {difference}"));
     }
 }
 
 /// Shows a link to the lab's rule card and a collapsible list of its differences from the real system, for the lab's
 /// description.
-pub fn show_rule_card_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if widgets::text_link(ui, "Show the rules").clicked() {
         actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
     }
@@ -240,7 +243,7 @@ pub fn show_rule_card_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     let mut is_open = ui.data(|data| data.get_temp(id)).unwrap_or(false);
     is_open ^= widgets::wrapped_link(ui, REAL_SYSTEM_DIFFERENCES_HEADING).clicked();
     ui.data_mut(|data| data.insert_temp(id, is_open));
-    if is_open && let Some(card) = rule_card_or_show_loading(ui, state) {
+    if is_open && let Some(card) = load_rule_card_showing_status(ui, state) {
         show_real_system_differences(ui, card);
     }
 }
@@ -258,7 +261,7 @@ pub fn show_fired_rules(
     }
     widgets::full_width_separator(ui);
     ui.label(theme::heading_text("Rules that fired"));
-    let Some(card) = rule_card_or_show_loading(ui, state) else { return };
+    let Some(card) = load_rule_card_showing_status(ui, state) else { return };
     for rule in card.rules.iter().filter(|rule| fired.firings.iter().any(|firing| firing.rule_id == rule.id))
     {
         show_rule(ui, &state.playback, rule, &fired.firings);
@@ -290,7 +293,7 @@ fn show_boxed_section(ui: &mut Ui, heading: &str, is_highlighted: bool, contents
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-fn show_card_text(ui: &mut Ui, text: &str) {
+fn show_text_without_backticks(ui: &mut Ui, text: &str) {
     ui.add(Label::new(theme::secondary_text(ui, text.replace('`', ""))).wrap());
 }
 
@@ -324,7 +327,7 @@ fn show_pseudocode(ui: &mut Ui, playback: &Playback, rule: &Rule) {
 
 /// Describes why a rule fired, as a sentence that starts with the actor's name.
 pub fn describe_firing(playback: &Playback, firing: &RuleFiring) -> String {
-    format!("{} {}.", capitalized(&playback.actor_roles().kind_name_and_id(firing.actor)), firing.explanation)
+    format!("{} {}.", capitalized(&playback.actor_roles().kind_prefixed_id(firing.actor)), firing.explanation)
 }
 
 /// Shows a line of pseudocode. If an enabled pothole changes it, the correct line is struck out above the buggy one.

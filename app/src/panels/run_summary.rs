@@ -3,7 +3,7 @@
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
 
-use crate::action::{self, ComparedRunDifference, RunSummaryAction, UiAction};
+use crate::action::{self, ComparisonVariation, RunSummaryAction, UiAction};
 use crate::command::Command as Key;
 use crate::icons::Icon;
 use crate::state::State;
@@ -27,7 +27,7 @@ pub fn show_run_summary_panel(
             false if state.pace.is_playing() => "What is about to happen",
             false => "What happened",
         };
-        ui.label(theme::overline_text(ui, head));
+        ui.label(theme::uppercase_label_text(ui, head));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Close, "Close the story", "").clicked() {
                 actions.push(UiAction::Tale(RunSummaryAction::Close));
@@ -41,7 +41,7 @@ pub fn show_run_summary_panel(
     }
     ui.add_space(spacing::STANDARD_GAP);
     if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
-        return show_what_if_prompt(ui, state, summary, actions);
+        return show_prevent_failure_challenge(ui, state, summary, actions);
     }
     show_steps_to_failure(ui, state, summary, actions);
     for line in summary.cause_sentences() {
@@ -53,12 +53,12 @@ pub fn show_run_summary_panel(
         return;
     }
     if Button::primary("Try it yourself").full_width().show(ui).clicked() {
-        actions.push(UiAction::Tale(RunSummaryAction::RewindToFirstCause));
+        actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
     }
     if let Some(without) = summary.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
         && Button::secondary("Compare without the bug").full_width().show(ui).clicked()
     {
-        let change = ComparedRunDifference::Setting(without.clone());
+        let change = ComparisonVariation::Setting(without.clone());
         actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
     }
 }
@@ -85,7 +85,12 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, 
 }
 
 /// Invites the reader to change the run, and reports whether the change prevented the failure.
-fn show_what_if_prompt(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+fn show_prevent_failure_challenge(
+    ui: &mut Ui,
+    state: &State,
+    summary: &RunSummaryState,
+    actions: &mut Vec<UiAction>,
+) {
     if summary.is_summary_of(state.playback.run()) {
         show_steps_to_failure(ui, state, summary, actions);
         ui.label(theme::heading_text("Your turn: what would have prevented this?"));

@@ -72,9 +72,7 @@ impl SettingsPanel {
                 ui.label(theme::body_text(&*name));
                 let titles: Vec<&str> =
                     choices.iter().map(|choice| names.choice_title(parameter.id, choice)).collect();
-                if let Some(chosen) =
-                    widgets::segmented_control_or_radio_rows(ui, &titles, usize::from(index))
-                {
+                if let Some(chosen) = widgets::responsive_option_picker(ui, &titles, usize::from(index)) {
                     set(choices[chosen]);
                 }
             }
@@ -145,7 +143,7 @@ impl SettingsPanel {
         );
         let names: Vec<&str> = CHAOS_LEVELS.iter().map(|(_, name)| *name).collect();
         let chosen = CHAOS_LEVELS.iter().position(|(level, _)| *level == shown.chaos).unwrap_or(0);
-        if let Some(index) = widgets::segmented_control_or_radio_rows(ui, &names, chosen) {
+        if let Some(index) = widgets::responsive_option_picker(ui, &names, chosen) {
             actions.push(UiAction::Edit(RunEdit::Chaos(CHAOS_LEVELS[index].0)));
         }
         ui.add_space(spacing::STANDARD_GAP);
@@ -154,11 +152,11 @@ impl SettingsPanel {
         if let Some(text) = self.show_value_field(ui, "for", "Run length", &length) {
             actions.push(UiAction::Edit(RunEdit::Length(text)));
         }
-        show_branch_list(ui, state, actions);
+        show_run_branch_list(ui, state, actions);
     }
 }
 
-fn show_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_run_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let branches = state.playback.branches();
     if branches.len() < 2 {
         return;
@@ -180,7 +178,7 @@ fn show_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 
 fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     for pothole in state.lab().potholes() {
-        let Some((assignment, on)) = pothole_toggle_assignment(state, pothole.set) else { continue };
+        let Some((assignment, on)) = setting_to_toggle_pothole(state, pothole.set) else { continue };
         let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
@@ -196,7 +194,7 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             state,
             CHECKBOX_LABEL_INDENT,
             pothole.id,
-            state.lab().names().assignment_with_aliases(pothole.set),
+            state.lab().names().format_setting_with_aliases(pothole.set),
         );
         if on && widgets::text_link(ui, "Break it for me").on_hover_text(breaks).clicked() {
             actions.extend(
@@ -222,7 +220,7 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
     )
     .on_hover_text("Use this name in commands, run files and on the command line.");
     if let Some(counterpart) =
-        state.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting())
+        state.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_world_equivalent())
     {
         let text = match counterpart.split_once(": ") {
             Some((system, setting)) => format!("Corresponds to {setting} ({system})"),
@@ -238,13 +236,13 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
 
 /// Returns the edit that toggles a pothole. `pothole_setting` is the assignment that enables it, such as `ack_before_fsync=on`.
 /// Returns `None` if it names no setting of the open lab.
-pub fn pothole_toggle_edit(state: &State, pothole_setting: &str) -> Option<RunEdit> {
-    pothole_toggle_assignment(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
+pub fn edit_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<RunEdit> {
+    setting_to_toggle_pothole(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
 /// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on. `pothole_setting` is the
 /// assignment that enables it, such as `ack_before_fsync=on`. Returns `None` if it names no setting of the open lab.
-fn pothole_toggle_assignment(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
+fn setting_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
     let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;
     let on = parameter.format_value(current_value(state, parameter)) == value;

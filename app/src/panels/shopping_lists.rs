@@ -20,12 +20,12 @@ const MAX_ITEMS_SHOWN: usize = 5;
 
 /// Returns the centred part of `area` in which the cluster and its shopping lists are drawn. Its size is capped so that
 /// everything can be seen at a glance.
-pub fn cluster_and_shopping_lists_rect(area: Rect) -> Rect {
+pub fn capped_drawing_area(area: Rect) -> Rect {
     Rect::from_center_size(area.center(), area.size().min(MAX_CLUSTER_AND_LISTS_SIZE))
 }
 
 /// Returns `area` without the margin on its right that is reserved for shopping lists. The cluster is drawn in the result.
-pub fn area_without_list_margin(area: Rect) -> Rect {
+pub fn area_left_of_shopping_lists(area: Rect) -> Rect {
     area.with_max_x((area.right() - RIGHT_MARGIN).max(area.left() + 80.0))
 }
 

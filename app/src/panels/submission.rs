@@ -9,14 +9,14 @@ use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 use crate::within::Within;
-use lessons::condition::EventsVisibleToCondition;
+use lessons::condition::ConditionEventWindow;
 
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(open) = &state.assignment else { return };
     ui.label(theme::heading_text(open.definition().title.as_str()));
     for paragraph in &open.definition().task {
-        show_paragraph(ui, &paragraph.render(&state.playback, EventsVisibleToCondition::default()));
+        show_paragraph(ui, &paragraph.render(&state.playback, ConditionEventWindow::default()));
     }
     ui.add_space(spacing::TIGHT_GAP);
     ui.label(theme::heading_text("Requirements"));

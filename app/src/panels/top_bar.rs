@@ -18,7 +18,7 @@ use crate::widgets;
 /// The combined width of the verdict badge and the guarantee count badge with their full labels, in points.
 const FULL_VERDICT_BADGES_WIDTH: f32 = 344.0;
 /// How many points wider the verdict badge and the guarantee count badge are together with full labels than with short ones.
-const FULL_BADGE_LABELS_EXTRA_WIDTH: f32 = 130.0;
+const EXTRA_WIDTH_FOR_FULL_BADGES: f32 = 130.0;
 /// The minimum width of the bar: logo, controls, clock, short badges and icons.
 pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
 /// The width of the verdict badge with its short label when nothing is violated, in points.
@@ -29,11 +29,11 @@ const MIN_WIDTH_FOR_SPEED_SLIDER: f32 = 820.0;
 const SPEED_SLIDER_WIDTH: f32 = 165.0;
 /// The width needed to the right of the speed slider for the clock, the short badges and the icon buttons, in points. The slider
 /// is hidden if less would remain.
-const WIDTH_RESERVED_RIGHT_OF_SLIDER: f32 = 470.0;
+const MIN_SPACE_AFTER_SPEED_SLIDER: f32 = 470.0;
 /// The minimum width of the top bar at which the search button has a text label, in points.
 const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 1180.0;
 /// The width that the text label adds to the search button, in points.
-const SEARCH_LABEL_WIDTH: f32 = 80.0;
+const SEARCH_BUTTON_LABEL_WIDTH: f32 = 80.0;
 
 /// The minimum bar width at which the app's name appears beside the logo.
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
@@ -55,7 +55,7 @@ fn go_to_latest_button_width(state: &State) -> f32 {
 
 /// Returns how many points wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is with its current short label, or zero if
 /// it is not wider. A violation can need a longer label.
-fn verdict_badge_excess_width(ui: &Ui, state: &State) -> f32 {
+fn verdict_badge_width_above_minimum(ui: &Ui, state: &State) -> f32 {
     (widgets::verdict_badge_width(ui, &state.verdict_headline().short) - SHORT_VERDICT_BADGE_WIDTH).max(0.0)
 }
 
@@ -96,9 +96,9 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         ui.add_space(if bar_width > 1100.0 { spacing::STANDARD_GAP } else { 0.0 });
         show_playback_controls(ui, state, actions);
         // A long lab title or a long verdict displaces the speed slider.
-        let beside = WIDTH_RESERVED_RIGHT_OF_SLIDER
+        let beside = MIN_SPACE_AFTER_SPEED_SLIDER
             + go_to_latest_button_width(state)
-            + verdict_badge_excess_width(ui, state);
+            + verdict_badge_width_above_minimum(ui, state);
         if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER && ui.available_width() > SPEED_SLIDER_WIDTH + beside {
             show_speed_slider(ui, state, actions);
         }
@@ -108,8 +108,8 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             show_icon_buttons(ui, state, bar_width, actions);
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
-                let is_wide =
-                    ui.available_width() > FULL_VERDICT_BADGES_WIDTH + verdict_badge_excess_width(ui, state);
+                let is_wide = ui.available_width()
+                    > FULL_VERDICT_BADGES_WIDTH + verdict_badge_width_above_minimum(ui, state);
                 show_guarantee_count_badge(ui, state, is_wide, actions);
                 show_verdict_badge(ui, state, is_wide, actions);
             }
@@ -301,14 +301,14 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
 fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
     let about = state.lab().about();
     let pace = if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER { SPEED_SLIDER_WIDTH } else { 0.0 };
-    let search = if bar_width > MIN_WIDTH_FOR_SEARCH_LABEL { SEARCH_LABEL_WIDTH } else { 0.0 };
+    let search = if bar_width > MIN_WIDTH_FOR_SEARCH_LABEL { SEARCH_BUTTON_LABEL_WIDTH } else { 0.0 };
     // The badges' full wording matters more than the subtitle.
     let left = bar_width
         - MIN_TOP_BAR_WIDTH
         - pace
         - search
         - GO_TO_LATEST_BUTTON_WIDTHS[0]
-        - FULL_BADGE_LABELS_EXTRA_WIDTH;
+        - EXTRA_WIDTH_FOR_FULL_BADGES;
     let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
     let max_width =
         (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - GO_TO_LATEST_BUTTON_WIDTHS[1])
@@ -507,7 +507,7 @@ fn show_guarantee_count_badge(ui: &mut Ui, state: &State, is_wide: bool, actions
     let needed = widgets::verdict_badge_width(ui, &words)
         + spacing::STANDARD_GAP
         + SHORT_VERDICT_BADGE_WIDTH
-        + verdict_badge_excess_width(ui, state);
+        + verdict_badge_width_above_minimum(ui, state);
     if ui.available_width() < needed {
         return;
     }

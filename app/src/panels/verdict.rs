@@ -6,7 +6,7 @@ use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeK
 use run::guarantee_status::GuaranteeStatus;
 use run::live_checker::CounterexampleOperation;
 use run::{Counterexample, LiveVerdict, ViolationCause};
-use sim::kit::{capitalized, join_and};
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::timeline_data::OperationOutcome;
 use sim::view::ActorStatus;
 use sim::{EventId, OperationId, RunPosition};
@@ -31,13 +31,13 @@ pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
 pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let headline = VerdictHeadline::for_playback(&state.playback);
     let breach = violation_details_for(state, headline.about);
-    match (state.playback.main_verdict(), breach) {
+    match (state.playback.first_checked_guarantee_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_claims_checked_model(state) =>
+            if breach.is_none() || lab_guarantees_checked_consistency(state) =>
         {
             let moment = state.playback.moment_after_event(*event).unwrap_or(RunPosition::end_of(*at));
-            show_history_violation(ui, state, &headline, moment, actions);
+            show_consistency_violation(ui, state, &headline, moment, actions);
         }
         (_, Some(breach)) => show_invariant_violation(ui, state, &headline, &breach, actions),
         _ => {
@@ -56,13 +56,13 @@ fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
     if state.is_beginner_mode() {
         text.to_owned()
     } else {
-        capitalized(&state.playback.actor_roles().prefix_ids_with_kinds(text))
+        capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds(text))
     }
 }
 
 /// Whether the lab guarantees the consistency model that the history is checked against.
-fn lab_claims_checked_model(state: &State) -> bool {
-    state.playback.main_guarantee_and_whether_claimed().1
+fn lab_guarantees_checked_consistency(state: &State) -> bool {
+    state.playback.first_checked_guarantee_claim_status().1
 }
 
 /// A violated guarantee or invariant: its name, the violating event and a description.
@@ -101,7 +101,7 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
 
 /// Creates the button for the verdict panel's main action. It has the primary style, except during a lesson, which has its own
 /// primary button.
-fn main_action_button<'a>(state: &State, label: &'a str) -> Button<'a> {
+fn primary_button_unless_in_lesson<'a>(state: &State, label: &'a str) -> Button<'a> {
     if state.lesson.is_some() { Button::secondary(label) } else { Button::primary(label) }
 }
 
@@ -126,22 +126,22 @@ fn show_invariant_violation(
         ui.label(theme::muted_text(ui, blame.describe_for_lab(state.lab())));
         ui.add_space(spacing::STANDARD_GAP);
     }
-    if main_action_button(state, "Go to the violation").full_width().show(ui).clicked() {
+    if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::ShowEvent(violation.violating_event));
         actions.push(UiAction::OpenWhy(violation.violating_event));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    super::failure_forecast::show_point_of_no_return(ui, state, actions);
+    super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
 }
 
 /// Shows a headline and a short explanation for the run's most serious verdict so far, such as a violation or an outage.
 pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
     let headline = VerdictHeadline::for_playback(&state.playback);
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
-    let explanation = match (headline.about, state.playback.main_verdict()) {
-        (HeadlineSubject::Unavailability, _) => describe_current_outage(state),
+    let explanation = match (headline.about, state.playback.first_checked_guarantee_verdict()) {
+        (HeadlineSubject::Unavailability, _) => describe_service_outage(state),
         (HeadlineSubject::NoViolation, _) => {
             "None of the guarantees that apply to this run has been violated so far.".to_owned()
         }
@@ -149,8 +149,8 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
             violation_details_for(state, about).map(|violation| clause_to_sentence(&violation.description)).unwrap_or_default()
         }
         (HeadlineSubject::HistoryCheck, LiveVerdict::Holds { answered: completed_count, open: pending_count }) => {
-            let kept = match state.playback.main_guarantee_and_whether_claimed().0 {
-                Guarantee::Linearizable | Guarantee::Sequential => valid_operation_order_text(*completed_count),
+            let kept = match state.playback.first_checked_guarantee_claim_status().0 {
+                Guarantee::Linearizable | Guarantee::Sequential => describe_consistent_history(*completed_count),
                 _ => no_violation_text(*completed_count),
             };
             format!("{kept} {}", pending_requests_text(*pending_count))
@@ -165,7 +165,7 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
 }
 
 /// Describes an outage: which clients are waiting, since when, and how many nodes are down.
-fn describe_current_outage(state: &State) -> String {
+fn describe_service_outage(state: &State) -> String {
     let Some(unserved) = state.playback.current_outage() else {
         return "Writes need a quorum of nodes that are running and can reach each other.".to_owned();
     };
@@ -173,7 +173,7 @@ fn describe_current_outage(state: &State) -> String {
         unserved.clients.iter().map(|client| state.actor_display_name(*client)).collect();
     let clients_are = match &names[..] {
         [one] if one != "you" => format!("{one} is"),
-        names if names.len() < 5 => format!("{} are", join_and(names)),
+        names if names.len() < 5 => format!("{} are", join_as_prose_list(names)),
         names => format!("{} clients are", names.len()),
     };
     let no_progress =
@@ -189,7 +189,7 @@ fn describe_current_outage(state: &State) -> String {
     format!("{no_progress} since {time}, and {clients_are} still waiting.{down}", time = unserved.since)
 }
 
-fn valid_operation_order_text(completed_count: u64) -> String {
+fn describe_consistent_history(completed_count: u64) -> String {
     match completed_count {
         0 => "No operation has completed yet.".to_owned(),
         1 => "One operation has completed.".to_owned(),
@@ -199,7 +199,7 @@ fn valid_operation_order_text(completed_count: u64) -> String {
 
 fn no_violation_text(completed_count: u64) -> String {
     match completed_count {
-        0 | 1 => valid_operation_order_text(completed_count),
+        0 | 1 => describe_consistent_history(completed_count),
         n => format!("None of the {n} completed operations violates this guarantee."),
     }
 }
@@ -212,7 +212,7 @@ fn pending_requests_text(pending_count: u64) -> String {
     }
 }
 
-fn show_history_violation(
+fn show_consistency_violation(
     ui: &mut Ui,
     state: &State,
     headline: &VerdictHeadline,
@@ -238,13 +238,13 @@ fn show_history_violation(
     ui.add_space(spacing::STANDARD_GAP);
     show_violation_cause(ui, state);
     ui.add_space(spacing::STANDARD_GAP);
-    if main_action_button(state, "Go to the violation").full_width().show(ui).clicked() {
+    if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::Seek(violated_at));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    super::failure_forecast::show_point_of_no_return(ui, state, actions);
+    super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
     if Button::secondary("Rewind to before the failure").full_width().show(ui).clicked() {
         let first = state.playback.counterexample().and_then(|evidence| evidence.moments.first());
         actions.push(UiAction::Seek(
@@ -254,14 +254,14 @@ fn show_history_violation(
 }
 
 fn show_violation_cause(ui: &mut Ui, state: &State) {
-    if !lab_claims_checked_model(state) {
+    if !lab_guarantees_checked_consistency(state) {
         let explanation =
             "This is not guaranteed with the current settings. The guarantees that apply are listed below.";
         ui.label(theme::muted_text(ui, explanation));
         return;
     }
     let blame =
-        state.playback.attribute_violation(state.playback.main_guarantee_and_whether_claimed().0.name());
+        state.playback.attribute_violation(state.playback.first_checked_guarantee_claim_status().0.name());
     if blame == ViolationCause::NoViolation {
         return;
     }
@@ -372,7 +372,7 @@ fn show_contributing_events(
 }
 
 /// Shows a guarantee with its status icon and its standard name. A lab's own name for the guarantee is not used.
-pub fn guarantee_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
+pub fn show_guarantee_status_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
     GuaranteeRow::from_status(status, run::guarantees::describe_standard_guarantee(status.guarantee))
         .show_name_and_status(ui)
 }

@@ -13,7 +13,7 @@ use super::settings;
 use crate::action::{self, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
-use crate::state::pothole_demos::{self, PotholeDemo};
+use crate::state::pothole_demos::{self, InjectedBugDemo};
 use crate::state::search::{ViolationSearch, available_search_goals};
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
@@ -60,7 +60,7 @@ fn run_with_current_settings(state: &State) -> Run {
 /// Shows a card for each of the lab's pothole demos, with a hint on how to trigger the bug.
 fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let ready = pothole_demos::demos_for_lab(state.lab());
-    if !super::loading::show_notice_unless_downloaded(ui, "the ready-made bugs") || ready.is_empty() {
+    if !super::loading::check_downloaded_or_show_status(ui, "the ready-made bugs") || ready.is_empty() {
         return;
     }
     let text = "A pothole is a classic bug, planted on purpose. Plant one to see what goes wrong.";
@@ -74,7 +74,7 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
                 .on_hover_text(describe_broken_guarantees(state.lab(), bug.pothole));
             ui.label(theme::secondary_text(ui, bug.hint));
             ui.add_space(spacing::TIGHT_GAP);
-            show_enable_pothole_button(ui, state, (index, bug), actions);
+            show_plant_bug_button(ui, state, (index, bug), actions);
         });
     }
     widgets::full_width_separator(ui);
@@ -82,10 +82,10 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
 
 /// Shows the button on a pothole demo's card. At first it loads the demo's run with the pothole enabled. Once that run is loaded,
 /// it offers to apply the commands that trigger the bug.
-fn show_enable_pothole_button(
+fn show_plant_bug_button(
     ui: &mut Ui,
     state: &State,
-    (demo_index, bug): (usize, &PotholeDemo),
+    (demo_index, bug): (usize, &InjectedBugDemo),
     actions: &mut Vec<UiAction>,
 ) {
     let run = state.playback.run();
@@ -153,7 +153,7 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
             )));
         }
     }
-    let is_unlikely = show_pothole_suggestions(ui, state, (&run, chosen), actions);
+    let is_unlikely = try_show_pothole_suggestions(ui, state, (&run, chosen), actions);
     ui.add_space(spacing::STANDARD_GAP);
     let button = if is_unlikely { Button::secondary("Search anyway") } else { Button::primary("Break it") };
     if !is_searching && button.full_width().show(ui).clicked() {
@@ -162,7 +162,7 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
 }
 
 /// If no enabled pothole can violate `goal`, suggests potholes that can. Returns whether the suggestions were shown.
-fn show_pothole_suggestions(
+fn try_show_pothole_suggestions(
     ui: &mut Ui,
     state: &State,
     (run, goal): (&Run, SearchGoal),
@@ -185,7 +185,7 @@ fn show_pothole_suggestions(
             .on_hover_text(describe_broken_guarantees(state.lab(), pothole))
             .clicked()
         {
-            actions.extend(settings::pothole_toggle_edit(state, pothole.set).map(UiAction::Edit));
+            actions.extend(settings::edit_to_toggle_pothole(state, pothole.set).map(UiAction::Edit));
         }
     }
     true
@@ -204,7 +204,7 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
     ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
     let text = ui.label(theme::body_text(search.describe_progress()));
     ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
-    if let Some((_, violation, shrink_stats)) = search.best_failure() {
+    if let Some((_, violation, shrink_stats)) = search.smallest_failing_run() {
         let share = if shrink_stats.before == 0 {
             1.0
         } else {
@@ -213,7 +213,9 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
         show_violation(ui, search.lab(), violation);
     }
-    if let Some(faults) = search.single_fault_progress().filter(|_| search.best_failure().is_none()) {
+    if let Some(faults) =
+        search.single_fault_search_progress().filter(|_| search.smallest_failing_run().is_none())
+    {
         ui.label(theme::secondary_text(ui, faults.to_string()));
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -234,7 +236,7 @@ fn show_violation(ui: &mut Ui, lab: &'static dyn Lab, violation: &FoundViolation
 }
 
 fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
-    match search.best_failure() {
+    match search.smallest_failing_run() {
         Some((run, violation, shrink_stats)) => {
             show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
         }
@@ -307,7 +309,7 @@ fn show_failing_run(
     if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    if let Some(back) = branch_index_before_failing_run(state).filter(|_| here)
+    if let Some(back) = branch_index_before_search(state).filter(|_| here)
         && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
     {
         actions.push(UiAction::Edit(RunEdit::Branch(back)));
@@ -318,7 +320,7 @@ fn show_failing_run(
 
 /// Returns the index of the branch that the learner was on before the search opened its failing run. This is taken to be the last
 /// branch whose run differs from the open one.
-fn branch_index_before_failing_run(state: &State) -> Option<usize> {
+fn branch_index_before_search(state: &State) -> Option<usize> {
     let (here, run) = (state.playback.current_branch_index(), state.playback.run());
     let mut others = state.playback.branches().iter().enumerate();
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)
@@ -332,7 +334,7 @@ fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
         search_goal_text(search)
     );
     ui.label(theme::body_text(text));
-    if let Some(faults) = search.single_fault_progress() {
+    if let Some(faults) = search.single_fault_search_progress() {
         ui.label(theme::secondary_text(ui, faults.to_string()));
     }
 }

@@ -104,7 +104,7 @@ fn show_centred_in(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl Fn
 /// link records which node the user saw.
 fn isolate_leader_action(state: &State) -> UiAction {
     if state.lesson.as_ref().is_some_and(|course| course.phase() == StepPhase::AwaitingLearnerAction) {
-        return UiAction::Lesson(LessonAction::PerformStepForLearner);
+        return UiAction::Lesson(LessonAction::PerformStepAutomatically);
     }
     let actors = &state.playback.view().actors;
     let leader = actors

@@ -49,7 +49,7 @@ fn replace_atomically(disk: &mut impl Disk, name: &str, pid: u32, bytes: &[u8]) 
 }
 
 /// Reads a file. Falls back to the previous version if a replacement was interrupted between its two renames.
-fn read_or_previous_version(disk: &impl Disk, name: &str) -> Option<String> {
+fn read_with_backup_fallback(disk: &impl Disk, name: &str) -> Option<String> {
     let bytes = disk.read(name).or_else(|_| disk.read(&backup_file_name(name))).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
@@ -143,11 +143,11 @@ fn write_file(mut disk: RealDisk, name: &str, text: &str) -> Result<(), String> 
 
 impl Place for FolderStorage {
     fn read(&self, name: &str) -> Option<String> {
-        read_or_previous_version(self.disk.as_ref()?, &file_name_for_key(name))
+        read_with_backup_fallback(self.disk.as_ref()?, &file_name_for_key(name))
     }
 
     fn before(&self, name: &str) -> Option<String> {
-        read_or_previous_version(self.disk.as_ref()?, &backup_file_name(&file_name_for_key(name)))
+        read_with_backup_fallback(self.disk.as_ref()?, &backup_file_name(&file_name_for_key(name)))
     }
 
     fn write(&mut self, name: &str, text: &str) -> Result<(), String> {
@@ -264,19 +264,19 @@ mod tests {
             let mut disk = FaultyDisk { steps_left: usize::MAX, dead, ..FaultyDisk::default() };
             replace_atomically(&mut disk, "kept", 1, b"older still").unwrap();
             replace_atomically(&mut disk, "kept", 1, old.as_bytes()).unwrap();
-            assert_eq!(read_or_previous_version(&disk, &backup_file_name("kept")).unwrap(), "older still");
+            assert_eq!(read_with_backup_fallback(&disk, &backup_file_name("kept")).unwrap(), "older still");
             let (mut olds, mut news) = (0_usize, 0_usize);
             for steps in 0.. {
                 let mut disk = FaultyDisk { steps_left: steps, ..disk.clone() };
                 let written = replace_atomically(&mut disk, "kept", 1, new.as_bytes());
                 let mut disk = disk.after_power_cut();
-                let found = read_or_previous_version(&disk, "kept").unwrap();
+                let found = read_with_backup_fallback(&disk, "kept").unwrap();
                 assert!(found == old || found == new, "after {steps} steps there is “{found}”");
                 (olds, news) = (olds + usize::from(found == old), news + usize::from(found == new));
                 // The next session must still be able to write.
                 disk.steps_left = usize::MAX;
                 replace_atomically(&mut disk, "kept", 2, new.as_bytes()).unwrap();
-                assert_eq!(read_or_previous_version(&disk, "kept").unwrap(), new);
+                assert_eq!(read_with_backup_fallback(&disk, "kept").unwrap(), new);
                 if written.is_ok() {
                     assert_eq!(found, new);
                     break;

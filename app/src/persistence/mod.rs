@@ -23,7 +23,7 @@ use run::Run;
 
 use crate::state::State;
 use crate::state::saved_state::{
-    BACKUP_STORAGE_KEY, CRASH_COUNT_STORAGE_KEY, LessonProgress, STATE_STORAGE_KEY, SavedState,
+    LessonProgress, STARTUP_CRASH_COUNT_KEY, STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState,
 };
 use sim::ordered::SortedMap;
 
@@ -55,19 +55,19 @@ pub trait Place {
 
 /// The number of frames that must be painted without a crash before the restored state counts as safe and the crash counter is
 /// cleared. By then the layout has settled and every part of the UI has been drawn once.
-const FRAMES_UNTIL_STATE_DEEMED_SAFE: u32 = 4;
+const FRAMES_TO_CONFIRM_STARTUP: u32 = 4;
 
 /// Saves one window's state and detects crashes during startup.
 pub struct StatePersister {
     storage: Box<dyn Place>,
     /// The serialised state that this window last read or wrote.
-    last_saved_text: String,
+    last_saved_state_json: String,
     /// The number of times in a row that the app crashed during startup before this start.
     consecutive_crash_count: u32,
-    /// The number of frames painted so far, capped at [`FRAMES_UNTIL_STATE_DEEMED_SAFE`].
+    /// The number of frames painted so far, capped at [`FRAMES_TO_CONFIRM_STARTUP`].
     painted_frame_count: u32,
     /// Whether this start has incremented the stored crash counter, and has not yet undone that.
-    is_crash_counter_incremented: bool,
+    is_startup_attempt_recorded: bool,
     /// Whether the window has already recovered from a panic by closing the run.
     has_recovered_from_panic: bool,
     /// The run and the lesson progress at the time of the last save.
@@ -96,10 +96,10 @@ impl StatePersister {
         is_opened_by_link: bool,
     ) -> (StatePersister, StartupState) {
         let consecutive_crash_count =
-            storage.read(CRASH_COUNT_STORAGE_KEY).and_then(|count| count.trim().parse().ok()).unwrap_or(0);
+            storage.read(STARTUP_CRASH_COUNT_KEY).and_then(|count| count.trim().parse().ok()).unwrap_or(0);
         let current_text = storage.read(STATE_STORAGE_KEY);
         // State from an older version's location is migrated on the first change or save.
-        let last_saved_text = current_text.clone().unwrap_or_default();
+        let last_saved_state_json = current_text.clone().unwrap_or_default();
         let stored_text = current_text.or(legacy_state).unwrap_or_default();
         let mut startup = match SavedState::from_json(&stored_text) {
             _ if stored_text.is_empty() => StartupState::default(),
@@ -133,19 +133,19 @@ impl StatePersister {
         }
         if let Some(backup) = &startup.aside {
             // After a second crash in a row, keep the first backup, which is more complete.
-            if (consecutive_crash_count < 2 || storage.read(BACKUP_STORAGE_KEY).is_none())
-                && let Err(error) = storage.write(BACKUP_STORAGE_KEY, backup)
+            if (consecutive_crash_count < 2 || storage.read(STATE_BACKUP_STORAGE_KEY).is_none())
+                && let Err(error) = storage.write(STATE_BACKUP_STORAGE_KEY, backup)
             {
                 startup.told = Some(format!("Could not back up the data from your last visit: {error}"));
             }
         }
-        startup.aside = storage.read(BACKUP_STORAGE_KEY).or(startup.aside);
+        startup.aside = storage.read(STATE_BACKUP_STORAGE_KEY).or(startup.aside);
         let keeper = StatePersister {
             storage,
-            last_saved_text,
+            last_saved_state_json,
             consecutive_crash_count,
             painted_frame_count: 0,
-            is_crash_counter_incremented: false,
+            is_startup_attempt_recorded: false,
             has_recovered_from_panic: false,
             last_saved_run_and_progress: None,
             last_error: None,
@@ -154,43 +154,42 @@ impl StatePersister {
     }
 
     /// Increments the crash counter before the state is first used or painted, so that the next start can detect a crash.
-    pub fn increment_crash_counter(&mut self) {
-        if self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE && !self.is_crash_counter_incremented {
-            self.is_crash_counter_incremented = true;
+    pub fn record_startup_attempt(&mut self) {
+        if self.painted_frame_count < FRAMES_TO_CONFIRM_STARTUP && !self.is_startup_attempt_recorded {
+            self.is_startup_attempt_recorded = true;
             // If the store is not writable, it cannot save a state that would crash the next start either.
             let _ =
-                self.storage.write(CRASH_COUNT_STORAGE_KEY, &(self.consecutive_crash_count + 1).to_string());
+                self.storage.write(STARTUP_CRASH_COUNT_KEY, &(self.consecutive_crash_count + 1).to_string());
         }
     }
 
-    /// Undoes [`StatePersister::increment_crash_counter`], so that closing a window before it is painted does not count as a crash.
-    pub fn undo_crash_counter_increment(&mut self) {
-        self.is_crash_counter_incremented = false;
+    /// Undoes [`StatePersister::record_startup_attempt`], so that closing a window before it is painted does not count as a crash.
+    pub fn clear_startup_attempt(&mut self) {
+        self.is_startup_attempt_recorded = false;
         if self.consecutive_crash_count == 0 {
-            self.storage.remove(CRASH_COUNT_STORAGE_KEY);
+            self.storage.remove(STARTUP_CRASH_COUNT_KEY);
         } else {
-            let _ = self.storage.write(CRASH_COUNT_STORAGE_KEY, &self.consecutive_crash_count.to_string());
+            let _ = self.storage.write(STARTUP_CRASH_COUNT_KEY, &self.consecutive_crash_count.to_string());
         }
     }
 
     /// Counts a painted frame, and clears the crash counter once enough frames have been painted without a crash. Returns true if
     /// more frames are still needed.
     pub fn record_painted_frame(&mut self) -> bool {
-        if self.painted_frame_count >= FRAMES_UNTIL_STATE_DEEMED_SAFE {
+        if self.painted_frame_count >= FRAMES_TO_CONFIRM_STARTUP {
             return false;
         }
         self.painted_frame_count += 1;
-        if self.painted_frame_count == FRAMES_UNTIL_STATE_DEEMED_SAFE {
+        if self.painted_frame_count == FRAMES_TO_CONFIRM_STARTUP {
             self.consecutive_crash_count = 0;
-            self.undo_crash_counter_increment();
+            self.clear_startup_attempt();
         }
-        self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE
+        self.painted_frame_count < FRAMES_TO_CONFIRM_STARTUP
     }
 
     /// Records a panic and returns whether the window can recover. It cannot if it has only just recovered from another panic.
     pub fn try_recover_from_panic(&mut self) -> bool {
-        let again =
-            self.has_recovered_from_panic && self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE;
+        let again = self.has_recovered_from_panic && self.painted_frame_count < FRAMES_TO_CONFIRM_STARTUP;
         (self.has_recovered_from_panic, self.painted_frame_count) = (true, 0);
         !again
     }
@@ -198,14 +197,14 @@ impl StatePersister {
     /// Backs up a state that caused a panic, and returns its serialised form.
     pub fn back_up_state_after_panic(&mut self, saved: &SavedState) -> String {
         let text = saved.to_json();
-        let _ = self.storage.write(BACKUP_STORAGE_KEY, &text);
+        let _ = self.storage.write(STATE_BACKUP_STORAGE_KEY, &text);
         self.last_saved_run_and_progress = None;
         text
     }
 
     /// Deletes the stored backup of a state that caused a crash or could not be restored.
     pub fn delete_backup(&mut self) {
-        self.storage.remove(BACKUP_STORAGE_KEY);
+        self.storage.remove(STATE_BACKUP_STORAGE_KEY);
     }
 
     /// Saves the state if the run or the lesson progress has changed since the last save.
@@ -226,21 +225,21 @@ impl StatePersister {
         let mut saved = state.to_saved_state();
         if let Some(error) = self.storage.wrong() {
             // The background write failed, so force a new one.
-            self.last_saved_text.clear();
+            self.last_saved_state_json.clear();
             self.report_error(state, error);
         }
-        if saved.to_json() == self.last_saved_text {
+        if saved.to_json() == self.last_saved_state_json {
             return;
         }
         // Another window may have saved in the meantime. Merge its progress so that none is lost.
-        let other = self.storage.read(STATE_STORAGE_KEY).filter(|text| *text != self.last_saved_text);
+        let other = self.storage.read(STATE_STORAGE_KEY).filter(|text| *text != self.last_saved_state_json);
         if let Some(other) = other.and_then(|text| SavedState::from_json(&text).ok()) {
             state.saved.merge_from(&other);
             saved.merge_from(&other);
         }
         let text = saved.to_json();
         match self.storage.write_soon(STATE_STORAGE_KEY, &text) {
-            Ok(()) => self.last_saved_text = text,
+            Ok(()) => self.last_saved_state_json = text,
             Err(error) => self.report_error(state, error),
         }
     }
@@ -306,7 +305,7 @@ pub(crate) mod tests {
             begin.saved.progress.get("lost-write").is_some_and(|lesson| lesson.finished),
             "progress stays"
         );
-        keeper.increment_crash_counter();
+        keeper.record_startup_attempt();
         (keeper, begin)
     }
 
@@ -340,8 +339,8 @@ pub(crate) mod tests {
         let mut shelf = Shelf::default();
         shelf.write(STATE_STORAGE_KEY, &saved(RUN).to_json()).unwrap();
         let (mut keeper, _) = visit(&shelf, false);
-        keeper.undo_crash_counter_increment();
-        assert_eq!(shelf.read(CRASH_COUNT_STORAGE_KEY), None);
+        keeper.clear_startup_attempt();
+        assert_eq!(shelf.read(STARTUP_CRASH_COUNT_KEY), None);
         assert_eq!(visit(&shelf, true).1.saved.run.as_deref(), Some(RUN));
         assert_eq!(visit(&shelf, true).1.told, None, "a link is opened instead: nothing is set aside");
     }
@@ -365,7 +364,7 @@ pub(crate) mod tests {
         assert!(begin.told.unwrap().starts_with("Could not reopen your last run: "));
         assert_eq!(begin.aside.as_ref(), Some(&later));
         keeper.save(&mut State::restore(begin.saved));
-        keeper.undo_crash_counter_increment();
+        keeper.clear_startup_attempt();
         assert_eq!(visit(&shelf, false).1.aside, Some(later));
     }
 
@@ -374,7 +373,7 @@ pub(crate) mod tests {
         let mut shelf = Shelf::default();
         shelf.write(STATE_STORAGE_KEY, &saved(RUN).to_json()).unwrap();
         let ((mut one, begin_one), (mut two, begin_two)) = (visit(&shelf, false), {
-            shelf.remove(CRASH_COUNT_STORAGE_KEY);
+            shelf.remove(STARTUP_CRASH_COUNT_KEY);
             visit(&shelf, false)
         });
         let (mut first, mut second) = (State::restore(begin_one.saved), State::restore(begin_two.saved));

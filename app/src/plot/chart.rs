@@ -65,16 +65,16 @@ pub struct Series<'a> {
 
 /// Pairs each reference curve's name with where its data comes from: a publication, a published formula or this project's own
 /// measurements.
-pub type ProvenanceByCurve<'a> = &'a [(&'a str, CurveDataSource)];
+pub type DataSourceByCurve<'a> = &'a [(&'a str, CurveDataSource)];
 
 impl Series<'_> {
-    fn data_source(&self, sources: ProvenanceByCurve<'_>) -> Option<CurveDataSource> {
+    fn data_source(&self, sources: DataSourceByCurve<'_>) -> Option<CurveDataSource> {
         sources.iter().find(|(name, _)| *name == self.name).map(|(_, provenance)| *provenance)
     }
 }
 
 /// Returns the label of a reference curve, which says where its data comes from, such as `reference (derived)`.
-fn reference_curve_label(source: Option<CurveDataSource>) -> String {
+fn data_source_label(source: Option<CurveDataSource>) -> String {
     format!("reference ({})", provenance::provenance_label(source))
 }
 
@@ -105,7 +105,7 @@ const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
 /// The maximum number of simulated curves that a chart draws without number badges. With more, every simulated curve gets one.
 const MAX_UNNUMBERED_CURVES: usize = 2;
 /// The radius of the badge that shows a curve's number.
-const NUMBER_BADGE_RADIUS: f32 = 7.5;
+const CURVE_NUMBER_BADGE_RADIUS: f32 = 7.5;
 /// The fraction of a category's width on the x-axis that its group of bars may fill.
 const BAR_GROUP_WIDTH_FRACTION: f32 = 0.8;
 /// The fraction of the width allotted to a series within a category that is left empty, as a gap between series.
@@ -113,11 +113,11 @@ const BAR_GAP_FRACTION: f32 = 0.16;
 /// Half the maximum width of a series within a category, in points. A reference bar and a simulated bar share the full width.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// How far the fill of a reference bar is blended into the background, from 0 (not at all) to 256 (completely).
-const REFERENCE_BAR_FADE_AMOUNT: u16 = 225;
+const REFERENCE_BAR_FADE_256THS: u16 = 225;
 /// How far the fill of a simulated bar is blended into the background, from 0 (not at all) to 256 (completely).
-const SIMULATED_BAR_FADE_AMOUNT: u16 = 30;
+const SIMULATED_BAR_FADE_256THS: u16 = 30;
 /// A line chart's y-axis need not start at zero if its smallest value exceeds this fraction of its largest.
-const MIN_RATIO_TO_OMIT_ZERO: f64 = 0.7;
+const NONZERO_BASELINE_MIN_RATIO: f64 = 0.7;
 /// The height of a legend line.
 const LEGEND_LINE_HEIGHT: f32 = 20.0;
 
@@ -174,7 +174,7 @@ impl Chart<'_> {
         } else if self.categories.is_empty()
             && self.bins.is_empty()
             && !self.y.log
-            && low > high * MIN_RATIO_TO_OMIT_ZERO
+            && low > high * NONZERO_BASELINE_MIN_RATIO
             && low < high
         {
             AxisScale::linear_from_value_range(low, high, plot_area.y_range(), X_AND_Y_TICK_SPACING[1])
@@ -252,10 +252,10 @@ impl Chart<'_> {
             };
             // A curve that never reaches that height carries its badge at its end.
             let mut at = at.or_else(|| curve.last().copied())?;
-            while taken.iter().any(|other| other.distance(at) < 2.0 * NUMBER_BADGE_RADIUS)
-                && at.x > plot_area.left() + NUMBER_BADGE_RADIUS
+            while taken.iter().any(|other| other.distance(at) < 2.0 * CURVE_NUMBER_BADGE_RADIUS)
+                && at.x > plot_area.left() + CURVE_NUMBER_BADGE_RADIUS
             {
-                at.x -= NUMBER_BADGE_RADIUS;
+                at.x -= CURVE_NUMBER_BADGE_RADIUS;
             }
             taken.push(at);
             Some(pos2(
@@ -268,22 +268,22 @@ impl Chart<'_> {
 
     /// Paints the chart across the available width and `height` points tall, with the legend below it.
     pub fn show(&self, ui: &mut Ui, labels: &mut LabelCache, height: f32) {
-        self.show_with_provenance(ui, labels, height, &[]);
+        self.show_with_sources(ui, labels, height, &[]);
     }
 
     /// Like [`Chart::show`], but also labels each reference curve with where its data comes from, as listed in `sources`.
-    pub fn show_with_provenance(
+    pub fn show_with_sources(
         &self,
         ui: &mut Ui,
         labels: &mut LabelCache,
         height: f32,
-        sources: ProvenanceByCurve<'_>,
+        sources: DataSourceByCurve<'_>,
     ) {
         let width = ui.available_width();
         let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::hover());
         response.widget_info(|| WidgetInfo::labeled(Role::Figure, true, self.title));
         ui.ctx().accesskit_node_builder(response.id, |node| {
-            node.set_description(self.accessible_summary_with_provenance(sources))
+            node.set_description(self.accessible_summary_with_sources(sources))
         });
         let palette = theme::palette(ui);
         let layout = self.lay_out(rect);
@@ -311,7 +311,7 @@ impl Chart<'_> {
         paint.painter = outer;
         for (series, at) in self.series.iter().zip(&layout.discs) {
             if let Some(at) = at {
-                paint_number_badge(&mut paint, *at, series.number);
+                paint_curve_number_badge(&mut paint, *at, series.number);
             }
         }
         paint.flush_shapes();
@@ -343,7 +343,7 @@ impl Chart<'_> {
     }
 
     /// Returns each category label as (centre, available width, name).
-    pub fn category_labels(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> {
+    pub fn lay_out_category_labels(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> {
         let width = layout.room.width() / self.categories.len().max(1) as f32 - 6.0;
         let at = |place: usize| pos2(layout.x.value_to_x(place as f64), layout.room.bottom() + 11.0);
         self.categories.iter().enumerate().map(move |(place, name)| (at(place), width, *name))
@@ -405,7 +405,7 @@ impl Chart<'_> {
                 free_from = x + half + 6.0;
             }
         }
-        for (at, width, name) in self.category_labels(layout) {
+        for (at, width, name) in self.lay_out_category_labels(layout) {
             paint.draw_truncated_text(at, Align2::CENTER_CENTER, small, name, palette.soft, width);
         }
         paint.shapes.push(Shape::hline(
@@ -455,21 +455,21 @@ impl Chart<'_> {
 
     /// Returns the legend's entries for the reference curves, one per kind of data source, such as `reference (derived)`. If
     /// there are several entries, each one also lists the names of its curves.
-    pub fn reference_legend_entries(&self, sources: ProvenanceByCurve<'_>) -> Vec<String> {
+    pub fn data_source_legend_entries(&self, sources: DataSourceByCurve<'_>) -> Vec<String> {
         let references = self.series.iter().filter(|series| series.published);
         let groups = provenance::group_by_provenance(
             references.map(|series| (series.name, series.data_source(sources))),
         );
         let entry = |(source, names): &(Option<CurveDataSource>, Vec<&str>)| match groups.len() {
-            1 => reference_curve_label(*source),
-            _ => format!("{}: {}", reference_curve_label(*source), names.join(", ")),
+            1 => data_source_label(*source),
+            _ => format!("{}: {}", data_source_label(*source), names.join(", ")),
         };
         groups.iter().map(entry).collect()
     }
 
     /// Paints the legend: each series' name and line style, wrapped to the available width.
-    fn show_legend(&self, ui: &mut Ui, labels: &mut LabelCache, sources: ProvenanceByCurve<'_>) {
-        let references = self.reference_legend_entries(sources);
+    fn show_legend(&self, ui: &mut Ui, labels: &mut LabelCache, sources: DataSourceByCurve<'_>) {
+        let references = self.data_source_legend_entries(sources);
         if self.series.len() < 2 && references.is_empty() {
             return;
         }
@@ -503,7 +503,11 @@ impl Chart<'_> {
                     LineStyle { colour: palette.series_colour(number), width: 2.0, dash: DashPattern::Solid };
                 line_style::push_legend_sample(&mut paint.shapes, at, whole);
                 if is_numbered {
-                    paint_number_badge(paint, at + vec2(line_style::LEGEND_SAMPLE_LENGTH / 2.0, 0.0), number);
+                    paint_curve_number_badge(
+                        paint,
+                        at + vec2(line_style::LEGEND_SAMPLE_LENGTH / 2.0, 0.0),
+                        number,
+                    );
                 }
             });
         }
@@ -525,13 +529,13 @@ impl Chart<'_> {
 
     /// Returns a text summary of the chart for screen readers.
     pub fn accessible_summary(&self) -> String {
-        self.accessible_summary_with_provenance(&[])
+        self.accessible_summary_with_sources(&[])
     }
 
-    fn accessible_summary_with_provenance(&self, sources: ProvenanceByCurve<'_>) -> String {
+    fn accessible_summary_with_sources(&self, sources: DataSourceByCurve<'_>) -> String {
         let of = |series: &Series<'_>| {
             let whose = if series.published {
-                reference_curve_label(series.data_source(sources))
+                data_source_label(series.data_source(sources))
             } else {
                 "simulated".to_owned()
             };
@@ -569,11 +573,11 @@ impl Chart<'_> {
     }
 
     /// The tooltip text at `x`: each series' value and the histogram bin there.
-    fn tooltip_at(&self, x: f64, sources: ProvenanceByCurve<'_>) -> String {
+    fn tooltip_at(&self, x: f64, sources: DataSourceByCurve<'_>) -> String {
         let series = |series: &Series<'_>| {
             let value = series_value_at(series, x)?;
             let whose = if series.published {
-                format!(", {}", reference_curve_label(series.data_source(sources)))
+                format!(", {}", data_source_label(series.data_source(sources)))
             } else {
                 String::new()
             };
@@ -645,14 +649,14 @@ fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], 
     for bar in bars {
         let bar = paint.round_to_pixels(*bar);
         if series.published {
-            paint.fill_rect(bar, 1, blend_colours(colour, paint.palette.canvas, REFERENCE_BAR_FADE_AMOUNT));
+            paint.fill_rect(bar, 1, blend_colours(colour, paint.palette.canvas, REFERENCE_BAR_FADE_256THS));
             paint.stroke_dashed_rect(bar, Stroke::new(1.4, colour));
         } else {
-            paint.fill_rect(bar, 1, blend_colours(colour, paint.palette.canvas, SIMULATED_BAR_FADE_AMOUNT));
-            if is_numbered && bar.width() >= 2.0 * NUMBER_BADGE_RADIUS {
-                paint_number_badge(
+            paint.fill_rect(bar, 1, blend_colours(colour, paint.palette.canvas, SIMULATED_BAR_FADE_256THS));
+            if is_numbered && bar.width() >= 2.0 * CURVE_NUMBER_BADGE_RADIUS {
+                paint_curve_number_badge(
                     paint,
-                    pos2(bar.center().x, bar.bottom() - NUMBER_BADGE_RADIUS - 3.0),
+                    pos2(bar.center().x, bar.bottom() - CURVE_NUMBER_BADGE_RADIUS - 3.0),
                     series.number,
                 );
             }
@@ -661,10 +665,14 @@ fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], 
 }
 
 /// Paints a curve's number on a coloured disc.
-fn paint_number_badge(paint: &mut ChartPainter<'_>, centre: Pos2, series_index: usize) {
+fn paint_curve_number_badge(paint: &mut ChartPainter<'_>, centre: Pos2, series_index: usize) {
     let palette = paint.palette;
-    paint.shapes.push(Shape::circle_filled(centre, NUMBER_BADGE_RADIUS + 1.0, palette.panel));
-    paint.shapes.push(Shape::circle_filled(centre, NUMBER_BADGE_RADIUS, palette.series_colour(series_index)));
+    paint.shapes.push(Shape::circle_filled(centre, CURVE_NUMBER_BADGE_RADIUS + 1.0, palette.panel));
+    paint.shapes.push(Shape::circle_filled(
+        centre,
+        CURVE_NUMBER_BADGE_RADIUS,
+        palette.series_colour(series_index),
+    ));
     let style = LabelStyle::proportional(TextSize::Small, FontWeight::Semibold);
     paint.draw_text(centre, Align2::CENTER_CENTER, style, &(series_index + 1).to_string(), palette.panel);
 }
@@ -702,7 +710,7 @@ mod tests {
     const Y: ChartAxis<'static> = ChartAxis { name: "crashes", unit: "", log: false };
     const RECT: Rect = Rect { min: pos2(0.0, 0.0), max: pos2(666.0, 348.0) };
 
-    const SOURCES: ProvenanceByCurve<'static> = &[("a", CurveDataSource::DerivedFromPublishedFormula)];
+    const SOURCES: DataSourceByCurve<'static> = &[("a", CurveDataSource::DerivedFromPublishedFormula)];
 
     fn series<'a>(number: usize, published: bool, points: &'a [(f64, f64)]) -> Series<'a> {
         Series {
@@ -738,7 +746,9 @@ mod tests {
         let discs: Vec<Pos2> = placed.discs.iter().map(|disc| disc.unwrap()).collect();
         for (at, one) in discs.iter().enumerate() {
             assert!(
-                discs[at + 1..].iter().all(|other| other.distance(*one) >= 2.0 * NUMBER_BADGE_RADIUS - 0.1),
+                discs[at + 1..]
+                    .iter()
+                    .all(|other| other.distance(*one) >= 2.0 * CURVE_NUMBER_BADGE_RADIUS - 0.1),
                 "{discs:?}"
             );
         }
@@ -751,7 +761,7 @@ mod tests {
         assert_eq!(chart.tooltip_at(30.0, SOURCES), "a, reference (derived): 30 %\na: 50 %");
         assert_eq!(chart.tooltip_at(10.0, SOURCES), "a: 0 %");
         assert_eq!(
-            chart.accessible_summary_with_provenance(SOURCES),
+            chart.accessible_summary_with_sources(SOURCES),
             "a, reference (derived): from 10 % at 20 ms to 50 % at 40 ms; a, simulated: from 50 % at 30 ms to 100 % at 90 ms"
         );
         let bins = Chart {
@@ -795,10 +805,10 @@ mod tests {
             assert!(theirs.height() >= 1.0, "nothing is a line at least");
         }
         assert!(mine[0].right() < theirs[1].left() && mine[1].height() < mine[0].height());
-        let names: Vec<&str> = chart.category_labels(&placed).map(|name| name.2).collect();
+        let names: Vec<&str> = chart.lay_out_category_labels(&placed).map(|name| name.2).collect();
         assert_eq!((names, chart.y_and_x_ticks(&placed).1.len()), (vec!["disks", "SSDs"], 0));
         assert_eq!(
-            chart.accessible_summary_with_provenance(SOURCES),
+            chart.accessible_summary_with_sources(SOURCES),
             "a, reference (derived): disks 97.4, SSDs 0; a, simulated: disks 97, SSDs 40"
         );
         assert_eq!(

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2};
 
-use super::chart::{Chart, ChartLayout, ProvenanceByCurve, Series, Y_AXIS_LABEL_WIDTH};
+use super::chart::{Chart, ChartLayout, DataSourceByCurve, Series, Y_AXIS_LABEL_WIDTH};
 use super::scale::AxisScale;
 use crate::theme::Palette;
 
@@ -15,18 +15,18 @@ const CHAR_WIDTH: f32 = 6.4;
 
 /// Returns the chart as an SVG document. `size` covers the plot and its axes; the legend is added below.
 pub fn chart_to_svg(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> String {
-    chart_to_svg_with_provenance(chart, size, palette, &[])
+    chart_to_svg_with_sources(chart, size, palette, &[])
 }
 
 /// Like [`chart_to_svg`], but also labels each reference curve with where its data comes from, as listed in `sources`.
-pub fn chart_to_svg_with_provenance(
+pub fn chart_to_svg_with_sources(
     chart: &Chart<'_>,
     size: Vec2,
     palette: &Palette,
-    sources: ProvenanceByCurve<'_>,
+    sources: DataSourceByCurve<'_>,
 ) -> String {
     let layout = chart.lay_out(Rect::from_min_size(Pos2::ZERO, size));
-    let legend = render_legend(chart, size, palette, sources);
+    let legend = legend_markup_and_height(chart, size, palette, sources);
     let height = size.y + legend.1;
     let mut markup = String::new();
     let ground = hex_colour(palette.canvas);
@@ -53,7 +53,7 @@ pub fn chart_to_svg_with_provenance(
                 "<rect x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" {look}/>"
             );
             if !series.published && chart.curves_need_number_badges() {
-                write_number_badge(
+                write_curve_number_badge(
                     &mut markup,
                     pos2(bar.center().x, bar.bottom() - 11.0),
                     series.number,
@@ -81,7 +81,7 @@ pub fn chart_to_svg_with_provenance(
     }
     for (series, at) in chart.series.iter().zip(&layout.discs) {
         if let Some(at) = at {
-            write_number_badge(&mut markup, *at, series.number, palette);
+            write_curve_number_badge(&mut markup, *at, series.number, palette);
         }
     }
     markup.push_str(&legend.0);
@@ -144,7 +144,7 @@ fn write_axes(markup: &mut String, chart: &Chart<'_>, layout: &ChartLayout, pale
             free = x + half;
         }
     }
-    for (at, _, name) in chart.category_labels(layout) {
+    for (at, _, name) in chart.lay_out_category_labels(layout) {
         write_text(markup, at, "middle", palette.soft, name);
     }
     let (x, y) = chart.axis_titles();
@@ -171,7 +171,7 @@ fn write_curve(markup: &mut String, series: &Series<'_>, curve: &[Pos2], palette
     }
 }
 
-fn write_number_badge(markup: &mut String, at: Pos2, series_index: usize, palette: &Palette) {
+fn write_curve_number_badge(markup: &mut String, at: Pos2, series_index: usize, palette: &Palette) {
     let _ = writeln!(
         markup,
         "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"7.5\" fill=\"{}\" stroke=\"{}\"/>",
@@ -185,11 +185,11 @@ fn write_number_badge(markup: &mut String, at: Pos2, series_index: usize, palett
 
 /// Returns the SVG markup of the chart's legend and the legend's height in pixels. Returns an empty string and zero if the chart
 /// needs no legend.
-fn render_legend(
+fn legend_markup_and_height(
     chart: &Chart<'_>,
     size: Vec2,
     palette: &Palette,
-    sources: ProvenanceByCurve<'_>,
+    sources: DataSourceByCurve<'_>,
 ) -> (String, f32) {
     let mut markup = String::new();
     let mut names: Vec<(&str, usize)> = Vec::new();
@@ -198,7 +198,7 @@ fn render_legend(
             names.push((series.name, series.number));
         }
     }
-    let references = chart.reference_legend_entries(sources);
+    let references = chart.data_source_legend_entries(sources);
     if names.len() < 2 && references.is_empty() {
         return (markup, 0.0);
     }
@@ -217,7 +217,7 @@ fn render_legend(
             x + 20.0
         );
         if let Some(number) = number {
-            write_number_badge(markup, pos2(x + 10.0, y), number, palette);
+            write_curve_number_badge(markup, pos2(x + 10.0, y), number, palette);
         }
         write_text(markup, pos2(x + 28.0, y), "start", palette.text, name);
         at.x += width;

@@ -48,8 +48,8 @@ pub struct TimeSeriesInputs<'a> {
 pub struct TimeSeriesPanel {
     plot_data_cache: PlotDataCache,
     /// The charts to draw, resolved from their IDs and cached.
-    chosen_plots: Vec<Plot>,
-    chosen_plots_cache_key: (&'static str, Vec<String>),
+    displayed_plots: Vec<Plot>,
+    displayed_plots_cache_key: (&'static str, Vec<String>),
     scroll_offset: f32,
     label_cache: LabelCache,
 }
@@ -110,7 +110,7 @@ struct PlotLayout {
 /// The time axis, current moment and palette that all charts share.
 struct SharedPlotContext<'a> {
     time_axis: TimeAxis<'a>,
-    current_time: Time,
+    playhead_time: Time,
     /// The time up to which data is drawn, in seconds.
     data_end_seconds: f64,
     palette: &'static Palette,
@@ -158,7 +158,7 @@ impl SharedPlotContext<'_> {
                 line_style,
                 points_up_to_playhead,
                 future_points,
-                current_value: value_at(line, self.current_time.seconds()),
+                current_value: value_at(line, self.playhead_time.seconds()),
                 value_range,
             }
         };
@@ -194,7 +194,7 @@ impl SharedPlotContext<'_> {
             let x = self.time_axis.time_to_x(Time((at.max(0.0) * 1e9) as u64));
             pos2(x, if value.is_finite() { y.value_to_y(value) } else { f32::NAN })
         };
-        let now = self.current_time.seconds();
+        let now = self.playhead_time.seconds();
         let split = points.partition_point(|point| point.0 <= now);
         let mut past: Vec<Pos2> = points[..split].iter().map(|point| place(point.0, point.1)).collect();
         let visible = points[split..].iter().take_while(|point| point.0 <= self.data_end_seconds);
@@ -264,10 +264,10 @@ impl TimeSeriesPanel {
         if !ui.is_rect_visible(rect) {
             return actions;
         }
-        self.resolve_chosen_plot_ids(&inputs);
-        if self.plot_data_cache.update_and_check_work_remains(
+        self.refresh_displayed_plots(&inputs);
+        if self.plot_data_cache.update_incrementally(
             inputs.playback,
-            &self.chosen_plots,
+            &self.displayed_plots,
             MAX_REPLAYED_EVENTS_PER_FRAME,
         ) {
             ui.ctx().request_repaint();
@@ -294,7 +294,7 @@ impl TimeSeriesPanel {
             pos2(rect.left(), header.bottom().min(rect.bottom())),
             pos2(rect.right(), (rect.bottom() - foot).max(header.bottom())),
         );
-        let count = self.chosen_plots.len().max(1) as f32;
+        let count = self.displayed_plots.len().max(1) as f32;
         let each = (body.height() / count).within(PLOT_HEIGHT_RANGE[0], PLOT_HEIGHT_RANGE[1]);
         let max_scroll = (each * count - body.height()).max(0.0);
         if response.contains_pointer() && max_scroll > 0.0 {
@@ -308,7 +308,7 @@ impl TimeSeriesPanel {
         let palette = theme::palette(ui);
         let viewport = SharedPlotContext {
             time_axis,
-            current_time: inputs.time.moment.at,
+            playhead_time: inputs.time.moment.at,
             data_end_seconds: until.seconds(),
             palette,
         };
@@ -316,8 +316,8 @@ impl TimeSeriesPanel {
         let mut paint = ChartPainter::new(ui.painter_at(rect), palette, &mut self.label_cache);
         paint_time_grid(&mut paint, &time_axis, body, (!inputs.seconds_in_sight).then_some(rect.bottom()));
         let outer = paint.painter.clone();
-        let mut placed = Vec::with_capacity(self.chosen_plots.len());
-        for (at, plot) in (0u16..).zip(&self.chosen_plots) {
+        let mut placed = Vec::with_capacity(self.displayed_plots.len());
+        for (at, plot) in (0u16..).zip(&self.displayed_plots) {
             let top = body.top() - self.scroll_offset + each * f32::from(at);
             let row = Rect::from_min_size(pos2(rect.left(), top), vec2(rect.width(), each));
             if !row.intersects(body) {
@@ -330,7 +330,7 @@ impl TimeSeriesPanel {
             placed.push((plot, layout));
         }
         paint.painter = outer;
-        if self.chosen_plots.is_empty() {
+        if self.displayed_plots.is_empty() {
             let style = LabelStyle::proportional(TextSize::Body, FontWeight::Regular);
             let words = "No charts are selected. Choose one above.";
             paint.draw_text(body.center(), Align2::CENTER_CENTER, style, words, palette.soft);
@@ -363,17 +363,17 @@ impl TimeSeriesPanel {
 
     /// Looks up the chart for each ID in `inputs.chosen` and caches the result. A chart that plots a kind of trace fact is
     /// missing until the run has recorded one.
-    fn resolve_chosen_plot_ids(&mut self, inputs: &TimeSeriesInputs<'_>) {
+    fn refresh_displayed_plots(&mut self, inputs: &TimeSeriesInputs<'_>) {
         let lab = inputs.playback.lab();
-        let known =
-            self.chosen_plots_cache_key.0 == lab.about().id && self.chosen_plots_cache_key.1 == inputs.chosen;
-        if known && self.chosen_plots.len() == inputs.chosen.len() {
+        let known = self.displayed_plots_cache_key.0 == lab.about().id
+            && self.displayed_plots_cache_key.1 == inputs.chosen;
+        if known && self.displayed_plots.len() == inputs.chosen.len() {
             return;
         }
         let trace = inputs.playback.trace();
-        self.chosen_plots =
+        self.displayed_plots =
             inputs.chosen.iter().filter_map(|id| plot::find_plot_by_id(lab, trace, id)).collect();
-        self.chosen_plots_cache_key = (lab.about().id, inputs.chosen.to_vec());
+        self.displayed_plots_cache_key = (lab.about().id, inputs.chosen.to_vec());
     }
 }
 
@@ -507,7 +507,7 @@ fn paint_time_cursor(
     plot_areas: impl Iterator<Item = Rect>,
     body: Rect,
 ) {
-    let x = viewport.time_axis.time_to_x(viewport.current_time);
+    let x = viewport.time_axis.time_to_x(viewport.playhead_time);
     if !viewport.time_axis.across.expand(4.0).contains(x) {
         return;
     }

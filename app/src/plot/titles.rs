@@ -5,7 +5,7 @@ use run::figure::{SimulatedCurve, compare};
 use sim::Lab;
 use sim::figure::{CurveDataSource, Figure};
 
-use super::chart::{Chart, ProvenanceByCurve};
+use super::chart::{Chart, DataSourceByCurve};
 
 /// The title of each curve of one figure.
 pub(crate) struct CurveTitles {
@@ -34,10 +34,10 @@ impl CurveTitles {
 
     /// Returns `chart` and `sources` with each curve's stable name replaced by its display title. `sources` says where each
     /// reference curve's numbers come from.
-    pub(crate) fn apply_titles<'a>(
+    pub(crate) fn rename_curves_for_display<'a>(
         &'a self,
         mut chart: Chart<'a>,
-        sources: ProvenanceByCurve<'a>,
+        sources: DataSourceByCurve<'a>,
     ) -> (Chart<'a>, Vec<(&'a str, CurveDataSource)>) {
         for series in &mut chart.series {
             series.name = self.title_of(series.name);

@@ -160,24 +160,24 @@ impl EdgeFunction {
 /// Barycentric interpolation of vertex attributes: the first vertex's values, and the differences to the second and third.
 struct BarycentricInterpolator<const N: usize> {
     first_vertex_values: [f32; N],
-    delta_to_second: [f32; N],
-    delta_to_third: [f32; N],
+    delta_to_second_vertex: [f32; N],
+    delta_to_third_vertex: [f32; N],
 }
 
 impl<const N: usize> BarycentricInterpolator<N> {
     fn new([a, b, c]: [[f32; N]; 3]) -> Self {
         Self {
             first_vertex_values: a,
-            delta_to_second: std::array::from_fn(|at| b[at] - a[at]),
-            delta_to_third: std::array::from_fn(|at| c[at] - a[at]),
+            delta_to_second_vertex: std::array::from_fn(|at| b[at] - a[at]),
+            delta_to_third_vertex: std::array::from_fn(|at| c[at] - a[at]),
         }
     }
 
     fn interpolate(&self, second_weight: f32, third_weight: f32) -> [f32; N] {
         std::array::from_fn(|at| {
             self.first_vertex_values[at]
-                + self.delta_to_second[at] * second_weight
-                + self.delta_to_third[at] * third_weight
+                + self.delta_to_second_vertex[at] * second_weight
+                + self.delta_to_third_vertex[at] * third_weight
         })
     }
 }

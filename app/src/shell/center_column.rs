@@ -2,7 +2,7 @@
 
 use eframe::egui::{CursorIcon, Rect, Sense, Ui, pos2, vec2};
 
-use super::{App, MIN_FULL_LAYOUT_HEIGHT, WidthClass, with_clipped_ui};
+use super::{App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, WidthClass, with_clipped_ui};
 use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction};
 use crate::below_canvas::{lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui};
 use crate::state::State;
@@ -15,7 +15,7 @@ use crate::within::Within;
 /// header and a few lines.
 const MIN_LAB_VIEW_HEIGHT: f32 = 110.0;
 /// The minimum fraction of the centre column's height that the lab's overview diagram gets by default.
-const OVERVIEW_HEIGHT_FRACTION: f32 = 0.41;
+const OVERVIEW_DIAGRAM_HEIGHT_FRACTION: f32 = 0.41;
 /// The largest fraction of the centre column's height that the timeline gets while the lab's overview diagram is shown.
 const MAX_TIMELINE_HEIGHT_FRACTION: f32 = 0.285;
 /// The minimum height, in points, to which dragging a divider can shrink a pane.
@@ -36,7 +36,7 @@ impl App {
         let layout = self.state.saved.layout.clone();
         let has_lab_view = !self.state.view_tab_ids().is_empty();
         let (mut logs, mut time) = (layout.logs && has_lab_view, layout.time);
-        if self.state.is_prediction_pending() && area.height() < MIN_FULL_LAYOUT_HEIGHT {
+        if self.state.is_prediction_pending() && area.height() < CRAMPED_LAYOUT_HEIGHT_BREAKPOINT {
             // Prediction questions are about the cluster, so hide the other parts until the learner has answered.
             (logs, time) = (false, false);
         }
@@ -85,7 +85,7 @@ impl App {
                 timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
             });
         }
-        panel_states.divider_offsets.drag_dividers_ui(ui, area, heights);
+        panel_states.divider_offsets.handle_divider_drags(ui, area, heights);
     }
 }
 
@@ -97,7 +97,7 @@ pub(super) struct PaneHeights {
     pub timeline: f32,
 }
 
-/// Divides `height` among the cluster diagram, the lab's own view (if `has_lab_view`) and the timeline (if `has_timeline`).
+/// Divides `height` among the cluster diagram, the lab's own view (if `has_lab_view`) and the timeline (if `has_timeline_pane`).
 pub(super) fn pane_heights_for(
     state: &State,
     height: f32,
@@ -106,10 +106,10 @@ pub(super) fn pane_heights_for(
 ) -> PaneHeights {
     let time = has_timeline.then(|| preferred_timeline_height(state));
     if has_lab_view && (state.is_overview_shown() || state.active_view_id() == RULES_TAB_ID) {
-        return heights_with_overview(height, time.unwrap_or(0.0));
+        return pane_heights_with_overview(height, time.unwrap_or(0.0));
     }
     let min_timeline_height = timeline::min_height(state.playback.timeline());
-    heights_without_overview(
+    pane_heights_without_overview(
         height,
         has_lab_view.then(|| preferred_lab_view_height(state)),
         time,
@@ -119,10 +119,10 @@ pub(super) fn pane_heights_for(
 
 /// Divides `height` among the three panes so that the lab's overview diagram is the largest. `timeline_height` is the timeline's
 /// preferred height. Any of its share that it does not need goes equally to the overview and the cluster diagram.
-fn heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
+fn pane_heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
     let height = height.max(0.0);
     let timeline_height = timeline_height.min(height * MAX_TIMELINE_HEIGHT_FRACTION).floor();
-    let lab_view = (height * OVERVIEW_HEIGHT_FRACTION
+    let lab_view = (height * OVERVIEW_DIAGRAM_HEIGHT_FRACTION
         + (height * MAX_TIMELINE_HEIGHT_FRACTION - timeline_height) / 2.0)
         .floor();
     PaneHeights { canvas: height - lab_view - timeline_height, lab_view, timeline: timeline_height }
@@ -131,7 +131,7 @@ fn heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
 /// Divides `height` so that the cluster diagram keeps at least two fifths, and the lab's view and the timeline share the rest.
 /// `lab_view` and `timeline_height` are their preferred heights, or `None` if hidden. The lab's view shrinks if the timeline
 /// would otherwise be too short to show all its lanes.
-fn heights_without_overview(
+fn pane_heights_without_overview(
     height: f32,
     lab_view: Option<f32>,
     timeline_height: Option<f32>,
@@ -176,7 +176,7 @@ impl PaneDividerOffsets {
     }
 
     /// Lets the user drag the dividers. A double click resets a divider.
-    fn drag_dividers_ui(&mut self, ui: &Ui, area: Rect, heights: PaneHeights) {
+    fn handle_divider_drags(&mut self, ui: &Ui, area: Rect, heights: PaneHeights) {
         let edges = [
             (area.top() + heights.canvas, heights.lab_view),
             (area.bottom() - heights.timeline, heights.timeline),
@@ -201,24 +201,24 @@ mod tests {
     #[test]
     fn the_canvas_keeps_its_share() {
         assert_eq!(
-            heights_without_overview(756.0, None, None, 200.0),
+            pane_heights_without_overview(756.0, None, None, 200.0),
             PaneHeights { canvas: 756.0, lab_view: 0.0, timeline: 0.0 }
         );
-        let desk = heights_without_overview(756.0, Some(140.0), Some(268.0), 200.0);
+        let desk = pane_heights_without_overview(756.0, Some(140.0), Some(268.0), 200.0);
         assert_eq!(desk, PaneHeights { canvas: 348.0, lab_view: 140.0, timeline: 268.0 });
-        let narrow = heights_without_overview(724.0, Some(260.0), Some(276.0), 229.0);
+        let narrow = pane_heights_without_overview(724.0, Some(260.0), Some(276.0), 229.0);
         assert!(narrow.timeline >= 229.0 && narrow.lab_view > 180.0, "{narrow:?}");
-        let low = heights_without_overview(300.0, Some(140.0), Some(268.0), 200.0);
+        let low = pane_heights_without_overview(300.0, Some(140.0), Some(268.0), 200.0);
         assert!(low.canvas >= 120.0 && low.timeline > 100.0, "{low:?}");
         assert_eq!(low.canvas + low.lab_view + low.timeline, 300.0);
-        assert_eq!(heights_without_overview(0.0, Some(1.0), None, 200.0).canvas, 0.0);
+        assert_eq!(pane_heights_without_overview(0.0, Some(1.0), None, 200.0).canvas, 0.0);
     }
 
     #[test]
     fn the_picture_is_the_largest_part_and_grows_with_the_window() {
-        let desk = heights_with_overview(756.0, 268.0);
+        let desk = pane_heights_with_overview(756.0, 268.0);
         assert_eq!(desk, PaneHeights { canvas: 231.0, lab_view: 310.0, timeline: 215.0 });
-        let large = heights_with_overview(1_036.0, 268.0);
+        let large = pane_heights_with_overview(1_036.0, 268.0);
         assert!(large.lab_view > 420.0 && large.canvas > 310.0 && large.timeline == 268.0, "{large:?}");
     }
 

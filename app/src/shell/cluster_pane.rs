@@ -3,7 +3,7 @@
 use eframe::egui::{self, Rect, Ui, pos2, vec2};
 use sim::ActorId;
 
-use super::{App, chip_row_height, with_clipped_ui};
+use super::{App, fault_status_row_height, with_clipped_ui};
 use crate::action::UiAction;
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::panels::{chips, shopping_lists};
@@ -14,9 +14,9 @@ use crate::theme::{self, spacing};
 const NARRATION_HEIGHT: f32 = 24.0;
 /// The minimum height of the cluster diagram, in points, at which the narration line is shown below it. A shorter diagram also
 /// reserves no space for an empty row of status chips.
-const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
+const NARRATION_HEIGHT_BREAKPOINT: f32 = 190.0;
 /// The minimum height of the cluster diagram, in points, at which the row of status chips above it has its full margins.
-const MIN_HEIGHT_FOR_CHIP_MARGINS: f32 = 300.0;
+const STATUS_MARGINS_HEIGHT_BREAKPOINT: f32 = 300.0;
 
 impl App {
     /// Shows the cluster diagram, with the row of status chips above it and the narration line below it. Those two shrink or
@@ -24,20 +24,20 @@ impl App {
     pub(super) fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
-        let area = if plain { shopping_lists::cluster_and_shopping_lists_rect(rect) } else { rect };
+        let area = if plain { shopping_lists::capped_drawing_area(rect) } else { rect };
         let canvas_area = if state.is_ui_element_revealed("lists") {
-            shopping_lists::area_without_list_margin(area)
+            shopping_lists::area_left_of_shopping_lists(area)
         } else {
             area
         };
-        let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
+        let low = rect.height() < NARRATION_HEIGHT_BREAKPOINT;
         let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
-        let is_tight = rect.height() < MIN_HEIGHT_FOR_CHIP_MARGINS;
+        let is_tight = rect.height() < STATUS_MARGINS_HEIGHT_BREAKPOINT;
         let chips = if is_tight {
             theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
         } else {
-            chip_row_height(ui)
+            fault_status_row_height(ui)
         };
         let above = if !has_chips || low && no_chips { 0.0 } else { chips };
         let no_story = low || plain || panel_states.hides_spoilers;
@@ -52,7 +52,7 @@ impl App {
         let chips_rect = Rect::from_min_size(rect.min, vec2(rect.width(), chips)).shrink2(around);
         if has_chips {
             with_clipped_ui(ui, chips_rect, "chips", |ui| {
-                chips::show_status_chip_row(ui, state, &mut panel_states.branch_picker, actions)
+                chips::show_status_chip_row(ui, state, &mut panel_states.run_branch_menu, actions)
             });
         }
         if no_story {

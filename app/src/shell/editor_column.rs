@@ -24,10 +24,10 @@ const MIN_EDITOR_WIDTH: f32 = 300.0;
 const MIN_CENTER_WIDTH: f32 = 220.0;
 /// The minimum window width, in points, at which a lesson gets its own column next to the editor. In a narrower window it is a
 /// tab below the editor.
-pub(super) const MIN_WIDTH_FOR_LESSON_COLUMN: f32 = 1_000.0;
+pub(super) const LESSON_COLUMN_WIDTH_BREAKPOINT: f32 = 1_000.0;
 /// The default height of the pane below the editor, as a fraction of the column's height: first when it shows the log, then when
 /// it shows any other tab.
-const DEFAULT_LOWER_PANE_FRACTIONS: [f32; 2] = [0.21, 0.48];
+const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 /// How far from its line, in points, the editor column's divider can be grabbed. A drag that missed it would start on the cluster
 /// diagram and partition the network.
@@ -69,7 +69,7 @@ impl App {
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             self.editor_column_ui(ui, has_lesson_tab, actions);
         });
-        if self.panel_states.run_index_when_reference_opened.is_some() {
+        if self.panel_states.language_reference_opened_in_run.is_some() {
             self.language_reference_ui(ui);
         } else {
             CentralPanel::default()
@@ -111,7 +111,7 @@ impl App {
         let kind = usize::from(active_tab != SidePanelTab::CodeEditor);
         let header = theme::control_height(ui) + spacing::STANDARD_GAP;
         let height = self.panel_states.editor_column_sizes.lower_pane_heights[kind]
-            .unwrap_or(whole.height() * DEFAULT_LOWER_PANE_FRACTIONS[kind]);
+            .unwrap_or(whole.height() * DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS[kind]);
         let height = height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round();
         let (upper, lower) = whole.split_top_bottom_at_y(whole.bottom() - height);
         let margin = vec2(12.0, 0.0);
@@ -177,8 +177,8 @@ impl App {
 
     /// Saves the editor's text as a draft if the user changed it in this frame.
     pub(super) fn save_editor_draft_if_changed(&mut self) {
-        if let Some(text) = self.panel_states.code_editor.take_edited_text() {
-            self.state.save_draft(&text);
+        if let Some(text) = self.panel_states.code_editor.take_edited_program_text() {
+            self.state.save_program_draft(&text);
         }
     }
 
@@ -187,7 +187,7 @@ impl App {
         let frame = theme::panel_frame(ui).inner_margin(Margin { left: 16, right: 10, top: 8, bottom: 0 });
         CentralPanel::default().frame(frame).show(ui, |ui| {
             if self.panel_states.language_reference.show(ui) {
-                self.panel_states.run_index_when_reference_opened = None;
+                self.panel_states.language_reference_opened_in_run = None;
                 ui.ctx().request_repaint();
             }
         });
@@ -195,10 +195,10 @@ impl App {
 
     /// Opens the Rhai language reference if `action` asks for it, and closes it if `action` shows something that the reference
     /// would cover.
-    pub(super) fn update_reference_visibility(&mut self, action: &UiAction) {
+    pub(super) fn update_language_reference_visibility(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
-                self.panel_states.run_index_when_reference_opened = Some(self.state.run_navigation_index());
+                self.panel_states.language_reference_opened_in_run = Some(self.state.run_navigation_index());
                 self.state.page = None;
             }
             UiAction::Edit(RunEdit::Code(_))
@@ -216,7 +216,7 @@ impl App {
                 | Command::ShowFailureGallery
                 | Command::StartPresentation,
             ) => {
-                self.panel_states.run_index_when_reference_opened = None;
+                self.panel_states.language_reference_opened_in_run = None;
             }
             _ => {}
         }

@@ -15,13 +15,13 @@ impl App {
         let at_home = self.state.home.is_some();
         // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
         let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
-        let is_covered = is_covered || self.panel_states.run_index_when_reference_opened.is_some();
+        let is_covered = is_covered || self.panel_states.language_reference_opened_in_run.is_some();
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
         let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
             match command {
-                command::Command::OpenCommandPalette => self.focus_search_or_palette(&pressed.typed),
+                command::Command::OpenCommandPalette => self.focus_page_search(&pressed.typed),
                 // The run is hidden on the home page, so ignore commands that would affect it.
                 command if at_home && command.entry().topic != command::CommandCategory::Window => {}
                 command => self.apply_action(UiAction::Window(command)),
@@ -31,7 +31,7 @@ impl App {
             return;
         }
         if letters {
-            for (number, extends_selection) in pressed_node_shortcuts(context) {
+            for (number, extends_selection) in pressed_node_selection_keys(context) {
                 self.state.select_node(number, extends_selection);
             }
         }
@@ -44,7 +44,7 @@ impl App {
 
     /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
     /// was typed right after the shortcut, and is passed on.
-    pub(super) fn focus_search_or_palette(&mut self, typed_events: &[egui::Event]) {
+    pub(super) fn focus_page_search(&mut self, typed_events: &[egui::Event]) {
         if self.state.home.is_some() && self.state.page.is_none() {
             self.panel_states.home_page.focus_search(typed_events);
         } else {
@@ -54,7 +54,7 @@ impl App {
 }
 
 /// The digit keys pressed in this frame, each with whether Shift was held to extend the selection.
-fn pressed_node_shortcuts(context: &Context) -> Vec<(u16, bool)> {
+fn pressed_node_selection_keys(context: &Context) -> Vec<(u16, bool)> {
     const DIGIT_KEYS: [Key; 9] =
         [Key::Num1, Key::Num2, Key::Num3, Key::Num4, Key::Num5, Key::Num6, Key::Num7, Key::Num8, Key::Num9];
     context.input(|input| {

@@ -4,7 +4,9 @@ use eframe::egui::{
     self, Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, ScrollArea, Ui, pos2, vec2,
 };
 
-use super::{App, MIN_FULL_LAYOUT_HEIGHT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui};
+use super::{
+    App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui,
+};
 use crate::action::{RULES_TAB_ID, Selection, SidePanelTab, UiAction};
 use crate::below_canvas::{lab_view_ui, preferred_timeline_height, timeline_ui};
 use crate::command;
@@ -18,9 +20,9 @@ use crate::within::Within;
 /// Whether the cluster diagram and the timeline each have their own area in a small window. One that does not becomes a tab in
 /// the bottom sheet.
 #[derive(Clone, Copy)]
-struct PanesWithOwnArea {
-    has_cluster: bool,
-    has_timeline: bool,
+struct PanesOutsideBottomSheet {
+    has_cluster_pane: bool,
+    has_timeline_pane: bool,
 }
 
 /// The height of the row of tabs at the top of the bottom sheet, in points.
@@ -28,15 +30,15 @@ const SHEET_TAB_ROW_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
 /// The sum of the margins above and below the bottom sheet's content, in points.
 const SHEET_VERTICAL_MARGIN: f32 = 8.0;
 /// The minimum height of the cluster diagram on a phone when no timeline is shown below it, in points.
-const MIN_CLUSTER_HEIGHT: f32 = 210.0;
+const MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE: f32 = 210.0;
 /// The minimum height of the cluster diagram on a phone when the timeline is shown below it, in points.
 const MIN_CLUSTER_HEIGHT_WITH_TIMELINE: f32 = 250.0;
 /// The minimum height of the timeline's pane on a phone, in points. With less room, the pane is hidden.
 const MIN_TIMELINE_HEIGHT: f32 = 110.0;
 /// The available height, in points, above which the cluster diagram gets its own pane on a phone instead of a tab.
-const MIN_HEIGHT_FOR_CLUSTER_PANE: f32 = 260.0;
+const CLUSTER_PANE_HEIGHT_BREAKPOINT: f32 = 260.0;
 /// The available height, in points, above which the timeline gets its own pane on a phone instead of a tab.
-const MIN_HEIGHT_FOR_TIMELINE_PANE: f32 = 640.0;
+const TIMELINE_PANE_HEIGHT_BREAKPOINT: f32 = 640.0;
 /// The cluster's share of the width in landscape.
 const LANDSCAPE_CLUSTER_WIDTH_FRACTION: f32 = 0.54;
 
@@ -60,20 +62,20 @@ impl App {
             // The editor takes the whole screen, and the cluster becomes a tab.
             let is_editing = self.state.saved.layout.sheet == SidePanelTab::CodeEditor
                 && self.state.program_text().is_some();
-            let areas = PanesWithOwnArea {
-                has_cluster: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
-                has_timeline: whole.height() > MIN_HEIGHT_FOR_TIMELINE_PANE && !is_tab && !is_editing,
+            let areas = PanesOutsideBottomSheet {
+                has_cluster_pane: whole.height() > CLUSTER_PANE_HEIGHT_BREAKPOINT && !is_editing,
+                has_timeline_pane: whole.height() > TIMELINE_PANE_HEIGHT_BREAKPOINT && !is_tab && !is_editing,
             };
             if self.state.beside.is_some() && self.is_overview_in_bottom_sheet(areas) {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
-            if !areas.has_cluster {
+            if !areas.has_cluster_pane {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
             let sheet = self.bottom_sheet_height(ui, whole.height(), areas);
             let time = if self.state.saved.layout.time
-                && (areas.has_timeline || plain)
-                && !self.is_summary_in_bottom_sheet()
+                && (areas.has_timeline_pane || plain)
+                && !self.is_run_summary_in_sheet()
             {
                 let available_height = whole.height() - sheet - MIN_CLUSTER_HEIGHT_WITH_TIMELINE;
                 let all = timeline::min_height(self.state.playback.timeline());
@@ -87,7 +89,7 @@ impl App {
             } else {
                 0.0
             };
-            let areas = PanesWithOwnArea { has_timeline: time > 0.0, ..areas };
+            let areas = PanesOutsideBottomSheet { has_timeline_pane: time > 0.0, ..areas };
             let canvas = Rect::from_min_size(whole.min, vec2(whole.width(), whole.height() - time - sheet));
             if self.state.beside.is_some() {
                 let both = Rect::from_min_max(whole.min, pos2(whole.right(), canvas.bottom() + time));
@@ -141,7 +143,7 @@ impl App {
             self.bottom_sheet_ui(
                 ui,
                 right,
-                PanesWithOwnArea { has_cluster: true, has_timeline: false },
+                PanesOutsideBottomSheet { has_cluster_pane: true, has_timeline_pane: false },
                 actions,
             );
             ui.painter().vline(right.left(), right.y_range(), theme::divider_stroke(ui));
@@ -149,22 +151,22 @@ impl App {
     }
 
     /// Whether the bottom sheet shows the summary of a shared run, in which case the sheet gets extra height.
-    fn is_summary_in_bottom_sheet(&self) -> bool {
+    fn is_run_summary_in_sheet(&self) -> bool {
         let told = self.state.lesson.is_none() && self.state.visible_summary().is_some();
         told && self.state.saved.layout.sheet == SidePanelTab::Lesson
     }
 
     /// The height of the bottom sheet on a phone, in points. It grows to fit the current lesson step as long as the cluster
     /// diagram stays visible, so that a question, its choices and the cluster are on screen together.
-    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesWithOwnArea) -> f32 {
-        if self.is_summary_in_bottom_sheet() {
+    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesOutsideBottomSheet) -> f32 {
+        if self.is_run_summary_in_sheet() {
             return available_height * 0.56;
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
         if self.is_overview_in_bottom_sheet(areas)
             || tab == Some(SidePanelTab::LabSpecificViews) && self.state.active_view_id() == RULES_TAB_ID
         {
-            return (available_height - MIN_CLUSTER_HEIGHT).max(available_height * 0.42);
+            return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }
         // A read-only tab leaves more height for the timeline, if that has its own area.
         let is_read = matches!(
@@ -172,14 +174,14 @@ impl App {
             Some(SidePanelTab::Inspector | SidePanelTab::Verdict | SidePanelTab::LabSpecificViews)
         );
         let is_read = is_read && self.state.selection == Selection::None;
-        let part = if areas.has_timeline && is_read { 0.3 } else { 0.36 };
+        let part = if areas.has_timeline_pane && is_read { 0.3 } else { 0.36 };
         let usual = (available_height * part).max(190.0).min(available_height * 0.42);
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.
             let all = timeline::min_height(self.state.playback.timeline())
                 + SHEET_TAB_ROW_HEIGHT
                 + SHEET_VERTICAL_MARGIN;
-            return all.min(available_height - MIN_CLUSTER_HEIGHT).max(usual);
+            return all.min(available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(usual);
         }
         let layout = &self.state.saved.layout;
         let open = self.state.lesson.as_ref().filter(|_| layout.sheet == SidePanelTab::Lesson);
@@ -188,7 +190,7 @@ impl App {
         };
         let tabs = if self.state.is_beginner_mode() { 0.0 } else { SHEET_TAB_ROW_HEIGHT };
         (wanted + tabs + SHEET_VERTICAL_MARGIN)
-            .within(120.0, (available_height - MIN_CLUSTER_HEIGHT).max(usual))
+            .within(120.0, (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(usual))
     }
 
     /// Shows the tabbed sheet of a small window in `rect`. `areas` says which panes are displayed elsewhere and so need no tab.
@@ -196,7 +198,7 @@ impl App {
         &mut self,
         ui: &mut Ui,
         rect: Rect,
-        areas: PanesWithOwnArea,
+        areas: PanesOutsideBottomSheet,
         actions: &mut Vec<UiAction>,
     ) {
         ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
@@ -207,16 +209,16 @@ impl App {
         let names: Vec<&str> = tabs.iter().map(|(_, name)| *name).collect();
         // Hide the tabs in a plain lesson, and during a question if height is short.
         let is_asked = self.state.is_prediction_pending()
-            && rect.height() < MIN_FULL_LAYOUT_HEIGHT
+            && rect.height() < CRAMPED_LAYOUT_HEIGHT_BREAKPOINT
             && tabs.get(index).is_some_and(|t| t.0 == SidePanelTab::Lesson);
-        let alone = areas.has_cluster && (self.state.is_beginner_mode() || is_asked);
+        let alone = areas.has_cluster_pane && (self.state.is_beginner_mode() || is_asked);
         if let (Some(open), true) = (&self.state.lesson, alone) {
             return with_clipped_ui(
                 ui,
                 rect.shrink2(vec2(16.0, SHEET_VERTICAL_MARGIN / 2.0)),
                 "sheet",
                 |ui| {
-                    lesson::show_lesson_sheet(ui, &self.state, open, actions);
+                    lesson::show_lesson_in_bottom_sheet(ui, &self.state, open, actions);
                 },
             );
         }
@@ -246,7 +248,7 @@ impl App {
         });
     }
 
-    fn is_overview_in_bottom_sheet(&self, areas: PanesWithOwnArea) -> bool {
+    fn is_overview_in_bottom_sheet(&self, areas: PanesOutsideBottomSheet) -> bool {
         self.state.is_overview_shown()
             && self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas))
                 == Some(SidePanelTab::LabSpecificViews)
@@ -255,7 +257,7 @@ impl App {
     /// Shows the lab's whiteboard in the sheet, under the summary's headline if there is one.
     fn bottom_sheet_overview_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         if self.state.beside.is_some() {
-            return self.stacked_overviews_ui(ui, ui.max_rect(), actions);
+            return self.compared_overview_diagrams_ui(ui, ui.max_rect(), actions);
         }
         if let Some(summary) =
             self.state.visible_summary().filter(|summary| summary.is_summary_of(self.state.playback.run()))
@@ -273,7 +275,7 @@ impl App {
         if is_there { Some(chosen) } else { tabs.first().map(|(tab, _)| *tab) }
     }
 
-    fn bottom_sheet_tabs(&self, areas: PanesWithOwnArea) -> Vec<(SidePanelTab, &'static str)> {
+    fn bottom_sheet_tabs(&self, areas: PanesOutsideBottomSheet) -> Vec<(SidePanelTab, &'static str)> {
         let layout = &self.state.saved.layout;
         let mut tabs = Vec::new();
         if self.state.lesson.is_some() {
@@ -281,10 +283,10 @@ impl App {
         } else if self.state.visible_summary().is_some() {
             tabs.push((SidePanelTab::Lesson, "Story"));
         }
-        if !areas.has_cluster {
+        if !areas.has_cluster_pane {
             tabs.push((SidePanelTab::Cluster, "Cluster"));
         }
-        if !areas.has_timeline && layout.time {
+        if !areas.has_timeline_pane && layout.time {
             tabs.push((SidePanelTab::Timeline, "Timeline"));
         }
         if self.state.program_text().is_some() {
@@ -311,7 +313,7 @@ impl App {
         };
         tabs.extend(extra.map(|name| (layout.sheet, name)));
         if layout.sheet == SidePanelTab::CodeEditor
-            && !areas.has_cluster
+            && !areas.has_cluster_pane
             && self.state.program_text().is_some()
         {
             // Six tabs do not fit on a phone. These two come back when the editor is left.

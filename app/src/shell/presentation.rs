@@ -32,7 +32,7 @@ impl App {
         let presents = self.state.stage == WindowLayoutMode::Presentation;
         Panel::bottom("stage").exact_size(BOTTOM_BAR_HEIGHT).frame(bar).show(ui, |ui| {
             ui.horizontal_centered(|ui| {
-                if presents { self.narration_bar_ui(ui) } else { self.embed_bar_ui(ui, actions) }
+                if presents { self.narration_bar_ui(ui) } else { self.embedded_playback_bar_ui(ui, actions) }
             });
         });
         if self.state.has_lecture_stops() {
@@ -52,7 +52,7 @@ impl App {
             if self.state.beside.is_some() {
                 return self.side_by_side_ui(ui, whole, actions);
             }
-            let [has_strip, has_time] = self.state.shows_lab_view_and_timeline();
+            let [has_strip, has_time] = self.state.lower_panel_visibility();
             let [usual, most] = TIMELINE_HEIGHT_FRACTION_RANGE.map(|share| share * whole.height());
             let least = timeline::min_height(self.state.playback.timeline()).ceil();
             let wanted = preferred_timeline_height(&self.state);
@@ -88,14 +88,14 @@ impl App {
     }
 
     /// Shows the bottom bar of an embedded run: playback controls, the verdict and a link to the full view.
-    fn embed_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn embedded_playback_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         top_bar::show_playback_controls(ui, &self.state, actions);
         ui.add_space(spacing::STANDARD_GAP);
         top_bar::show_clock(ui, &self.state, actions);
         if self.state.next_lecture_stop().is_some() {
             ui.add_space(spacing::STANDARD_GAP);
             if widgets::Button::primary("Next").tooltip("Continue to the next caption").show(ui).clicked() {
-                actions.push(UiAction::Lecture(LectureAction::PlayToNextStop));
+                actions.push(UiAction::Lecture(LectureAction::PlayToNextPausePoint));
             }
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -149,8 +149,12 @@ impl App {
             context.input_mut(|input| keys.iter().any(|key| input.consume_key(Modifiers::NONE, *key)))
         };
         for (keys, action, event) in [
-            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextStop, Command::NextKeyEvent),
-            (&PREVIOUS_LECTURE_STOP_KEYS[..], LectureAction::GoToPreviousStop, Command::PreviousKeyEvent),
+            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextPausePoint, Command::NextKeyEvent),
+            (
+                &PREVIOUS_LECTURE_STOP_KEYS[..],
+                LectureAction::GoToPreviousPausePoint,
+                Command::PreviousKeyEvent,
+            ),
         ] {
             if pressed(keys) {
                 self.state.apply_action(if has_stops {

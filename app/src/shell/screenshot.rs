@@ -14,9 +14,9 @@ pub const SCREENSHOT_SETTLE_FRAMES: u32 = 10;
 
 /// The maximum number of batches of simulation that a screenshot spends on finding a violation's cause. Together they take a few
 /// seconds at most.
-const MAX_COUNTERFACTUAL_SEARCH_SLICES: u32 = 20;
+const MAX_CAUSE_SEARCH_BATCHES: u32 = 20;
 /// The approximate number of events simulated in each batch of the search for a violation's cause.
-const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
+const CAUSE_SEARCH_EVENTS_PER_BATCH: u64 = 200_000;
 
 impl App {
     /// Renders a screenshot of the window for `state`, with playback paused.
@@ -33,8 +33,8 @@ impl App {
     ) -> ColorImage {
         state.pause_playback();
         // The live app finds a violation's cause in the background. A screenshot has to wait for it.
-        for _ in 0..MAX_COUNTERFACTUAL_SEARCH_SLICES {
-            if !state.playback.advance_counterfactual_searches(SIMULATED_EVENTS_PER_SLICE) {
+        for _ in 0..MAX_CAUSE_SEARCH_BATCHES {
+            if !state.playback.advance_counterfactual_searches(CAUSE_SEARCH_EVENTS_PER_BATCH) {
                 break;
             }
         }

@@ -3,7 +3,7 @@
 use eframe::egui::{Rect, Ui, pos2, vec2};
 use run::Playback;
 
-use super::{App, chip_row_height, with_clipped_ui};
+use super::{App, fault_status_row_height, with_clipped_ui};
 use crate::action::{Selection, UiAction};
 use crate::below_canvas;
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
@@ -34,8 +34,9 @@ impl App {
         for (side_index, (canvas, lower)) in canvases.into_iter().enumerate() {
             let playback = if side_index == 0 { &state.playback } else { comparison.variant_playback() };
             let (rect, name) = (sides[side_index], &names[side_index]);
-            let head = Rect::from_min_size(rect.min, vec2(rect.width(), chip_row_height(ui)));
-            let pictured = !narrow && state.comparison_shows_overviews() && playback.lab().has_whiteboard();
+            let head = Rect::from_min_size(rect.min, vec2(rect.width(), fault_status_row_height(ui)));
+            let pictured =
+                !narrow && state.shows_overview_diagrams_in_comparison() && playback.lab().has_whiteboard();
             let picture = if pictured { (rect.height() * 0.46).floor() } else { 0.0 };
             let share = if pictured { 0.24 } else { 0.45 };
             let time = if narrow {
@@ -47,7 +48,7 @@ impl App {
                 Rect::from_min_max(head.left_bottom(), pos2(rect.right(), rect.bottom() - time - picture));
             let before = actions.len();
             with_clipped_ui(ui, cluster, &format!("canvas {side_index}"), |ui| {
-                compared_canvas_ui(ui, canvas, state, playback, actions);
+                compared_run_cluster_ui(ui, canvas, state, playback, actions);
             });
             compared_run_header_ui(
                 ui,
@@ -71,7 +72,7 @@ impl App {
                 });
             }
             if side_index == 1 {
-                remove_run_specific_actions(actions, before);
+                remove_actions_with_trace_ids(actions, before);
             }
         }
         if narrow {
@@ -82,7 +83,12 @@ impl App {
     }
 
     /// Shows only the overview diagrams of the two compared runs, one above the other, each under its title.
-    pub(super) fn stacked_overviews_ui(&mut self, ui: &mut Ui, area: Rect, actions: &mut Vec<UiAction>) {
+    pub(super) fn compared_overview_diagrams_ui(
+        &mut self,
+        ui: &mut Ui,
+        area: Rect,
+        actions: &mut Vec<UiAction>,
+    ) {
         let Self { state, panel_states, .. } = self;
         let Some(comparison) = &state.beside else { return };
         let (above, below) = area.split_top_bottom_at_fraction(0.5);
@@ -93,7 +99,7 @@ impl App {
         for (side_index, ((rect, playback, lower), name)) in
             sides.into_iter().zip(comparison.run_titles()).enumerate()
         {
-            let (head, body) = rect.split_top_bottom_at_y(rect.top() + chip_row_height(ui));
+            let (head, body) = rect.split_top_bottom_at_y(rect.top() + fault_status_row_height(ui));
             let before = actions.len();
             ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
             compared_run_header_ui(
@@ -107,7 +113,7 @@ impl App {
                 below_canvas::overview_ui(ui, lower, state, playback, actions)
             });
             if side_index == 1 {
-                remove_run_specific_actions(actions, before);
+                remove_actions_with_trace_ids(actions, before);
             }
         }
     }
@@ -130,7 +136,7 @@ fn compared_run_header_ui(
 
 /// Removes the actions in `actions[start_index..]` that refer to an event, message, operation or violation by ID. They come from
 /// the second run of a comparison, whose IDs would mean something else in the main run.
-fn remove_run_specific_actions(actions: &mut Vec<UiAction>, start_index: usize) {
+fn remove_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
     let has_id = |action: &mut UiAction| {
         use Selection::{Event, Message, Operation, Violation};
         matches!(
@@ -144,7 +150,7 @@ fn remove_run_specific_actions(actions: &mut Vec<UiAction>, start_index: usize) 
 }
 
 /// Shows the cluster of one of the compared runs. A fault injected into either applies to both.
-fn compared_canvas_ui(
+fn compared_run_cluster_ui(
     ui: &mut Ui,
     canvas: &mut Canvas,
     state: &State,

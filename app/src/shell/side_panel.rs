@@ -10,7 +10,7 @@ use crate::panels::{lesson, run_summary, verdict, violation_search};
 use crate::widgets;
 
 /// How far the scroll bar of a side panel's tab extends into the right margin, in points.
-const SCROLL_BAR_OVERHANG: f32 = 9.0;
+const SCROLL_BAR_MARGIN_OVERLAP: f32 = 9.0;
 
 impl App {
     /// Shows the right panel: the inspector, or another tab that the user has opened.
@@ -62,7 +62,7 @@ impl App {
             SidePanelTab::Comparison => panel_states.comparison_panel.show(ui, state, actions),
             SidePanelTab::Lesson => {
                 if let Some(open) = &state.lesson {
-                    lesson::show_lesson_sheet(ui, state, open, actions);
+                    lesson::show_lesson_in_bottom_sheet(ui, state, open, actions);
                 } else if let Some(telling) = state.visible_summary() {
                     run_summary::show_run_summary_panel(ui, state, telling, actions);
                 }
@@ -94,9 +94,9 @@ pub(super) fn scrollable_tab_ui(
     add_contents: impl FnOnce(&mut Ui),
 ) {
     let rect = ui.available_rect_before_wrap();
-    let wide = rect.with_max_x(rect.right() + SCROLL_BAR_OVERHANG);
+    let wide = rect.with_max_x(rect.right() + SCROLL_BAR_MARGIN_OVERLAP);
     let mut child = ui.new_child(UiBuilder::new().id_salt("scrolled").max_rect(wide));
-    child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_OVERHANG, 0.0)));
+    child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_MARGIN_OVERLAP, 0.0)));
     ScrollArea::vertical().id_salt((tab, run_index)).auto_shrink([false, false]).show(&mut child, |ui| {
         ui.set_max_width(rect.width());
         add_contents(ui);

@@ -5,7 +5,7 @@ use sim::EventId;
 use sim::ordered::SortedSet;
 
 use super::State;
-use super::saved_state::{MAX_FIELD_GUIDE_ENTRIES, SavedState, UserCausedViolation};
+use super::saved_state::{MAX_USER_CAUSED_VIOLATIONS, SavedState, UserCausedViolation};
 use super::toast::ToastQueue;
 
 /// What the user has already been alerted to in the open run.
@@ -38,8 +38,12 @@ impl AlertsAlreadyShown {
     }
 
     /// The earliest violating event from `since_event` up to the current moment. Each event is returned only once.
-    fn take_new_violation(&mut self, playback: &Playback, since_event: EventId) -> Option<EventId> {
-        let verdict = match playback.main_verdict() {
+    fn take_unreported_violation_event(
+        &mut self,
+        playback: &Playback,
+        since_event: EventId,
+    ) -> Option<EventId> {
+        let verdict = match playback.first_checked_guarantee_verdict() {
             LiveVerdict::Broken { event, .. } => Some(*event),
             _ => None,
         };
@@ -65,7 +69,7 @@ impl AlertsAlreadyShown {
 
 /// Adds the run's violation, with a link to the run, to the field guide: the saved list of violations that the user has caused.
 /// Does nothing if it is already listed.
-fn add_violation_to_field_guide(saved: &mut SavedState, playback: &Playback) {
+fn record_user_caused_violation(saved: &mut SavedState, playback: &Playback) {
     let sentence = match (playback.counterexample(), playback.trace().violations.last()) {
         (Some(evidence), _) => evidence.headline.clone(),
         (None, Some(violation)) => violation.sentence.to_string(),
@@ -81,7 +85,7 @@ fn add_violation_to_field_guide(saved: &mut SavedState, playback: &Playback) {
         return;
     }
     notes.push(note);
-    let too_many = notes.len().saturating_sub(MAX_FIELD_GUIDE_ENTRIES);
+    let too_many = notes.len().saturating_sub(MAX_USER_CAUSED_VIOLATIONS);
     notes.drain(..too_many);
 }
 
@@ -90,11 +94,14 @@ impl State {
     /// violations). Playback is not paused during a lecture or an unfinished lesson step, which decide for themselves where to
     /// stop.
     pub fn pause_at_violation(&mut self, since_event: EventId) {
-        let Some(event) = self.shown_alerts.take_new_violation(&self.playback, since_event) else { return };
+        let Some(event) = self.shown_alerts.take_unreported_violation_event(&self.playback, since_event)
+        else {
+            return;
+        };
         let lesson_waits =
             self.lesson.as_ref().is_some_and(|course| course.phase() != lessons::StepPhase::Done);
         if lesson_waits || self.has_lecture_stops() {
-            add_violation_to_field_guide(&mut self.saved, &self.playback);
+            record_user_caused_violation(&mut self.saved, &self.playback);
             return;
         }
         if let Some(moment) = self.playback.moment_after_event(event) {
@@ -103,12 +110,12 @@ impl State {
         self.pause_playback();
         self.saved.layout.verdict |= self.is_ui_element_revealed("verdict");
         self.saved.layout.inspector |= self.is_ui_element_revealed("inspector");
-        add_violation_to_field_guide(&mut self.saved, &self.playback);
+        record_user_caused_violation(&mut self.saved, &self.playback);
     }
 
     /// Call this after the run has been edited. It lets violations pause playback again, re-enables the warning about a stopped
     /// program, and resets the smoothing of the playback speed.
-    pub(super) fn reset_after_run_edit(&mut self) {
+    pub(super) fn rearm_alerts_after_run_edit(&mut self) {
         self.shown_alerts.reported_violations.clear();
         self.shown_alerts.has_warned_stopped_program = false;
         self.pace.reset_rate_smoothing();

@@ -3,7 +3,7 @@
 
 use run::Playback;
 use run::compare::{RunComparison, TraceDivergence};
-use run::failure_forecast::ForkPlan;
+use run::failure_forecast::ForecastSamplingPlan;
 use sim::{RunPosition, Time};
 
 use super::State;
@@ -48,7 +48,7 @@ impl AlternativeRunsState {
     }
 
     /// Does one frame's work on the failure forecast and the branch comparison. Returns whether more work remains.
-    fn advance_forecast_and_comparison(&mut self, playback: &Playback) -> bool {
+    fn poll_pending_analyses(&mut self, playback: &Playback) -> bool {
         let replaying =
             self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(SIM_EVENTS_PER_FRAME));
         let Some(comparison) = &mut self.branch_comparison else { return replaying };
@@ -56,49 +56,52 @@ impl AlternativeRunsState {
             comparison.run_comparison = RunComparison::new(&comparison.run_comparison.run().clone());
             comparison.trace_version_at_start = playback.trace_version();
         }
-        let comparing =
-            !comparison.run_comparison.compare_until_decided(playback.trace(), SIM_EVENTS_PER_FRAME);
+        let comparing = !comparison.run_comparison.advance_comparison(playback.trace(), SIM_EVENTS_PER_FRAME);
         replaying || comparing
     }
 }
 
 impl State {
-    pub(super) fn apply_alternatives_action(&mut self, action: action::AlternativeRunsAction) {
+    pub(super) fn apply_alternatives_action(&mut self, action: action::WhatIfAnalysisAction) {
         match action {
-            action::AlternativeRunsAction::Begin(futures) => match ForkPlan::new(&self.playback, futures) {
-                _ if self.is_prediction_pending() => {
-                    self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
+            action::WhatIfAnalysisAction::Begin(futures) => {
+                match ForecastSamplingPlan::new(&self.playback, futures) {
+                    _ if self.is_prediction_pending() => {
+                        self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
+                    }
+                    Some(plan) => {
+                        self.pause_playback();
+                        self.alternative_runs.failure_forecast =
+                            Some(background::BackgroundFailureForecast::new(plan));
+                    }
+                    None => {
+                        self.toasts.show_message("No guarantee has been violated at this point in the run")
+                    }
                 }
-                Some(plan) => {
-                    self.pause_playback();
-                    self.alternative_runs.failure_forecast =
-                        Some(background::BackgroundFailureForecast::new(plan));
-                }
-                None => self.toasts.show_message("No guarantee has been violated at this point in the run"),
-            },
-            action::AlternativeRunsAction::StopForecast => {
+            }
+            action::WhatIfAnalysisAction::StopFailureForecast => {
                 if let Some(futures) = &mut self.alternative_runs.failure_forecast {
                     futures.stop();
                 }
             }
-            action::AlternativeRunsAction::Close => self.alternative_runs.failure_forecast = None,
-            action::AlternativeRunsAction::Open { step, breaks } => {
-                self.open_forecast_replay_as_branch(step, breaks)
+            action::WhatIfAnalysisAction::Close => self.alternative_runs.failure_forecast = None,
+            action::WhatIfAnalysisAction::Open { step, breaks } => {
+                self.open_sampled_future_as_branch(step, breaks)
             }
-            action::AlternativeRunsAction::ReturnToOriginalRun => self.return_to_original_run(),
-            action::AlternativeRunsAction::Compare(branch) => {
+            action::WhatIfAnalysisAction::ReturnToOriginalRun => self.return_to_original_run(),
+            action::WhatIfAnalysisAction::Compare(branch) => {
                 self.alternative_runs.compare_with_branch(&self.playback, branch)
             }
         }
     }
 
-    fn open_forecast_replay_as_branch(&mut self, fork_point_index: usize, should_violate: bool) {
+    fn open_sampled_future_as_branch(&mut self, fork_point_index: usize, should_violate: bool) {
         let Some(futures) = &self.alternative_runs.failure_forecast else { return };
         let (plan, points) = (futures.estimator().plan(), futures.estimator().estimates());
         let found = points
             .get(fork_point_index)
             .and_then(|point| if should_violate { point.breaks } else { point.escapes });
-        let future = found.and_then(|which| plan.run_for_forked_future(fork_point_index, which));
+        let future = found.and_then(|which| plan.build_continuation_run(fork_point_index, which));
         let (Some(mut run), Some(at)) =
             (future, plan.fork_points().get(fork_point_index).map(|fork_point| fork_point.at))
         else {
@@ -118,7 +121,7 @@ impl State {
         self.playback.switch_run_keeping_old_branch(run, at);
         let branch = self.playback.current_branch_index();
         self.playback.rename_branch(branch, &name);
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
         self.toasts.show_message(
             "This branch has the same faults but a new random seed from here on. Press Play to watch it",
         );
@@ -134,7 +137,8 @@ impl State {
         let at = RunPosition::end_of(plan.first_violation_time());
         // If the original run still exists as a branch, switch to it.
         let same = |branch: &run::TimelineBranch| {
-            branch.run.kernel_setup().commands == run.kernel_setup().commands && branch.run.seed == run.seed
+            branch.run.simulator_setup().commands == run.simulator_setup().commands
+                && branch.run.seed == run.seed
         };
         let known = self.playback.branches().iter().position(same);
         self.pause_playback();
@@ -146,18 +150,18 @@ impl State {
             Some(_) => self.playback.seek(at),
             None => self.playback.switch_run_keeping_old_branch(run, at),
         }
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
     }
 
     /// Does one frame's work on the failure forecast, the branch comparison and the search for the faults that caused a
     /// violation. Returns whether more work remains.
-    pub(super) fn advance_alternative_runs(&mut self) -> bool {
+    pub(super) fn poll_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
         let deciding = is_idle && self.playback.advance_counterfactual_searches(SIM_EVENTS_PER_FRAME);
-        self.alternative_runs.advance_forecast_and_comparison(&self.playback) || deciding
+        self.alternative_runs.poll_pending_analyses(&self.playback) || deciding
     }
 
     /// The failure forecast, if one has been started. It replays the run from several points with new random seeds, to find where
@@ -173,7 +177,7 @@ impl State {
             base.seed == run.seed
                 && base.parameters == run.parameters
                 && base.chaos == run.chaos
-                && base.kernel_setup().commands == run.kernel_setup().commands
+                && base.simulator_setup().commands == run.simulator_setup().commands
         })
     }
 
@@ -186,7 +190,7 @@ impl State {
     /// Returns the time and label of each timeline marker: the run summary's steps, the divergence from a compared branch, and
     /// the "point of no return", where the forecast probability of failure rises most. Empty while the learner has a prediction
     /// question to answer.
-    pub fn timeline_markers(&self) -> Vec<(Time, String)> {
+    pub fn analysis_timeline_markers(&self) -> Vec<(Time, String)> {
         if self.is_prediction_pending() {
             return Vec::new();
         }

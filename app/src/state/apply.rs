@@ -7,20 +7,20 @@ use super::{AppShellRequest, State, condition};
 use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
 
 /// The number of events that "Run until" simulates between checks of its work limit.
-const RUN_UNTIL_BATCH_EVENTS: u64 = 500;
+const EVENTS_PER_WORK_LIMIT_CHECK: u64 = 500;
 /// The work limit for one "Run until", in trace records examined. It amounts to less than a second, so the window stays
 /// responsive. The condition is evaluated after every event, and each evaluation inspects the cluster and, at worst, every record
 /// so far.
-const RUN_UNTIL_MAX_RECORDS_EXAMINED: u64 = 400_000_000;
+const RUN_UNTIL_WORK_BUDGET: u64 = 400_000_000;
 /// The estimated cost of inspecting the cluster's state once during "Run until", as the number of trace records that take as long
 /// to examine.
-const CLUSTER_INSPECTION_COST_IN_RECORDS: u64 = 10_000;
+const WORK_UNITS_PER_CLUSTER_INSPECTION: u64 = 10_000;
 
 impl State {
     /// Updates the state in response to a user action, then refreshes the highlighting.
     pub fn apply_action(&mut self, action: UiAction) {
-        self.crash_link_refresher.force_refresh_next_frame();
-        self.leave_home_if_run_affected(&action);
+        self.recovery_link_refresh_timer.force_refresh_next_frame();
+        self.leave_home_for_run_action(&action);
         self.dispatch_action(action);
         self.update_highlight();
     }
@@ -120,7 +120,7 @@ impl State {
         match self.playback.issue_command(command) {
             Ok(acted) => {
                 self.saved.layout.first = false;
-                self.reset_after_run_edit();
+                self.rearm_alerts_after_run_edit();
                 if past {
                     self.toasts.show_message(
                         "Started a new branch. The previous run is still available as another branch",
@@ -181,17 +181,17 @@ impl State {
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
-        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_MAX_RECORDS_EXAMINED);
+        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_WORK_BUDGET);
         let holds = |playback: &Playback| condition.holds(playback);
         let (mut reached, mut ended) = (false, false);
         while !reached && !ended && budget > 0 {
             let before = self.playback.shown_event_count();
-            reached = self.playback.run_until(&holds, limit, RUN_UNTIL_BATCH_EVENTS);
-            ended = self.playback.shown_event_count().0 < before.0 + RUN_UNTIL_BATCH_EVENTS;
+            reached = self.playback.run_until(&holds, limit, EVENTS_PER_WORK_LIMIT_CHECK);
+            ended = self.playback.shown_event_count().0 < before.0 + EVENTS_PER_WORK_LIMIT_CHECK;
             let trace = self.playback.trace();
             let records = trace.story.arrows.len() + trace.story.operations.len() + trace.facts.len();
             budget = budget.saturating_sub(
-                RUN_UNTIL_BATCH_EVENTS * (CLUSTER_INSPECTION_COST_IN_RECORDS + records as u64),
+                EVENTS_PER_WORK_LIMIT_CHECK * (WORK_UNITS_PER_CLUSTER_INSPECTION + records as u64),
             );
         }
         self.pause_playback();
@@ -251,7 +251,7 @@ impl State {
             RunEdit::ForgetBranch(index) => drop(self.playback.remove_branch(index)),
             RunEdit::NameBranch(index, name) => self.playback.rename_branch(index, &name),
         }
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
         self.check_lesson_goal();
     }
 }

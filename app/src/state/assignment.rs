@@ -76,7 +76,7 @@ impl ActiveAssignment {
 
     /// Does one frame's work: grades the run if it appears to meet the goal. Returns whether the assignment was passed in this
     /// call, and whether more work remains.
-    fn advance_grading(&mut self, playback: &Playback) -> (bool, bool) {
+    fn poll_assignment_grading(&mut self, playback: &Playback) -> (bool, bool) {
         if self.is_passed() {
             return (false, false);
         }
@@ -97,7 +97,7 @@ impl ActiveAssignment {
                 (false, false)
             }
             _ if self.last_failed_run.as_ref() == Some(playback.run())
-                || !self.definition.is_run_worth_grading(playback) =>
+                || !self.definition.appears_to_meet_requirements(playback) =>
             {
                 (false, false)
             }
@@ -134,9 +134,9 @@ impl State {
     }
 
     /// Continues grading, and announces a pass once. Returns whether more work remains.
-    pub(super) fn advance_grading(&mut self) -> bool {
+    pub(super) fn poll_assignment_grading(&mut self) -> bool {
         let Some(open) = &mut self.assignment else { return false };
-        let (done, working) = open.advance_grading(&self.playback);
+        let (done, working) = open.poll_assignment_grading(&self.playback);
         if done {
             self.pause_playback();
             self.toasts.show_message("Assignment complete. Press “Submit” when you are ready");

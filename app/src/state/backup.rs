@@ -3,7 +3,7 @@
 use super::deferred::is_lesson_text_missing;
 use super::lesson::ActiveLesson;
 use super::{AppShellRequest, SavedState, State};
-use crate::action::{RecoveryBackupAction, UiAction};
+use crate::action::{AppStateBackupAction, UiAction};
 
 impl State {
     /// Stores `backup_json`, a saved state that crashed the app or could not be read. Shows `message` in a toast with buttons to
@@ -11,37 +11,37 @@ impl State {
     pub fn offer_backup_recovery(&mut self, message: &str, backup_json: String) {
         let open = SavedState::from_json(&backup_json).is_ok_and(|saved| saved.has_open_run());
         self.aside = Some(backup_json);
-        let mut buttons = vec![("Save as a file", UiAction::Aside(RecoveryBackupAction::SaveToFile))];
+        let mut buttons = vec![("Save as a file", UiAction::Aside(AppStateBackupAction::SaveToFile))];
         if open {
-            buttons.insert(0, ("Reopen the run", UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun)));
+            buttons.insert(0, ("Reopen the run", UiAction::Aside(AppStateBackupAction::OpenBackedUpRun)));
         }
         self.toasts.show_with_buttons(message, buttons);
     }
 
-    pub(super) fn apply_backup_action(&mut self, action: RecoveryBackupAction) {
+    pub(super) fn apply_backup_action(&mut self, action: AppStateBackupAction) {
         let Some(backup_json) = self.aside.clone() else { return };
         match action {
-            RecoveryBackupAction::OpenBackedUpRun => match SavedState::from_json(&backup_json) {
-                Ok(saved) => self.open_backup(&saved),
+            AppStateBackupAction::OpenBackedUpRun => match SavedState::from_json(&backup_json) {
+                Ok(saved) => self.open_backed_up_run(&saved),
                 Err(_) => {
                     self.toasts.show_message("The backup cannot be opened, but you can save it as a file")
                 }
             },
-            RecoveryBackupAction::SaveToFile => {
+            AppStateBackupAction::SaveToFile => {
                 let name = "potholes-set-aside.json".to_owned();
                 self.requests.push(AppShellRequest::Save(name, backup_json.into_bytes()));
             }
-            RecoveryBackupAction::Delete => {
+            AppStateBackupAction::Delete => {
                 self.aside = None;
                 self.requests.push(AppShellRequest::DeleteSavedStateBackup);
             }
         }
     }
 
-    fn open_backup(&mut self, saved: &SavedState) {
+    fn open_backed_up_run(&mut self, saved: &SavedState) {
         if saved.lesson.as_ref().is_some_and(|(name, _)| is_lesson_text_missing(name, saved.folder.as_ref()))
         {
-            return self.defer_until_downloaded(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
+            return self.defer_until_downloaded(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
         }
         let open = saved
             .lesson
@@ -74,12 +74,12 @@ mod tests {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.offer_backup_recovery("It stopped", saved.to_json());
         assert_eq!(state.toasts.visible_toasts()[0].ways.len(), 2);
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::SaveToFile));
+        state.apply_action(UiAction::Aside(AppStateBackupAction::SaveToFile));
         let is_saved = |request: &AppShellRequest| matches!(request, AppShellRequest::Save(..));
         assert!(state.requests.iter().any(is_saved));
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
+        state.apply_action(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
         assert_eq!(state.playback.run().commands.len(), 1);
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::Delete));
+        state.apply_action(UiAction::Aside(AppStateBackupAction::Delete));
         assert_eq!(state.aside, None);
         state.offer_backup_recovery("It cannot be read", "{".to_owned());
         assert_eq!(state.toasts.visible_toasts().last().map(|toast| toast.ways.len()), Some(1));

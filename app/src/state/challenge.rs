@@ -49,9 +49,9 @@ impl ExerciseFailingRuns {
 /// Earlier failing runs that are being replayed with a new program. The mutex is never contended. It is there because a running
 /// simulation is not `Sync`, and the public types that contain this one must be.
 #[derive(Default)]
-pub(super) struct RegressionReplays(Mutex<Vec<ExecutionUntilViolation>>);
+pub(super) struct FailingRunRetests(Mutex<Vec<ExecutionUntilViolation>>);
 
-impl RegressionReplays {
+impl FailingRunRetests {
     pub fn is_done(&self) -> bool {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
     }
@@ -81,19 +81,20 @@ impl State {
 
     /// If a programming exercise is open, returns the run from which to search for violations: the exercise's own settings with
     /// the learner's program.
-    pub(super) fn base_run_for_exercise(&self) -> Option<Run> {
+    pub(super) fn base_run_for_violation_search(&self) -> Option<Run> {
         match (&self.assignment, &self.lesson) {
-            (Some(open), _) => open.definition().base_run_for_survival_search(self.playback.run()),
-            (None, Some(course)) => course.session().base_run_for_program_search(self.playback.run()),
+            (Some(open), _) => open.definition().base_run_for_grading_program(self.playback.run()),
+            (None, Some(course)) => course.session().base_run_for_testing_program(self.playback.run()),
             (None, None) => None,
         }
     }
 
     /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, and then
     /// of this exercise's earlier failing runs.
-    pub(super) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> RegressionReplays {
-        let (Some(challenge), Some(exercise_id)) = (self.base_run_for_exercise(), self.exercise_id()) else {
-            return RegressionReplays::default();
+    pub(super) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> FailingRunRetests {
+        let (Some(challenge), Some(exercise_id)) = (self.base_run_for_violation_search(), self.exercise_id())
+        else {
+            return FailingRunRetests::default();
         };
         let on_screen = self.playback.has_violation().then_some(self.playback.run());
         let retest = |run: &Run| {
@@ -101,7 +102,7 @@ impl State {
             run.parameters.set_code(challenge.parameters.code().cloned());
             ExecutionUntilViolation::new(run, SearchGoal::AnyViolation)
         };
-        RegressionReplays(Mutex::new(
+        FailingRunRetests(Mutex::new(
             failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect(),
         ))
     }
@@ -145,7 +146,7 @@ mod tests {
             testkit::sleep_between_polls();
         }
         state.apply_action(UiAction::Search(ViolationSearchAction::StopSearch));
-        state.finish_background_work();
+        state.run_frames_until_idle();
     }
 
     #[test]
@@ -153,16 +154,16 @@ mod tests {
         for lesson in testkit::every_nth_unless_deep(["one-copy", "tell-everybody"], 2) {
             let mut state = at_challenge(lesson);
             let (settings, starter) =
-                (state.base_run_for_exercise().unwrap(), state.program_text().unwrap().to_owned());
+                (state.base_run_for_violation_search().unwrap(), state.program_text().unwrap().to_owned());
             search_with(&mut state, &starter);
             assert_ne!(state.playback.run().parameters, settings.parameters, "the failure was shrunk");
             let failure = state.playback.run().commands.clone();
             search_with(&mut state, &starter.replace("fn request(r) {", "fn request(r) { log(r);"));
             assert!(!passed(&state), "{lesson}");
-            let (found, ..) = state.search.latest_search().unwrap().best_failure().unwrap();
+            let (found, ..) = state.search.latest_search().unwrap().smallest_failing_run().unwrap();
             assert_eq!(found.commands, failure, "the earlier failure is found first");
             assert_eq!(
-                state.base_run_for_exercise().unwrap().parameters.non_default_assignments(),
+                state.base_run_for_violation_search().unwrap().parameters.non_default_assignments(),
                 settings.parameters.non_default_assignments()
             );
         }
@@ -187,7 +188,7 @@ mod tests {
         state.apply_action(UiAction::Edit(RunEdit::Parameter("load=off".to_owned())));
         state.apply_action(UiAction::Search(ViolationSearchAction::Choose(SearchGoal::Invariant(0))));
         search_with(&mut state, "fn request(r) { reply(r, #{ echo: 0 }); }");
-        assert!(!passed(&state) && state.search.latest_search().unwrap().best_failure().is_some());
+        assert!(!passed(&state) && state.search.latest_search().unwrap().smallest_failing_run().is_some());
         search_with(&mut state, "fn request(r) { reply(r, #{ echo: r.echo }); }");
         assert!(passed(&state), "a correct program passes from the shrunken run");
     }
@@ -201,10 +202,10 @@ mod tests {
         state.playback.jump_to(RunPosition::end_of(Time::ZERO));
         let parameters = state.playback.parameters().clone();
         state.playback.record_violation_free_runs(&parameters, 100);
-        assert_eq!(state.playback.other_runs_without_violation_count(), 100);
+        assert_eq!(state.playback.violation_free_search_run_count(), 100);
         state.playback.jump_to(RunPosition::end_of(Time::millis(5_000)));
         assert_eq!(
-            (state.playback.has_violation(), state.playback.other_runs_without_violation_count()),
+            (state.playback.has_violation(), state.playback.violation_free_search_run_count()),
             (true, 0)
         );
     }

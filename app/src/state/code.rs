@@ -7,10 +7,10 @@ use sim::{Lab, Time};
 
 use super::State;
 use super::playback_speed::PlaybackDirection;
-use super::saved_state::SavedProgram;
+use super::saved_state::SavedUserProgram;
 
 /// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
-const AUTOPLAY_CUTOFF_TIME: Time = Time::millis(1_000);
+const PROGRAM_LOAD_AUTOPLAY_CUTOFF: Time = Time::millis(1_000);
 
 impl State {
     /// The program that the nodes run, or `None` if the lab is not programmable.
@@ -42,7 +42,7 @@ impl State {
         }
         let mut run = Run::new(self.lab());
         run.parameters = self.playback.run().parameters.clone();
-        let written = SavedProgram { run: run.to_text(None, None), edition: known + 1 };
+        let written = SavedUserProgram { run: run.to_text(None, None), edition: known + 1 };
         self.saved.programs.insert(id.to_owned(), written);
     }
 
@@ -52,9 +52,9 @@ impl State {
         self.playback
             .set_program((self.built_in_program_source() != Some(text)).then(|| ProgramSource::new(text)));
         self.save_program();
-        self.apply_alternatives_action(crate::action::AlternativeRunsAction::Compare(Some(before)));
+        self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
         // There is nothing to see this early in the run, so start playing.
-        if self.playback.shown_moment().at < AUTOPLAY_CUTOFF_TIME {
+        if self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF {
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }
@@ -103,7 +103,7 @@ mod tests {
             "fn request(r) {\n    reply(r, nothing());\n}\n".to_owned(),
         )));
         state.playback.seek(sim::RunPosition::end_of(Time::millis(3_000)));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         let wrong = state.program_error().expect("a node has stopped");
         assert_eq!(wrong.line, 2);
         assert!(wrong.text.contains("nothing"), "{}", wrong.text);

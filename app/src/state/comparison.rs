@@ -1,7 +1,7 @@
 //! Side-by-side comparison of the open run with a variant that has the same seed and faults, but another lab or one changed
 //! setting. The two play in step, and the comparison reports their first difference.
 //!
-//! The variant is rebuilt whenever the open run changes ([`derive_variant_run`]), so it gets every command that its lab supports.
+//! The variant is rebuilt whenever the open run changes ([`derive_compared_run`]), so it gets every command that its lab supports.
 
 use run::{Playback, Run};
 use sim::names::NameKind;
@@ -9,7 +9,7 @@ use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, EventId, Lab, RunPosition, Time, Trace};
 
 use super::{AppShellRequest, State};
-use crate::action::{self, ComparedRunDifference};
+use crate::action::{self, ComparisonVariation};
 
 /// The first difference between two runs, with a description of what happens in each.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,10 +24,10 @@ pub struct FirstDifferenceBetweenRuns {
 /// A comparison of the open run with a variant that has another lab or one changed setting. It holds the variant's playback and
 /// the differences found so far.
 pub struct SideBySideComparison {
-    variation: ComparedRunDifference,
+    variation: ComparisonVariation,
     /// The run that the variant was derived from.
     original_run: Run,
-    variant_playback: Playback,
+    compared_run_playback: Playback,
     /// The number of the original run's commands that the second run leaves out because its lab does not support them.
     omitted_command_count: usize,
     /// The progress and result of comparing the two traces.
@@ -54,21 +54,21 @@ const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 impl SideBySideComparison {
     /// The setting or lab in which the second run differs from the original.
-    pub fn variation(&self) -> &ComparedRunDifference {
+    pub fn variation(&self) -> &ComparisonVariation {
         &self.variation
     }
 
-    pub fn variant_playback(&self) -> &Playback {
-        &self.variant_playback
+    pub fn compared_run_playback(&self) -> &Playback {
+        &self.compared_run_playback
     }
 
     /// The titles of the original run and the variant run, in that order: for example "Without fencing" and "With fencing", or
     /// the titles of two labs.
     pub fn run_titles(&self) -> [String; 2] {
-        [&self.original_run, self.variant_playback.run()].map(|run| {
+        [&self.original_run, self.compared_run_playback.run()].map(|run| {
             let setting = match &self.variation {
-                ComparedRunDifference::Setting(assignment) => setting_id_and_value(run, assignment),
-                ComparedRunDifference::Lab(_) => None,
+                ComparisonVariation::Setting(assignment) => resolve_setting_assignment(run, assignment),
+                ComparisonVariation::Lab(_) => None,
             };
             match setting {
                 Some((id, value)) => run.lab().names().setting_heading(id, &value),
@@ -98,18 +98,18 @@ impl SideBySideComparison {
 ///
 /// # Errors
 /// A message for the user, if the change is invalid or changes nothing.
-pub fn derive_variant_run(run: &Run, variation: &ComparedRunDifference) -> Result<(Run, usize), String> {
+pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result<(Run, usize), String> {
     match variation {
-        ComparedRunDifference::Setting(assignment) => {
+        ComparisonVariation::Setting(assignment) => {
             let mut other = run.clone();
             other.parameters.assign(assignment).map_err(|error| error.to_string())?;
             if other.parameters == run.parameters {
-                let assignment = run.lab().names().assignment_with_aliases(assignment);
+                let assignment = run.lab().names().format_setting_with_aliases(assignment);
                 return Err(format!("This run already uses {assignment}, so there is nothing to compare"));
             }
             Ok((other, 0))
         }
-        ComparedRunDifference::Lab(id) => {
+        ComparisonVariation::Lab(id) => {
             let lab = catalog::lab(id).ok_or_else(|| format!("There is no lab called “{id}”"))?;
             let mut other = Run::new(lab);
             (other.seed, other.chaos, other.end) = (run.seed, run.chaos, run.end);
@@ -124,31 +124,31 @@ pub fn derive_variant_run(run: &Run, variation: &ComparedRunDifference) -> Resul
 
 /// Returns the title of the second run in a side-by-side comparison: the changed setting, such as "With fencing", or the title of
 /// the other lab. `variant_lab` is that run's lab.
-pub fn variant_title(variation: &ComparedRunDifference, variant_lab: &'static dyn Lab) -> String {
+pub fn compared_run_title(variation: &ComparisonVariation, variant_lab: &'static dyn Lab) -> String {
     match variation {
-        ComparedRunDifference::Setting(assignment) => {
+        ComparisonVariation::Setting(assignment) => {
             let names = variant_lab.names();
             let (setting, value) = assignment.split_once('=').unwrap_or((assignment, ""));
             let id = names.id_for_alias(NameKind::Setting, setting.trim());
             names.setting_heading(id, names.choice_id_for_alias(id, value.trim()))
         }
-        ComparedRunDifference::Lab(_) => variant_lab.about().title.to_owned(),
+        ComparisonVariation::Lab(_) => variant_lab.about().title.to_owned(),
     }
 }
 
 /// Returns the ID of the setting named in `assignment`, which has the form `name=value`, and the value that the setting has in
 /// `run`. `None` if there is no such setting.
-fn setting_id_and_value(run: &Run, assignment: &str) -> Option<(&'static str, String)> {
+fn resolve_setting_assignment(run: &Run, assignment: &str) -> Option<(&'static str, String)> {
     let (at, spec) = run.parameters.find(assignment.split('=').next()?.trim()).ok()?;
     Some((spec.id, spec.format_value(run.parameters.value_at(at)?)))
 }
 
 /// Rewrites a `name=value` variation to use IDs instead of aliases, because links contain IDs. `variant_run` is the run that the
 /// variation produced.
-fn resolve_setting_aliases(variation: ComparedRunDifference, variant_run: &Run) -> ComparedRunDifference {
-    let ComparedRunDifference::Setting(assignment) = &variation else { return variation };
-    setting_id_and_value(variant_run, assignment)
-        .map_or(variation, |(id, value)| ComparedRunDifference::Setting(format!("{id}={value}")))
+fn resolve_setting_aliases(variation: ComparisonVariation, variant_run: &Run) -> ComparisonVariation {
+    let ComparisonVariation::Setting(assignment) = &variation else { return variation };
+    resolve_setting_assignment(variant_run, assignment)
+        .map_or(variation, |(id, value)| ComparisonVariation::Setting(format!("{id}={value}")))
 }
 
 impl State {
@@ -176,9 +176,9 @@ impl State {
 
     /// Does one frame's work on the comparison, and ends it if the variant can no longer be derived. Returns whether more work
     /// remains.
-    pub(super) fn advance_comparison(&mut self) -> bool {
+    pub(super) fn poll_side_by_side_comparison(&mut self) -> bool {
         let Some(beside) = &mut self.beside else { return false };
-        beside.sync_variant(&self.playback).unwrap_or_else(|error| {
+        beside.sync_compared_run(&self.playback).unwrap_or_else(|error| {
             self.toasts.show_message(error);
             self.beside = None;
             false
@@ -187,17 +187,17 @@ impl State {
 }
 
 impl SideBySideComparison {
-    fn new(playback: &Playback, variation: ComparedRunDifference) -> Result<Self, String> {
-        let (run, omitted_count) = derive_variant_run(playback.run(), &variation)?;
+    fn new(playback: &Playback, variation: ComparisonVariation) -> Result<Self, String> {
+        let (run, omitted_count) = derive_compared_run(playback.run(), &variation)?;
         let variation = resolve_setting_aliases(variation, &run);
-        let mut variant_playback = Playback::new(run);
-        variant_playback.seek(playback.shown_moment());
+        let mut compared_run_playback = Playback::new(run);
+        compared_run_playback.seek(playback.shown_moment());
         let (trace_comparison, first_client_difference, client_difference_cache_key) =
             (TraceComparison::default(), None, (0, 0, RunPosition::START));
         Ok(Self {
             variation,
             original_run: playback.run().clone(),
-            variant_playback,
+            compared_run_playback,
             omitted_command_count: omitted_count,
             trace_comparison,
             first_client_difference,
@@ -207,36 +207,38 @@ impl SideBySideComparison {
 
     /// Applies any edits of the original run to the variant run, and moves the variant to the same playback time. Returns whether
     /// more work remains, or an error message if the variant can no longer be derived.
-    fn sync_variant(&mut self, playback: &Playback) -> Result<bool, String> {
+    fn sync_compared_run(&mut self, playback: &Playback) -> Result<bool, String> {
         if *playback.run() != self.original_run {
-            self.rebuild_variant_from_original(playback.run())?;
+            self.rebuild_compared_run(playback.run())?;
         }
-        let to = RunPosition::end_of(playback.shown_moment().at.min(self.variant_playback.run().end));
-        if self.variant_playback.shown_moment() != to && self.variant_playback.seek_target() != Some(to) {
-            self.variant_playback.seek(to);
+        let to = RunPosition::end_of(playback.shown_moment().at.min(self.compared_run_playback.run().end));
+        if self.compared_run_playback.shown_moment() != to
+            && self.compared_run_playback.seek_target() != Some(to)
+        {
+            self.compared_run_playback.seek(to);
         }
-        let working =
-            self.variant_playback.advance_pending_work(SIM_EVENTS_PER_FRAME) != run::PlaybackProgress::Done;
-        if matches!(self.variation, ComparedRunDifference::Setting(_)) {
+        let working = self.compared_run_playback.advance_pending_work(SIM_EVENTS_PER_FRAME)
+            != run::PlaybackProgress::Done;
+        if matches!(self.variation, ComparisonVariation::Setting(_)) {
             let known =
-                self.variant_playback.latest_simulated_moment().min(playback.latest_simulated_moment());
-            self.trace_comparison.compare_up_to(playback.trace(), self.variant_playback.trace(), known);
+                self.compared_run_playback.latest_simulated_moment().min(playback.latest_simulated_moment());
+            self.trace_comparison.compare_up_to(playback.trace(), self.compared_run_playback.trace(), known);
         }
         self.compare_operations(playback);
         Ok(working)
     }
 
     /// Recreates the variant run from `run`, the edited original, and discards the differences found so far.
-    fn rebuild_variant_from_original(&mut self, run: &Run) -> Result<(), String> {
-        let (other, omitted_count) = derive_variant_run(run, &self.variation)?;
+    fn rebuild_compared_run(&mut self, run: &Run) -> Result<(), String> {
+        let (other, omitted_count) = derive_compared_run(run, &self.variation)?;
         (self.original_run, self.omitted_command_count) = (run.clone(), omitted_count);
-        let mut with_commands = self.variant_playback.run().clone();
+        let mut with_commands = self.compared_run_playback.run().clone();
         with_commands.commands.clone_from(&other.commands);
         if with_commands == other {
             // Only the commands differ, so the common prefix need not be simulated again.
-            self.variant_playback.set_commands(other.commands);
+            self.compared_run_playback.set_commands(other.commands);
         } else {
-            self.variant_playback = Playback::new(other);
+            self.compared_run_playback = Playback::new(other);
         }
         (self.trace_comparison, self.first_client_difference, self.client_difference_cache_key) =
             (TraceComparison::default(), None, (0, 0, RunPosition::START));
@@ -244,8 +246,10 @@ impl SideBySideComparison {
     }
 
     fn compare_operations(&mut self, original: &Playback) {
-        let both = original.latest_simulated_moment().min(self.variant_playback.latest_simulated_moment());
-        let (ours, theirs) = (&original.timeline().operations, &self.variant_playback.timeline().operations);
+        let both =
+            original.latest_simulated_moment().min(self.compared_run_playback.latest_simulated_moment());
+        let (ours, theirs) =
+            (&original.timeline().operations, &self.compared_run_playback.timeline().operations);
         let of = (ours.len(), theirs.len(), both);
         if of != self.client_difference_cache_key {
             self.client_difference_cache_key = of;
@@ -299,16 +303,16 @@ impl TraceComparison {
         let at = at.unwrap_or(Time::ZERO);
         self.first_difference = Some(FirstDifferenceBetweenRuns {
             at,
-            here: describe_next_significant_fact(original, first),
-            there: describe_next_significant_fact(variant, first),
+            here: describe_next_significant_event(original, first),
+            there: describe_next_significant_event(variant, first),
         });
     }
 }
 
 /// Describes the first fact that the trace marks as significant at or after the event `from`, with its time. Returns a
 /// placeholder text if there is none yet.
-fn describe_next_significant_fact(trace: &Trace, from: EventId) -> String {
-    let fact = trace.facts.next_significant_fact_index(trace.facts.first_index_at_or_after(from));
+fn describe_next_significant_event(trace: &Trace, from: EventId) -> String {
+    let fact = trace.facts.next_significant_fact_index(trace.facts.first_fact_index_from_event(from));
     let fact = fact.and_then(|index| trace.facts.get(index));
     fact.map_or_else(
         || "no further events yet".to_owned(),
@@ -401,7 +405,7 @@ mod tests {
     fn commands_apply_to_both_runs_and_the_first_difference_is_reported() {
         let mut state = state("raft", 8);
         state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunDifference::Setting("read_without_asking=on".to_owned()),
+            ComparisonVariation::Setting("read_without_asking=on".to_owned()),
         )));
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         settle(&mut state);
@@ -409,15 +413,15 @@ mod tests {
         state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(8_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
-        assert_eq!(beside.variant_playback().run().commands, state.playback.run().commands);
-        assert_eq!(beside.variant_playback().shown_moment().at, state.playback.shown_moment().at);
+        assert_eq!(beside.compared_run_playback().run().commands, state.playback.run().commands);
+        assert_eq!(beside.compared_run_playback().shown_moment().at, state.playback.shown_moment().at);
         let difference = beside.first_trace_difference().expect("reads go another way");
         let first = (0..).find(|at| {
             state.playback.trace().event(EventId(*at))
-                != beside.variant_playback().trace().event(EventId(*at))
+                != beside.compared_run_playback().trace().event(EventId(*at))
         });
         // The leader answers a read at once, which is a different fact just before the first different event.
-        let (here, there) = (state.playback.trace(), beside.variant_playback().trace());
+        let (here, there) = (state.playback.trace(), beside.compared_run_playback().trace());
         let fact = run::compare::first_different_fact(here, there, EventId(0)..EventId(first.unwrap()));
         assert_eq!(Some(difference.at), fact.map(|fact| fact.at));
         assert_ne!(difference.here, difference.there);
@@ -430,18 +434,18 @@ mod tests {
         let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
         state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunDifference::Setting("no_numbers=off".to_owned()),
+            ComparisonVariation::Setting("no_numbers=off".to_owned()),
         )));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         let difference =
             state.beside.as_ref().unwrap().first_trace_difference().expect("fencing refuses the late write");
         assert!(difference.here != difference.there && difference.there.contains("c1"), "{difference:?}");
         assert!(!state.saved.layout.inspector, "the story and both runs need the room");
 
         state.apply_action(UiAction::Edit(action::RunEdit::Parameter("latency_max=30ms".to_owned())));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         let latency = |playback: &Playback| playback.parameters().get("latency_max");
-        let other = state.beside.as_ref().unwrap().variant_playback();
+        let other = state.beside.as_ref().unwrap().compared_run_playback();
         assert!(latency(other) == latency(&state.playback) && latency(other).is_some());
     }
 
@@ -450,17 +454,17 @@ mod tests {
         let mut state = state("raft", 4);
         state.apply_action(UiAction::Edit(crate::action::RunEdit::Seed(7)));
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(ComparedRunDifference::Lab(
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(ComparisonVariation::Lab(
             "pbft",
         ))));
         state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(4_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
-        let other = beside.variant_playback().run();
+        let other = beside.compared_run_playback().run();
         assert_eq!((other.lab_id(), other.seed, other.commands.len()), ("pbft", 7, 1));
         assert_eq!(beside.unsupported_command_count(), 0);
         assert!(beside.first_trace_difference().is_none(), "events of different labs are never alike");
-        assert_eq!(beside.variant_playback().shown_moment().at, Time::millis(4_000));
+        assert_eq!(beside.compared_run_playback().shown_moment().at, Time::millis(4_000));
     }
 
     #[test]
@@ -468,7 +472,7 @@ mod tests {
         let mut state = state("raft", 1);
         let compare = |state: &mut State, assignment: &str| {
             state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-                ComparedRunDifference::Setting(assignment.to_owned()),
+                ComparisonVariation::Setting(assignment.to_owned()),
             )));
             state.beside.as_ref().unwrap().run_titles()
         };
@@ -477,7 +481,7 @@ mod tests {
         assert!(title.ends_with(": 2s"), "{title}");
         assert_eq!(
             title,
-            variant_title(&ComparedRunDifference::Setting("think_time=2s".to_owned()), state.lab())
+            compared_run_title(&ComparisonVariation::Setting("think_time=2s".to_owned()), state.lab())
         );
         assert!(state.share_link().ends_with("&beside=think%3D2s"), "{}", state.share_link());
     }
@@ -487,7 +491,7 @@ mod tests {
         let mut state = state("raft", 4);
         for wrong in ["no_such_thing=3", "nodes=5", "nodes=many"] {
             state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-                ComparedRunDifference::Setting(wrong.to_owned()),
+                ComparisonVariation::Setting(wrong.to_owned()),
             )));
             assert!(state.beside.is_none(), "{wrong}");
         }

@@ -1,6 +1,6 @@
 //! Conditions for "Run until", written in the lessons' condition language and evaluated as the run advances.
 
-use lessons::condition::EventsVisibleToCondition;
+use lessons::condition::ConditionEventWindow;
 use run::{Playback, Run};
 use sim::EventId;
 
@@ -12,7 +12,7 @@ pub const EXAMPLE_CONDITIONS: &[&str] =
 #[derive(Clone, Debug)]
 pub struct RunUntilCondition {
     condition: lessons::Condition,
-    event_scope: EventsVisibleToCondition,
+    visible_events: ConditionEventWindow,
 }
 
 /// Parses a condition and checks its names against this run.
@@ -22,19 +22,19 @@ pub struct RunUntilCondition {
 pub fn parse_condition(text: &str, run: &Run) -> Result<RunUntilCondition, String> {
     let condition = lessons::Condition::parse(text).map_err(|error| error.to_string())?;
     condition.validate_as_boolean(Some(run))?;
-    Ok(RunUntilCondition { condition, event_scope: EventsVisibleToCondition::default() })
+    Ok(RunUntilCondition { condition, visible_events: ConditionEventWindow::default() })
 }
 
 impl RunUntilCondition {
     /// Ignores everything before `event`, so that the run can continue until something happens again.
     pub fn starting_at_event(mut self, event: EventId) -> RunUntilCondition {
-        self.event_scope = EventsVisibleToCondition { since: event };
+        self.visible_events = ConditionEventWindow { since: event };
         self
     }
 
     /// Whether the condition holds at the current moment.
     pub fn holds(&self, playback: &Playback) -> bool {
-        self.condition.holds(playback, self.event_scope)
+        self.condition.holds(playback, self.visible_events)
     }
 }
 

@@ -4,7 +4,7 @@
 //! derived from the lab's own guarantees instead.
 
 use check::check::model_map::{ConsistencyModelWithStatus, ModelStatusMap};
-use check::isolation::lattice::{Model, ModelHistoryKind};
+use check::isolation::lattice::{Model, OperationGranularity};
 use run::Playback;
 use sim::{EventId, OperationId};
 
@@ -44,7 +44,7 @@ impl ModelStatusSource {
         let promises = playback.guarantee_statuses().iter().map(|promise| (promise.guarantee, promise.holds));
         ModelStatusSource::FromLabGuarantees(ModelStatusMap::from_guarantees(
             promises,
-            ModelHistoryKind::Transactions,
+            OperationGranularity::Transactions,
         ))
     }
 }
@@ -54,10 +54,10 @@ impl ModelStatusSource {
 pub struct ConsistencyModelsPage {
     /// The trace hash and the event count of the run when `model_status_source` was created. If either changes, the check starts
     /// again.
-    checked_trace_key: Option<(u64, EventId)>,
+    checked_trace_fingerprint: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,
     selected_model: Option<Model>,
-    selected_history_kind: Option<ModelHistoryKind>,
+    selected_history_kind: Option<OperationGranularity>,
 }
 
 impl ConsistencyModelsPage {
@@ -72,10 +72,10 @@ impl ConsistencyModelsPage {
 
     /// Does one frame's work on checking the run's history, up to the playback position, against the consistency models. Returns
     /// whether more work remains.
-    pub(super) fn advance_check(&mut self, playback: &Playback) -> bool {
+    pub(super) fn poll_consistency_check(&mut self, playback: &Playback) -> bool {
         let current = (playback.trace_digest(), playback.shown_event_count());
-        if self.checked_trace_key != Some(current) {
-            self.checked_trace_key = Some(current);
+        if self.checked_trace_fingerprint != Some(current) {
+            self.checked_trace_fingerprint = Some(current);
             self.model_status_source = Some(ModelStatusSource::for_playback(playback, current.1));
         }
         match &mut self.model_status_source {
@@ -110,11 +110,11 @@ impl State {
 
     /// Whether the consistency models page shows the models for single-object operations or those for transactions. The user's
     /// choice overrides the default for the open history.
-    pub fn displayed_history_kind(&self) -> ModelHistoryKind {
+    pub fn displayed_history_kind(&self) -> OperationGranularity {
         let usual = || match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.history_kind(),
-            (None, Some(ModelStatusSource::FromLabGuarantees(_))) => ModelHistoryKind::Transactions,
-            _ => ModelHistoryKind::SingleObjectOperations,
+            (None, Some(ModelStatusSource::FromLabGuarantees(_))) => OperationGranularity::Transactions,
+            _ => OperationGranularity::SingleObjectOperations,
         };
         self.models.selected_history_kind.unwrap_or_else(usual)
     }
@@ -162,7 +162,7 @@ mod tests {
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
-        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::SingleObjectOperations);
+        assert_eq!(state.displayed_history_kind(), OperationGranularity::SingleObjectOperations);
         let map = state.model_status_map().unwrap();
         assert_eq!(map.entry(Model::Linearizable).standing, ModelStatus::Violated);
         assert_eq!(map.entry(Model::StrictSerializable).standing, ModelStatus::Violated);
@@ -191,11 +191,11 @@ mod tests {
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
-        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::Transactions);
+        assert_eq!(state.displayed_history_kind(), OperationGranularity::Transactions);
         assert!(state.model_status_map().is_some());
         state.apply_action(UiAction::Models(action::ConsistencyMapAction::Show(
-            ModelHistoryKind::SingleObjectOperations,
+            OperationGranularity::SingleObjectOperations,
         )));
-        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::SingleObjectOperations);
+        assert_eq!(state.displayed_history_kind(), OperationGranularity::SingleObjectOperations);
     }
 }

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use run::Playback;
 
 /// How often the crash recovery link is refreshed while the user is idle, in seconds.
-const REFRESH_INTERVAL_SECONDS: f64 = 1.0;
+const RECOVERY_LINK_REFRESH_SECONDS: f64 = 1.0;
 
 thread_local! {
     static LATEST_CRASH_RECOVERY_LINK: RefCell<String> = const { RefCell::new(String::new()) };
@@ -36,7 +36,7 @@ impl CrashRecoveryLinkTimer {
         if self.seconds_until_refresh > 0.0 {
             return;
         }
-        self.seconds_until_refresh = REFRESH_INTERVAL_SECONDS;
+        self.seconds_until_refresh = RECOVERY_LINK_REFRESH_SECONDS;
         LATEST_CRASH_RECOVERY_LINK.with(|link| {
             if let Ok(mut link) = link.try_borrow_mut() {
                 *link = playback.shareable_link();

@@ -42,7 +42,7 @@ pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
 impl State {
     /// Postpones `action` until the lesson texts have been downloaded. If the download has failed, retries it.
     pub(super) fn defer_until_downloaded(&mut self, action: UiAction) {
-        downloads::retry_text_download();
+        downloads::retry_text_bundle_download();
         self.deferred_action = Some(ActionAwaitingDownload {
             action,
             navigation_index_when_requested: self.run_navigation_index(),
@@ -61,7 +61,7 @@ impl State {
         if deferred.navigation_index_when_requested != self.run_navigation_index() {
             return;
         }
-        match downloads::download_status() {
+        match downloads::text_bundle_download_status() {
             LoadState::Ready(()) => self.apply_action(deferred.action),
             LoadState::Failed => {
                 self.toasts.show_with_buttons(DOWNLOAD_FAILED_MESSAGE, vec![("Try again", deferred.action)])
@@ -77,7 +77,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::action::{LessonAction, RecoveryBackupAction};
+    use crate::action::{AppStateBackupAction, LessonAction};
     use crate::downloads::tests::FILE;
     use crate::state::saved_state::SavedState;
 
@@ -101,15 +101,15 @@ mod tests {
         state.open_link_or_run_text("#lesson=undoing.2").unwrap();
         state.tick(0.0);
         assert_eq!(messages(&state), [LESSON_LOADING_MESSAGE]);
-        downloads::receive_text_download(String::new());
+        downloads::receive_text_bundle(String::new());
         state.tick(0.0);
         assert_eq!(messages(&state), [DOWNLOAD_FAILED_MESSAGE]);
         assert_eq!(state.to_saved_state(), before);
 
         let (_, try_again) = state.toasts.visible_toasts()[0].ways[0].clone();
         state.apply_action(try_again);
-        assert_eq!(downloads::download_status(), LoadState::Loading);
-        downloads::receive_text_download(FILE.to_owned());
+        assert_eq!(downloads::text_bundle_download_status(), LoadState::Loading);
+        downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
         assert_eq!(open(&state), Some(("undoing", 1)));
     }
@@ -120,7 +120,7 @@ mod tests {
         state.apply_action(UiAction::Lesson(LessonAction::Begin("undoing".to_owned())));
         state.tick(0.0);
         state.apply_action(UiAction::OpenLab("2pc"));
-        downloads::receive_text_download(FILE.to_owned());
+        downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
         assert_eq!((open(&state), state.lab().about().id), (None, "2pc"));
         assert!(!messages(&state).contains(&LESSON_LOADING_MESSAGE));
@@ -131,9 +131,9 @@ mod tests {
         let mut state = loading();
         state.aside =
             Some(SavedState { lesson: Some(("undoing".to_owned(), 1)), ..SavedState::default() }.to_json());
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
+        state.apply_action(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
         assert!(state.is_welcome_screen());
-        downloads::receive_text_download(FILE.to_owned());
+        downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
         assert_eq!(open(&state), Some(("undoing", 1)));
     }

@@ -10,15 +10,15 @@ use sim::ProgramSource;
 use super::State;
 use super::challenge::step_exercise_id;
 use super::lesson::ActiveLesson;
-use super::saved_state::SavedProgram;
+use super::saved_state::SavedUserProgram;
 use crate::action::SidePanelTab;
 
 /// The largest program file that can be opened, in bytes. No larger program fits in a run.
-const MAX_PROGRAM_FILE_BYTES: usize = run::text_format::MAX_TEXT_BYTES;
+const MAX_PROGRAM_FILE_BYTES: usize = run::text_format::MAX_RUN_TEXT_BYTES;
 /// The number of replaced drafts that are kept for each lesson step or assignment.
 const MAX_DRAFT_BACKUPS: u32 = 4;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
-const MIN_REMOVED_BYTES_FOR_BACKUP: usize = 100;
+const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
 
 /// Whether `new` replaces at least half of `old` in one edit, as when the user opens a file or starts editing the sample
 /// solution. Small edits never count.
@@ -27,7 +27,7 @@ fn is_mostly_rewritten(old: &str, new: &str) -> bool {
     let prefix = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let ends = old[prefix..].iter().rev().zip(new[prefix..].iter().rev());
     let removed = old.len() - prefix - ends.take_while(|(a, b)| a == b).count();
-    removed >= MIN_REMOVED_BYTES_FOR_BACKUP.max(old.len() / 2)
+    removed >= DRAFT_BACKUP_THRESHOLD_BYTES.max(old.len() / 2)
 }
 
 fn backup_key(draft_key: &str, slot: u32) -> String {
@@ -41,11 +41,11 @@ impl State {
     }
 
     /// Saves the editor's text for the open lesson step or assignment.
-    pub fn save_draft(&mut self, text: &str) {
+    pub fn save_program_draft(&mut self, text: &str) {
         let Some(key) = self.editor_draft_storage_key() else { return };
         let saved = self.saved.programs.entry(key.clone()).or_default();
         let edition = saved.edition.saturating_add(1);
-        let old = std::mem::replace(saved, SavedProgram { run: text.to_owned(), edition });
+        let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
         if is_mostly_rewritten(&old.run, text) && !self.draft_backups().contains(&old.run.as_str()) {
             let age = |key: &String| self.saved.programs.get(key).map(|backup| backup.edition);
             if let Some(oldest) = (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(&key, slot)).min_by_key(age) {
@@ -58,7 +58,7 @@ impl State {
     /// edit replaces most of the text.
     pub fn draft_backups(&self) -> Vec<&str> {
         let Some(key) = self.editor_draft_storage_key() else { return Vec::new() };
-        let mut backups: Vec<&SavedProgram> = (0..MAX_DRAFT_BACKUPS)
+        let mut backups: Vec<&SavedUserProgram> = (0..MAX_DRAFT_BACKUPS)
             .filter_map(|slot| self.saved.programs.get(&backup_key(&key, slot)))
             .collect();
         backups.sort_by_key(|backup| std::cmp::Reverse(backup.edition));
@@ -66,14 +66,14 @@ impl State {
     }
 
     /// The saved draft of the open lesson step or assignment.
-    pub fn saved_draft(&self) -> Option<&str> {
+    pub fn saved_program_draft(&self) -> Option<&str> {
         Some(&self.saved.programs.get(&self.editor_draft_storage_key()?)?.run)
     }
 
     /// The learner's saved program from the earlier lesson step that the current step builds on, if there is one.
     pub fn program_from_previous_step(&self) -> Option<&str> {
         let course = self.lesson.as_ref()?;
-        let (lesson, step) = course.current_step().continued_lesson_and_step_ids(course.lesson())?;
+        let (lesson, step) = course.current_step().step_supplying_starting_program(course.lesson())?;
         Some(&self.saved.programs.get(&format!("draft of {}", step_exercise_id(lesson, step)))?.run)
     }
 
@@ -83,7 +83,7 @@ impl State {
         if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_request) {
             return;
         }
-        let program = self.saved_draft().or_else(|| self.program_from_previous_step());
+        let program = self.saved_program_draft().or_else(|| self.program_from_previous_step());
         if let Some(code) = program.filter(|text| self.lab().read_code(text).is_ok()).map(ProgramSource::new)
         {
             self.playback.set_program(Some(code));
@@ -92,20 +92,23 @@ impl State {
 
     /// If the learner's program has completed the lesson step but the step has no draft, saves it as the draft so that the next
     /// step can build on it. Programs supplied by the lesson are not saved.
-    pub(super) fn save_passing_program(&mut self) {
+    pub(super) fn save_solution_as_draft(&mut self) {
         let Some(course) = self.lesson.as_ref().filter(|course| course.phase() == StepPhase::Done) else {
             return;
         };
         let Some(code) = self.playback.run().parameters.code().cloned() else { return };
         let is_provided = course.lesson().programs.iter().any(|(_, text)| text == code.text());
-        if !is_provided && self.saved_draft().is_none() && course.current_step().is_solved_by_program() {
-            self.save_draft(code.text());
+        if !is_provided
+            && self.saved_program_draft().is_none()
+            && course.current_step().is_programming_exercise()
+        {
+            self.save_program_draft(code.text());
         }
     }
 
     /// Returns the learner's saved draft if the nodes are running the starter program instead, as they do after a reload, a visit
     /// to another lesson or a restart of the step. Without a draft, returns the previous step's program if that does not compile.
-    pub fn draft_to_restore(&self) -> Option<&str> {
+    pub fn restorable_program_draft(&self) -> Option<&str> {
         let start = match (&self.assignment, &self.lesson) {
             (Some(open), _) => &open.definition().given.as_ref()?.run,
             (None, course) => course.as_ref()?.session().run_at_step_start()?,
@@ -113,7 +116,7 @@ impl State {
         let is_starter = start.parameters.code() == self.playback.run().parameters.code();
         let unfinished =
             || self.program_from_previous_step().filter(|text| self.lab().read_code(text).is_err());
-        self.saved_draft().or_else(unfinished).filter(|_| is_starter)
+        self.saved_program_draft().or_else(unfinished).filter(|_| is_starter)
     }
 
     /// Opens a program file in the editor and runs it.
@@ -135,7 +138,7 @@ impl State {
                 *catalog::labs().iter().find(takes_programs).ok_or("none of the labs can run a program")?,
             );
         }
-        self.save_draft(&text);
+        self.save_program_draft(&text);
         self.run_program(&text);
         (self.home, self.page) = (None, None);
         self.show_tab(SidePanelTab::CodeEditor);
@@ -155,7 +158,7 @@ mod tests {
 
     fn open(state: &mut State, step: &str) {
         state.apply_action(UiAction::Lesson(LessonAction::Begin(step.to_owned())));
-        state.finish_background_work();
+        state.run_frames_until_idle();
     }
 
     fn at(step: &str) -> State {
@@ -165,48 +168,48 @@ mod tests {
     }
 
     fn model(lesson: &str) -> Option<&'static str> {
-        lessons::find(lesson)?.text_of_named_program("model")
+        lessons::find(lesson)?.node_program_source("model")
     }
 
     #[test]
     fn a_stage_continues_from_the_learners_program_and_leaves_it_unchanged() {
         let mut state = at(ELECTION);
-        state.save_draft(MINE);
+        state.save_program_draft(MINE);
         open(&mut state, "lost-write");
         open(&mut state, "build-raft-log");
         state.apply_action(UiAction::Lesson(LessonAction::NextStep));
         state.apply_action(UiAction::Lesson(LessonAction::NextStep));
         assert_eq!(state.program_text(), Some(MINE));
         assert_eq!(
-            state.base_run_for_exercise().unwrap().parameters.code().map(ProgramSource::text),
+            state.base_run_for_violation_search().unwrap().parameters.code().map(ProgramSource::text),
             Some(MINE)
         );
 
         let longer = format!("{MINE} // stage 2");
-        state.save_draft(&longer);
+        state.save_program_draft(&longer);
         let mut saved = state.saved.clone();
         saved.lesson = Some((LOG.to_owned(), 0));
         let mut reloaded = State::restore_lesson_or_run(saved);
         assert_eq!(reloaded.program_text(), Some(longer.as_str()));
         open(&mut reloaded, ELECTION);
-        assert_eq!(reloaded.draft_to_restore(), Some(MINE));
+        assert_eq!(reloaded.restorable_program_draft(), Some(MINE));
     }
 
     #[test]
     fn a_later_stage_starts_from_the_model_solution_of_the_stage_before() {
         let mut state = at(ELECTION);
-        state.save_draft(MINE);
+        state.save_program_draft(MINE);
         open(&mut state, "build-raft-persistence~implement");
-        assert_eq!((state.program_text(), state.draft_to_restore()), (model("build-raft-log"), None));
+        assert_eq!((state.program_text(), state.restorable_program_draft()), (model("build-raft-log"), None));
     }
 
     #[test]
     fn a_program_that_does_not_compile_is_continued_in_the_editor() {
         let mut state = at(ELECTION);
-        state.save_draft("fn request(r) {");
+        state.save_program_draft("fn request(r) {");
         open(&mut state, LOG);
         assert_eq!(state.program_text(), model("build-raft-election"));
-        assert_eq!(state.draft_to_restore(), Some("fn request(r) {"));
+        assert_eq!(state.restorable_program_draft(), Some("fn request(r) {"));
     }
 
     #[test]
@@ -214,7 +217,7 @@ mod tests {
         let mut state = at(LOG);
         let program = format!("// mine\n{}", model("build-raft-store").unwrap());
         state.apply_action(UiAction::Edit(RunEdit::Code(program.clone())));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         state.playback.record_violation_free_runs(&state.playback.parameters().clone(), 100);
         state.check_lesson_goal();
         open(&mut state, "build-raft-persistence~implement");
@@ -225,10 +228,10 @@ mod tests {
     fn a_draft_that_one_edit_replaces_is_backed_up() {
         let mut state = at(ELECTION);
         let versions: Vec<String> = (0..=MAX_DRAFT_BACKUPS + 1).map(|n| n.to_string().repeat(200)).collect();
-        state.save_draft(&versions[0][..199]);
-        state.save_draft(&versions[0]);
+        state.save_program_draft(&versions[0][..199]);
+        state.save_program_draft(&versions[0]);
         assert_eq!(state.draft_backups(), [""; 0], "typing replaces nothing");
-        versions[1..].iter().for_each(|text| state.save_draft(text));
+        versions[1..].iter().for_each(|text| state.save_program_draft(text));
         assert_eq!(state.draft_backups(), [&versions[4], &versions[3], &versions[2], &versions[1]]);
     }
 

@@ -4,23 +4,23 @@ use yours::external;
 
 use super::State;
 
-const MISSING_PROGRAM_MESSAGE: &str =
+const MISSING_EXTERNAL_PROGRAM_MESSAGE: &str =
     "A search needs the program. Open the run with “potholes FILE --bin PROGRAM”";
 
 impl State {
     /// Returns true, and shows a toast, if the run uses an external program of which only recorded output is available. A search
     /// for violations needs the program itself.
-    pub(super) fn warn_if_program_missing(&mut self) -> bool {
+    pub(super) fn warn_if_external_program_missing(&mut self) -> bool {
         let is_missing = self.playback.run().parameters.code().is_some_and(external::is_program_missing);
         if is_missing {
-            self.toasts.show_message(MISSING_PROGRAM_MESSAGE);
+            self.toasts.show_message(MISSING_EXTERNAL_PROGRAM_MESSAGE);
         }
         is_missing
     }
 
     /// Like [`State::share_link`], but with a running program's output, so that the link opens without the program. Returns
     /// `None` if the output does not fit.
-    pub(super) fn self_contained_link(&self) -> Option<String> {
+    pub(super) fn link_with_recorded_program_output(&self) -> Option<String> {
         let (link, mut run) = (self.share_link(), self.playback.run().clone());
         // The first condition keeps the recorder out of the web app, which never has a running program.
         let is_running = |source: &&sim::ProgramSource| {
@@ -28,11 +28,11 @@ impl State {
         };
         let Some(source) = run.parameters.code().filter(is_running) else { return Some(link) };
         let recorded =
-            external::with_recording(source, &external::replay_incarnations(&run.kernel_setup()).ok()?)?;
+            external::with_recording(source, &external::replay_incarnations(&run.simulator_setup()).ok()?)?;
         run.parameters.set_code(Some(recorded));
         let params = link.find('&').map_or("", |start| &link[start..]);
         let (shown, digest) = (self.playback.shown_moment(), self.playback.trace_digest());
-        run.fits_size_limit(0).then(|| run.to_link(shown, Some(digest)) + params)
+        run.has_room_for_command(0).then(|| run.to_link(shown, Some(digest)) + params)
     }
 }
 
@@ -66,13 +66,14 @@ mod tests {
         run.end = Time::millis(2_000);
         let mut sender =
             State::from_link(&run.to_link(RunPosition::end_of(run.end), None), u64::MAX).unwrap();
-        assert!(!sender.warn_if_program_missing());
-        let (link, digest) = (sender.self_contained_link().unwrap(), sender.playback.trace_digest());
+        assert!(!sender.warn_if_external_program_missing());
+        let (link, digest) =
+            (sender.link_with_recorded_program_output().unwrap(), sender.playback.trace_digest());
         drop((sender, run));
 
         let mut receiver = State::from_link(&link, u64::MAX).unwrap();
         assert_eq!((receiver.playback.trace_digest(), receiver.playback.stop_reason()), (digest, None));
-        assert!(receiver.warn_if_program_missing());
+        assert!(receiver.warn_if_external_program_missing());
 
         let branch = receiver.playback.run().with_seed(2);
         let mut branch =

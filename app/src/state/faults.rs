@@ -18,7 +18,7 @@ pub const DEFAULT_CLOCK_JUMP: Span = Span::millis(200);
 pub const DEFAULT_CLOCK_DRIFT_PPB: i64 = 200_000;
 
 /// The message shown when the user presses the shortcut for a fault with nothing selected.
-pub const NO_SELECTION_MESSAGE: &str = "Select a node first by clicking it or pressing its number";
+pub const FAULT_NEEDS_SELECTION_MESSAGE: &str = "Select a node first by clicking it or pressing its number";
 
 /// The selector that names this actor in a command.
 pub fn actor_selector(actor: ActorId) -> ActorSelector {
@@ -43,7 +43,7 @@ pub fn commands_for_fault_key(
     }
     let actors = selection.actors();
     if actors.is_empty() {
-        return Err(NO_SELECTION_MESSAGE.to_owned());
+        return Err(FAULT_NEEDS_SELECTION_MESSAGE.to_owned());
     }
     if key == Key::PartitionNodes {
         return Ok(vec![toggle_partition_command(actors, view)]);
@@ -175,7 +175,7 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
 
 /// Returns the items of an actor's menu of miscellaneous faults, such as special crashes, timers, timed pauses, held messages and
 /// Byzantine behaviour. Clock and disk faults have their own menus.
-pub fn misc_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
+pub fn advanced_actor_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut choices = Vec::new();
     let me = || actor_selector(actor);
     if actor.is_node() {

@@ -5,13 +5,13 @@
 use run::Run;
 use run::figure::{FigurePlan, FigurePlanError, SimulatedCurve, suggested_sweep_values};
 use sim::Lab;
-use sim::figure::{Figure, FigureMethod, Statistic};
+use sim::figure::{Figure, FigureReproductionMethod, Statistic};
 
 use crate::action::{self, CustomFigureForm, FigureChoice};
 use crate::background;
 
 /// The numbers of runs that the custom figure's form offers.
-pub const SELECTABLE_RUN_COUNTS: [u64; 4] = [20, 100, 500, 2_000];
+pub const CUSTOM_FIGURE_RUN_COUNT_OPTIONS: [u64; 4] = [20, 100, 500, 2_000];
 /// The statistics plotted when a setting is varied: the median and the 99th percentile.
 pub const PLOTTED_STATISTICS: [Statistic; 2] = [Statistic::Percentile(5_000), Statistic::Percentile(9_900)];
 /// The approximate number of events that the web app simulates per frame to compute a figure.
@@ -81,7 +81,7 @@ impl FiguresPageState {
             Some(form) if measures.iter().any(|measure| measure.id == form.measure) => form.clone(),
             _ => CustomFigureForm {
                 measure: first(),
-                runs: SELECTABLE_RUN_COUNTS[1],
+                runs: CUSTOM_FIGURE_RUN_COUNT_OPTIONS[1],
                 along: None,
                 values: String::new(),
                 shares: false,
@@ -133,12 +133,13 @@ impl FiguresPageState {
 /// The numbers of runs offered for a published figure: up to two quick approximations, then the number that its lab specifies.
 pub fn run_count_options(figure: &Figure) -> Vec<u64> {
     match figure.ours {
-        FigureMethod::Distribution { seeds, .. } | FigureMethod::Along { seeds, .. } => {
+        FigureReproductionMethod::Distribution { seeds, .. }
+        | FigureReproductionMethod::Along { seeds, .. } => {
             let mut offered: Vec<u64> = [30, 200].into_iter().filter(|runs| *runs < seeds).collect();
             offered.push(seeds);
             offered
         }
-        FigureMethod::Computed { .. } => Vec::new(),
+        FigureReproductionMethod::Computed { .. } => Vec::new(),
     }
 }
 
@@ -177,7 +178,7 @@ impl FiguresPageState {
         match action {
             action::FiguresAction::Show(choice) => self.selected_figure = choice,
             action::FiguresAction::Fill(form) => self.set_custom_figure_form(form, run),
-            action::FiguresAction::Compute(runs) => return self.start_computing(runs, run),
+            action::FiguresAction::Compute(runs) => return self.start_computing_selected_figure(runs, run),
             action::FiguresAction::CancelComputation => self.cancel_selected_computation(run.lab()),
         }
         Ok(())
@@ -199,7 +200,11 @@ impl FiguresPageState {
 
     /// Starts computing the selected figure. `runs` overrides a published figure's number of runs per curve or point, and `run`
     /// is the open run.
-    fn start_computing(&mut self, runs: Option<u64>, run: &Run) -> Result<(), FigurePlanError> {
+    fn start_computing_selected_figure(
+        &mut self,
+        runs: Option<u64>,
+        run: &Run,
+    ) -> Result<(), FigurePlanError> {
         let lab_id = run.lab();
         let figure_choice = self.displayed_figure(lab_id);
         let (plan, form, run) = match figure_choice {

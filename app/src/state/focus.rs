@@ -7,18 +7,18 @@ use super::State;
 use crate::action::TimelineAutoFitTarget;
 
 /// How far back from the event of interest, in nanoseconds, the timeline looks for commands that may have caused it.
-const COMMAND_LOOKBACK_NS: u64 = 8_000_000_000;
+const AUTO_FIT_COMMAND_LOOKBACK_NS: u64 = 8_000_000_000;
 /// When an event violates an invariant or a guarantee, the timeline keeps at most this many recipients of that event's messages
 /// in view.
-const MAX_RECIPIENTS_KEPT_IN_VIEW: usize = 2;
+const MAX_AUTO_FIT_MESSAGE_RECIPIENTS: usize = 2;
 /// The shortest time range, in nanoseconds, that the timeline zooms to automatically. A shorter one would show little more than
 /// an instant.
 const MIN_AUTO_FIT_RANGE_NS: u64 = 5_000_000;
 
-/// Returns a time range that ends at `to`. It starts at the earliest command within [`COMMAND_LOOKBACK_NS`] of `to` or, if
+/// Returns a time range that ends at `to`. It starts at the earliest command within [`AUTO_FIT_COMMAND_LOOKBACK_NS`] of `to` or, if
 /// there is none, at the last command before that.
-fn range_since_recent_commands(playback: &Playback, to: Time) -> (Time, Time) {
-    let recent = Time(to.0.saturating_sub(COMMAND_LOOKBACK_NS));
+fn auto_fit_range_ending_at(playback: &Playback, to: Time) -> (Time, Time) {
+    let recent = Time(to.0.saturating_sub(AUTO_FIT_COMMAND_LOOKBACK_NS));
     let given = playback.run().commands.iter().filter(|timed| !timed.disabled).map(|timed| timed.at.at);
     // Commands at the very start set the scene.
     let given = given.filter(|at| *at > Time::ZERO && at.0.saturating_add(MIN_AUTO_FIT_RANGE_NS) < to.0);
@@ -34,7 +34,7 @@ pub(super) fn auto_fit_target_for_violation(
     event: Option<EventId>,
     proof: &[OperationId],
 ) -> TimelineAutoFitTarget {
-    let (mut from, to) = range_since_recent_commands(playback, at);
+    let (mut from, to) = auto_fit_range_ending_at(playback, at);
     let mut actors: Vec<ActorId> =
         event.and_then(|event| playback.trace().event(event)?.actor).into_iter().collect();
     for operation in proof.iter().rev().filter_map(|id| playback.timeline().operations.get(id.0 as usize)) {
@@ -45,7 +45,7 @@ pub(super) fn auto_fit_target_for_violation(
     let arrows = &playback.timeline().arrows;
     let sent = arrows.range(arrows.partition_point(|arrow| Some(arrow.sent_by) < event)..);
     actors.extend(
-        sent.take(MAX_RECIPIENTS_KEPT_IN_VIEW)
+        sent.take(MAX_AUTO_FIT_MESSAGE_RECIPIENTS)
             .take_while(|arrow| Some(arrow.sent_by) == event)
             .map(|arrow| arrow.to),
     );
@@ -76,11 +76,13 @@ impl State {
             } else {
                 playback.latest_simulated_moment()
             };
-            focus.range = Some(range_since_recent_commands(playback, end.at));
-        } else if let Some(opened_at) =
-            self.linkable_view.run_time_when_link_opened.filter(|_| playback.next_undo_label().is_none())
+            focus.range = Some(auto_fit_range_ending_at(playback, end.at));
+        } else if let Some(opened_at) = self
+            .linkable_view_state
+            .run_time_when_link_opened
+            .filter(|_| playback.next_undo_label().is_none())
         {
-            focus.range = focus.range.or(Some(range_since_recent_commands(playback, opened_at)));
+            focus.range = focus.range.or(Some(auto_fit_range_ending_at(playback, opened_at)));
         }
         // The range does not jump while the run plays, or in front of an audience.
         let is_steady = !self.pace.is_playing() && !self.has_lecture_stops();

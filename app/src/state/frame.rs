@@ -38,30 +38,30 @@ impl State {
         if let Some(course) = &mut self.lesson {
             course.add_learner_idle_seconds(frame_seconds.within(0.0, 3_600.0));
         }
-        self.crash_link_refresher.refresh_link_if_due(frame_seconds, &self.playback);
+        self.recovery_link_refresh_timer.refresh_link_if_due(frame_seconds, &self.playback);
         self.shown_alerts.warn_of_version_mismatch(&self.playback, &mut self.toasts);
         self.shown_alerts.warn_of_stopped_program(&self.playback, &mut self.toasts);
         self.open_tab_named_in_link();
-        let working = self.advance_background_work(frame_seconds);
+        let working = self.poll_background_work(frame_seconds);
         self.pace.is_playing() || self.working.is_some() || working
     }
 
     /// Gives each incremental task its share of the frame. Returns whether any needs another frame immediately.
-    fn advance_background_work(&mut self, frame_seconds: f64) -> bool {
-        let mut busy = self.advance_grading();
-        busy |= self.advance_comparison();
-        busy |= self.advance_run_summary();
+    fn poll_background_work(&mut self, frame_seconds: f64) -> bool {
+        let mut busy = self.poll_assignment_grading();
+        busy |= self.poll_side_by_side_comparison();
+        busy |= self.continue_summarizing_run();
         if let Some(history) = &mut self.history {
             busy |= history.advance_frame(frame_seconds, self.pace.factor);
         } else if self.page == Some(AppPage::ConsistencyModels) && self.working.is_none() {
-            busy |= self.models.advance_check(&self.playback);
+            busy |= self.models.poll_consistency_check(&self.playback);
         }
-        self.start_lesson_search();
+        self.start_lesson_violation_search();
         self.poll_search();
         // The web app has no background threads, so its search needs frames to make progress.
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
-        busy |= self.advance_alternative_runs();
+        busy |= self.poll_alternative_runs();
         let shows_figures = self.page == Some(AppPage::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
@@ -100,7 +100,7 @@ impl State {
         match &mut self.lesson {
             Some(course) => {
                 let signal = if waits {
-                    course.play_until_significant_message(&mut self.playback, to, &mut self.saved)
+                    course.play_until_non_routine_message(&mut self.playback, to, &mut self.saved)
                 } else {
                     course.play_until(&mut self.playback, to, &mut self.saved)
                 };

@@ -99,7 +99,7 @@ pub struct GalleryEntry {
     pub(super) topics: &'static str,
     /// A few words for what goes wrong, from the file's `result:` line. Used when the failure shows in a metric instead of
     /// violating a guarantee.
-    metric_symptom_label: &'static str,
+    measured_symptom_description: &'static str,
     /// The run that reproduces the failure, in the text format that `Run::parse` reads.
     run_text: &'static str,
 }
@@ -141,7 +141,8 @@ impl GalleryEntry {
             _ => return None,
         };
         let line = |key| lines.clone().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
-        let (also, topics, metric_symptom_label) = (line("also: "), line("topics: "), line("result: "));
+        let (also, topics, measured_symptom_description) =
+            (line("also: "), line("topics: "), line("result: "));
         Some(GalleryEntry {
             title,
             told,
@@ -149,7 +150,7 @@ impl GalleryEntry {
             outcome,
             also,
             topics,
-            metric_symptom_label,
+            measured_symptom_description,
             run_text: &text[offset..],
         })
     }
@@ -166,7 +167,7 @@ impl GalleryEntry {
     pub fn symptom_label(&self) -> Cow<'static, str> {
         match (self.outcome, catalog::lab(self.lab_id())) {
             (FailureSymptom::Breaks(id), Some(lab)) => guarantees::describe_guarantee(lab, id).violation_name,
-            _ => Cow::Borrowed(self.metric_symptom_label),
+            _ => Cow::Borrowed(self.measured_symptom_description),
         }
     }
 
@@ -237,7 +238,7 @@ mod tests {
         let [name, sign, bound] = words[..] else { panic!("{measure}: write MEASURE > NUMBER") };
         let at = run.lab().measures().iter().position(|known| known.id == name).unwrap();
         let mut execution = RunExecution::new(run);
-        while !execution.advance_and_check_ended(1_000_000) {}
+        while !execution.poll_run_ended(1_000_000) {}
         let (value, bound) = (execution.measure_values()[at], bound.parse::<f64>().unwrap());
         match sign {
             ">" => value > bound,
@@ -312,7 +313,7 @@ mod tests {
     fn committing_an_old_entry_by_counting_replicas_is_reported() {
         let failure = all_gallery_failures().find(|failure| failure.title.contains("Figure 8")).unwrap();
         let mut execution = RunExecution::new(&failure.parse_run().unwrap());
-        while !execution.advance_and_check_ended(1_000_000) {}
+        while !execution.poll_run_ended(1_000_000) {}
         let counted = "n1 commits entry 2 of term 1 in term 3 just by counting replicas";
         let mut facts = execution.trace().facts.iter();
         assert!(facts.any(|fact| fact.matters && fact.sentence.to_string().starts_with(counted)));

@@ -81,7 +81,7 @@ impl VerdictHeadline {
             (
                 !matches!(broken.guarantee_offer_status, GuaranteeOfferStatus::Offered),
                 !is_lost_write_guarantee(playback.lab(), broken.property_id),
-                !violates_main_history_guarantee(playback, broken),
+                !violates_primary_consistency_guarantee(playback, broken),
             )
         };
         let first = broken
@@ -93,7 +93,7 @@ impl VerdictHeadline {
         }
         if let Some(unserved) = playback.current_outage() {
             // Labs whose history is checked store data, so the blocked requests are reads and writes.
-            let words = match (playback.has_history_verdict(), unserved.only_writes) {
+            let words = match (playback.is_checker_verdict_overall_result(), unserved.only_writes) {
                 (true, true) => WRITES_BLOCKED_TEXT,
                 (true, false) => "Reads and writes are blocked",
                 (false, _) => "Requests get no response",
@@ -104,7 +104,7 @@ impl VerdictHeadline {
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
         // The weakest violated isolation level is the most informative, and labs list the strictest first.
-        let history = broken.iter().find(|broken| violates_main_history_guarantee(playback, broken));
+        let history = broken.iter().find(|broken| violates_primary_consistency_guarantee(playback, broken));
         let unpromised = history
             .or(broken.iter().find(|broken| is_lost_write_guarantee(playback.lab(), broken.property_id)));
         let unpromised = unpromised.or(broken.iter().rfind(|broken| is_isolation_level(broken.property_id)));
@@ -149,14 +149,14 @@ impl ViolatedProperty {
     /// Builds the headline for this violation. `all_violations` holds every current violation, including this one, and is used to
     /// report a stale read as a lost write if the missed value was lost.
     fn to_headline(&self, playback: &Playback, all_violations: &[ViolatedProperty]) -> VerdictHeadline {
-        let about = if violates_main_history_guarantee(playback, self) {
+        let about = if violates_primary_consistency_guarantee(playback, self) {
             HeadlineSubject::HistoryCheck
         } else {
             self.subject
         };
         let (verdict, qualifier) = match self.guarantee_offer_status {
             // A guarantee that only applies later is reported like any other.
-            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedAfterHealing => {
+            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
                 (Verdict::Violated, "")
             }
             GuaranteeOfferStatus::Outside(_) => (Verdict::NotGuaranteed, " (outside the fault model)"),
@@ -171,7 +171,7 @@ impl ViolatedProperty {
         };
         let lost = self
             .lost_acknowledged_value(playback)
-            .or_else(|| missed.and_then(short_written_value).filter(is_lost));
+            .or_else(|| missed.and_then(written_value_for_headline).filter(is_lost));
         let (short, value) = match (lost, missed) {
             (Some(value), _) => ("Lost write".to_owned(), format!(": “{value}”")),
             (None, Some(_)) => ("Stale read".to_owned(), String::new()),
@@ -221,14 +221,14 @@ impl ViolatedProperty {
             let promise =
                 playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id)?;
             let write = promise.broken.as_ref()?.operations.first()?;
-            short_written_value(operations.iter().find(|operation| operation.id == *write)?)
+            written_value_for_headline(operations.iter().find(|operation| operation.id == *write)?)
         };
         // An invariant has only its sentence, which gives the written value in parentheses.
         let of_invariant = || {
             let sentence = self.describe_violation(playback);
             let acknowledged =
                 operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok);
-            let mut words = acknowledged.filter_map(short_written_value);
+            let mut words = acknowledged.filter_map(written_value_for_headline);
             words.find(|word| sentence.contains(&format!("({word})")))
         };
         of_guarantee().or_else(of_invariant)
@@ -242,7 +242,7 @@ pub(super) fn written_value(operation: &OperationRecord) -> Option<&Value> {
 }
 
 /// The value that an operation writes, if it is short enough for a headline.
-fn short_written_value(operation: &OperationRecord) -> Option<String> {
+fn written_value_for_headline(operation: &OperationRecord) -> Option<String> {
     const MAX_VALUE_CHARS: usize = 16;
     let word = written_value(operation)?.to_string().trim_start().to_owned();
     (!word.is_empty() && word.chars().count() <= MAX_VALUE_CHARS).then_some(word)
@@ -265,7 +265,7 @@ impl State {
     pub fn prefix_actor_ids_with_roles(&self, sentence: &str) -> String {
         let has_cast = !self.is_beginner_mode() && self.history.is_none();
         if has_cast {
-            self.playback.actor_roles().prefix_ids_with_kinds(sentence)
+            self.playback.actor_roles().label_ids_with_actor_kinds(sentence)
         } else {
             sentence.to_owned()
         }
@@ -281,11 +281,11 @@ impl State {
 
 /// The headline for a run without violations.
 fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
-    let judges = playback.has_history_verdict();
-    if judges && matches!(playback.main_verdict(), LiveVerdict::NotDecided { .. }) {
+    let judges = playback.is_checker_verdict_overall_result();
+    if judges && matches!(playback.first_checked_guarantee_verdict(), LiveVerdict::NotDecided { .. }) {
         return VerdictHeadline::new(Verdict::Undecided, "No verdict yet", "", HeadlineSubject::HistoryCheck);
     }
-    let (main, promised) = playback.main_guarantee_and_whether_claimed();
+    let (main, promised) = playback.first_checked_guarantee_claim_status();
     let of_history = judges && promised;
     let about = if of_history { HeadlineSubject::HistoryCheck } else { HeadlineSubject::NoViolation };
     let holds = if of_history { guarantee_holds_text(main) } else { GUARANTEES_HOLD_TEXT.to_owned() };
@@ -362,9 +362,9 @@ pub fn violated_invariants_excluding_guarantees(
         .collect()
 }
 
-fn violates_main_history_guarantee(playback: &Playback, violation: &ViolatedProperty) -> bool {
-    playback.has_history_verdict()
-        && violation.property_id == playback.main_guarantee_and_whether_claimed().0.name()
+fn violates_primary_consistency_guarantee(playback: &Playback, violation: &ViolatedProperty) -> bool {
+    playback.is_checker_verdict_overall_result()
+        && violation.property_id == playback.first_checked_guarantee_claim_status().0.name()
 }
 
 /// Whether this is the ID of a transaction isolation level.

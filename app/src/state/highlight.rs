@@ -5,7 +5,7 @@
 use run::Playback;
 use run::causal_cone::CausalCone;
 use sim::names::NameKind;
-use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineState};
+use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineActorState};
 use sim::view::{ActorView, ClusterView, StatePanelBody};
 use sim::{ActorId, EventId, RunPosition};
 
@@ -16,7 +16,7 @@ use crate::text_format::capitalize_first;
 
 /// How many of the trace's most recent facts (events with a description) are searched for one that an actor can know about, when
 /// narrating its point of view.
-const MAX_RECENT_FACTS_SEARCHED: usize = 4_000;
+const MAX_EVENTS_SEARCHED_FOR_NARRATION: usize = 4_000;
 
 /// What the canvas and the timeline highlight: nothing, an event's causes and effects, or what one actor can know.
 #[derive(Default)]
@@ -33,7 +33,7 @@ pub(super) enum HighlightMode {
 
 /// The causes and effects (the causal cone) of a range of events, cached because they are expensive to compute.
 pub(super) struct CachedCausalCone {
-    explained_event_range: (EventId, EventId),
+    highlighted_event_range: (EventId, EventId),
     /// The value of `Playback::trace_version` for which the cone is valid.
     trace_version: u64,
     cone: CausalCone,
@@ -42,7 +42,7 @@ pub(super) struct CachedCausalCone {
 /// One actor's point of view: the events that it can know about (its causal past), and the cluster state that it would infer from
 /// them.
 pub(super) struct ActorCausalView {
-    last_event: EventId,
+    actor_latest_event: EventId,
     /// The value of `Playback::trace_version` for which the cone is valid.
     trace_version: u64,
     causal_cone: CausalCone,
@@ -69,16 +69,17 @@ impl HighlightMode {
             (HighlightMode::PointOfView { actor, cached_knowledge }, _) => {
                 *cached_knowledge = ActorCausalView::compute(playback, *actor, cached_knowledge.take())
             }
-            (HighlightMode::CausesAndEffects(causes), Some(explained_event_range))
-                if (causes.explained_event_range, causes.trace_version)
-                    == (explained_event_range, trace_version) =>
+            (HighlightMode::CausesAndEffects(causes), Some(highlighted_event_range))
+                if (causes.highlighted_event_range, causes.trace_version)
+                    == (highlighted_event_range, trace_version) =>
             {
                 causes.cone.extend_causal_future(trace);
             }
-            (_, Some(explained_event_range)) => {
-                let cone = CausalCone::of_message(trace, explained_event_range.0, explained_event_range.1);
+            (_, Some(highlighted_event_range)) => {
+                let cone =
+                    CausalCone::of_message(trace, highlighted_event_range.0, highlighted_event_range.1);
                 *self = HighlightMode::CausesAndEffects(Box::new(CachedCausalCone {
-                    explained_event_range,
+                    highlighted_event_range,
                     trace_version,
                     cone,
                 }));
@@ -98,9 +99,10 @@ impl HighlightMode {
     pub fn narration_line(&self, playback: &Playback) -> Option<String> {
         let (actor, knowledge) = self.point_of_view()?;
         let trace = playback.trace();
-        let facts = trace.facts.range(..trace.facts.first_index_at_or_after(playback.shown_event_count()));
+        let facts =
+            trace.facts.range(..trace.facts.first_fact_index_from_event(playback.shown_event_count()));
         let lens = CausalFilter::Knowledge { of: actor, cone: &knowledge.causal_cone };
-        let mut recent = facts.rev().take(MAX_RECENT_FACTS_SEARCHED).filter(|fact| fact.matters);
+        let mut recent = facts.rev().take(MAX_EVENTS_SEARCHED_FOR_NARRATION).filter(|fact| fact.matters);
         let fact = recent.find(|fact| lens.event_visibility(fact.event) == CausalVisibility::Normal);
         Some(fact.map_or_else(String::new, |fact| format!("{}: {}", fact.at, fact.sentence)))
     }
@@ -111,18 +113,18 @@ impl ActorCausalView {
     /// actor does not exist or has had no event yet.
     fn compute(playback: &Playback, actor: ActorId, cached: Option<Box<Self>>) -> Option<Box<Self>> {
         playback.view().actor(actor)?;
-        let last_event = latest_shown_event_of_actor(playback, actor)?;
+        let actor_latest_event = latest_shown_event_of_actor(playback, actor)?;
         let (trace_version, view_computed_at) = (playback.trace_version(), playback.shown_moment());
-        let causal_cone = match cached
-            .filter(|cached| (cached.last_event, cached.trace_version) == (last_event, trace_version))
-        {
+        let causal_cone = match cached.filter(|cached| {
+            (cached.actor_latest_event, cached.trace_version) == (actor_latest_event, trace_version)
+        }) {
             Some(cached) if cached.view_computed_at == view_computed_at => return Some(cached),
             Some(cached) => cached.causal_cone,
-            None => CausalCone::with_causal_past_only(playback.trace(), last_event),
+            None => CausalCone::with_causal_past_only(playback.trace(), actor_latest_event),
         };
         let cluster_view_known_to_actor = cluster_view_known_to(playback, actor, &causal_cone);
         Some(Box::new(Self {
-            last_event,
+            actor_latest_event,
             trace_version,
             causal_cone,
             view_computed_at,
@@ -145,7 +147,7 @@ fn cluster_view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCo
     let mut view = playback.view().clone();
     let story = playback.timeline();
     for actor in view.actors.iter_mut().filter(|actor| actor.id != observer) {
-        *actor = actor_view_assumed_by_observer(playback, actor.id, observer, cone);
+        *actor = last_known_actor_view(playback, actor.id, observer, cone);
     }
     view.flights.retain(|flight| {
         story
@@ -168,7 +170,7 @@ fn cluster_view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCo
 }
 
 /// What `observer` must assume about `actor`: that it still has the role that it had when `observer` last heard of it.
-fn actor_view_assumed_by_observer(
+fn last_known_actor_view(
     playback: &Playback,
     actor: ActorId,
     observer: ActorId,
@@ -180,7 +182,7 @@ fn actor_view_assumed_by_observer(
         return guess;
     };
     let band = playback.timeline().state_period_at(actor, heard);
-    if let Some(TimelineState::Role(role)) = band.map(|band| band.state) {
+    if let Some(TimelineActorState::Role(role)) = band.map(|band| band.state) {
         guess.role = Some(role);
         let version = playback.lab().about().version;
         if role.rank != RoleCategory::Client {

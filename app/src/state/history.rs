@@ -6,7 +6,7 @@
 mod convert;
 mod messages;
 
-use check::isolation::lattice::ModelHistoryKind;
+use check::isolation::lattice::OperationGranularity;
 use check::names::Guarantee;
 use check::read::{HistoryContents, HistoryReadOptions, read_history_from_bytes};
 use sim::{OperationId, RunPosition, Time, TimelineData};
@@ -34,12 +34,12 @@ pub struct ImportedHistorySession {
     /// Maps an operation's index in the imported history to its index in the timeline, which sorts operations by start time.
     timeline_index_by_history_index: Vec<u32>,
     consistency_check: Result<IncrementalHistoryCheck, String>,
-    current_moment: RunPosition,
+    playhead_position: RunPosition,
     selection: Selection,
     selected_guarantee: Option<Guarantee>,
     is_playing: bool,
     format_name: &'static str,
-    history_kind: ModelHistoryKind,
+    history_kind: OperationGranularity,
 }
 
 impl ImportedHistorySession {
@@ -64,13 +64,13 @@ impl ImportedHistorySession {
             ));
         }
         let history_kind = match imported.subject {
-            HistoryContents::Objects(_) => ModelHistoryKind::SingleObjectOperations,
-            HistoryContents::Transactions(_) => ModelHistoryKind::Transactions,
+            HistoryContents::Objects(_) => OperationGranularity::SingleObjectOperations,
+            HistoryContents::Transactions(_) => OperationGranularity::Transactions,
         };
         let ConvertedHistory { timeline_data, has_timestamps, timeline_index_by_history_index } =
             convert_to_timeline_data(&imported);
         let format_name = imported.format.name();
-        let current_moment = RunPosition::end_of(timeline_data.end);
+        let playhead_position = RunPosition::end_of(timeline_data.end);
         let consistency_check = IncrementalHistoryCheck::new(imported);
         let (selection, selected_guarantee, is_playing) = (Selection::None, None, false);
         let file_name = file_name.to_owned();
@@ -80,7 +80,7 @@ impl ImportedHistorySession {
             has_timestamps,
             timeline_index_by_history_index,
             consistency_check,
-            current_moment,
+            playhead_position,
             selection,
             selected_guarantee,
             is_playing,
@@ -108,8 +108,8 @@ impl ImportedHistorySession {
         self.has_timestamps
     }
 
-    pub fn current_moment(&self) -> RunPosition {
-        self.current_moment
+    pub fn playhead_position(&self) -> RunPosition {
+        self.playhead_position
     }
 
     pub fn selection(&self) -> &Selection {
@@ -122,7 +122,7 @@ impl ImportedHistorySession {
     }
 
     /// The reason why the history cannot be checked, if there is one.
-    pub fn check_error(&self) -> Option<&str> {
+    pub fn uncheckable_reason(&self) -> Option<&str> {
         self.consistency_check.as_ref().err().map(String::as_str)
     }
 
@@ -134,7 +134,7 @@ impl ImportedHistorySession {
     }
 
     /// Whether the history consists of single operations or of transactions.
-    pub fn history_kind(&self) -> ModelHistoryKind {
+    pub fn history_kind(&self) -> OperationGranularity {
         self.history_kind
     }
 
@@ -150,7 +150,7 @@ impl ImportedHistorySession {
     }
 
     /// Whether the history is expected to satisfy this guarantee. If the file lists no guarantees, all are expected.
-    pub fn is_guarantee_expected(&self, guarantee: Guarantee) -> bool {
+    pub fn is_expected_to_satisfy(&self, guarantee: Guarantee) -> bool {
         self.consistency_check().is_none_or(|judged| judged.imported_history().is_expected_to_hold(guarantee))
     }
 
@@ -161,7 +161,7 @@ impl ImportedHistorySession {
                 .consistency_check()?
                 .guarantee_results()
                 .iter()
-                .filter(|claim| self.is_guarantee_expected(claim.guarantee));
+                .filter(|claim| self.is_expected_to_satisfy(claim.guarantee));
             claims.find(|claim| claim.holds == Some(false)).map(|claim| claim.guarantee)
         };
         self.selected_guarantee.or_else(broken)
@@ -188,7 +188,7 @@ impl ImportedHistorySession {
 
     fn seek(&mut self, moment: RunPosition) {
         self.is_playing = false;
-        self.current_moment = moment.min(RunPosition::end_of(self.timeline_data.end));
+        self.playhead_position = moment.min(RunPosition::end_of(self.timeline_data.end));
     }
 
     /// Advances playback by `seconds` of real time, scaled by `speed_factor`, and does one frame's share of the consistency
@@ -204,14 +204,14 @@ impl ImportedHistorySession {
     fn advance_playhead_by_seconds(&mut self, seconds: f64, speed_factor: f32) {
         let span = self.timeline_data.end.0 as f64;
         let step = span / WHOLE_HISTORY_PLAYBACK_SECONDS * seconds * f64::from(speed_factor);
-        let to = Time(self.current_moment.at.0.saturating_add(step as u64)).min(self.timeline_data.end);
-        self.current_moment = RunPosition::end_of(to);
+        let to = Time(self.playhead_position.at.0.saturating_add(step as u64)).min(self.timeline_data.end);
+        self.playhead_position = RunPosition::end_of(to);
         self.is_playing = to < self.timeline_data.end;
     }
 
     /// The next time at which an operation starts or ends or a fault occurs. With `backwards`, the previous such time.
     fn adjacent_event_time(&self, backwards: bool) -> Option<Time> {
-        let now = self.current_moment.at;
+        let now = self.playhead_position.at;
         let operations = self.timeline_data.operations.iter();
         let times = operations
             .flat_map(|operation| [Some(operation.invoked), operation.completed])
@@ -225,8 +225,8 @@ impl ImportedHistorySession {
         match command {
             Key::PlayOrPause if self.is_playing => self.is_playing = false,
             Key::PlayOrPause | Key::Play => {
-                if self.current_moment.at >= self.timeline_data.end {
-                    self.current_moment = RunPosition::START;
+                if self.playhead_position.at >= self.timeline_data.end {
+                    self.playhead_position = RunPosition::START;
                 }
                 self.is_playing = true;
             }
@@ -383,14 +383,17 @@ mod tests {
         state.open_file("stale.edn", STALE.as_bytes());
         state.apply_action(UiAction::Window(Key::GoToStart));
         state.apply_action(UiAction::Window(Key::StepForward));
-        assert_eq!(state.history.as_ref().unwrap().current_moment(), RunPosition::end_of(Time::millis(200)));
+        assert_eq!(
+            state.history.as_ref().unwrap().playhead_position(),
+            RunPosition::end_of(Time::millis(200))
+        );
         state.apply_action(UiAction::Window(Key::Play));
         let mut frames = 0;
         while state.tick(0.1) {
             frames += 1;
             assert!(frames < 1_000);
         }
-        assert_eq!(state.history.as_ref().unwrap().current_moment().at, Time::millis(700));
+        assert_eq!(state.history.as_ref().unwrap().playhead_position().at, Time::millis(700));
         assert!(state.playback.shown_moment() == RunPosition::START, "the run below stands still");
         state.apply_action(UiAction::History(action::ImportedHistoryAction::Close));
         assert!(state.history.is_none());
@@ -422,7 +425,7 @@ mod tests {
             {:type :ok, :f :txn, :process 1, :value [[:r 1 [1]] [:append 1 2]], :index 3, :time 30}";
         state.open_file("append.edn", text.as_bytes());
         let history = state.history.as_ref().expect("it reads");
-        assert_eq!(history.history_kind(), ModelHistoryKind::Transactions);
+        assert_eq!(history.history_kind(), OperationGranularity::Transactions);
         assert_eq!(history.timeline_data().operations.len(), 2);
     }
 }

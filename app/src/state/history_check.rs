@@ -14,7 +14,7 @@ const MAX_CHECKER_STEPS: u64 = 1_200_000_000;
 pub struct IncrementalHistoryCheck {
     checker: HistoryCheck,
     is_done: bool,
-    steps_left: u64,
+    remaining_step_budget: u64,
     progress_fraction: f32,
     guarantee_results: Vec<GuaranteeResult>,
     model_status_map: ModelStatusMap,
@@ -34,7 +34,7 @@ impl IncrementalHistoryCheck {
         Ok(Self {
             checker,
             is_done: false,
-            steps_left: MAX_CHECKER_STEPS,
+            remaining_step_budget: MAX_CHECKER_STEPS,
             progress_fraction: 0.0,
             guarantee_results,
             model_status_map,
@@ -47,8 +47,8 @@ impl IncrementalHistoryCheck {
             return false;
         }
         self.is_done = self.checker.advance(CHECKER_STEPS_PER_FRAME);
-        self.steps_left = self.steps_left.saturating_sub(CHECKER_STEPS_PER_FRAME);
-        self.is_done |= self.steps_left == 0;
+        self.remaining_step_budget = self.remaining_step_budget.saturating_sub(CHECKER_STEPS_PER_FRAME);
+        self.is_done |= self.remaining_step_budget == 0;
         let share = self.checker.progress_fraction();
         if self.is_done || share != self.progress_fraction {
             self.progress_fraction = share;

@@ -105,7 +105,7 @@ fn next_unfinished_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'
 }
 
 /// The labs, grouped by the problem that they show.
-pub fn labs_by_problem() -> Vec<(&'static str, Vec<&'static dyn Lab>)> {
+pub fn labs_by_problem_topic() -> Vec<(&'static str, Vec<&'static dyn Lab>)> {
     let named = |id: &str| LAB_IDS_BY_PROBLEM_TOPIC.iter().any(|(_, labs)| labs.contains(&id));
     let mut troubles: Vec<_> = LAB_IDS_BY_PROBLEM_TOPIC
         .iter()
@@ -183,7 +183,7 @@ impl State {
     }
 
     /// Leaves the home page if this action affects the run, so that the user sees its effect.
-    pub(super) fn leave_home_if_run_affected(&mut self, action: &UiAction) {
+    pub(super) fn leave_home_for_run_action(&mut self, action: &UiAction) {
         let of_the_run = match action {
             UiAction::Window(
                 Key::StartPresentation | Key::NextLabView | Key::ToggleNodePointOfView | Key::ToggleInspector,
@@ -221,7 +221,7 @@ mod tests {
 
     #[test]
     fn each_lab_and_each_lesson_is_listed_once() {
-        let shown = labs_by_problem();
+        let shown = labs_by_problem_topic();
         assert!(shown.iter().all(|(name, _)| *name != OTHER_LABS_HEADING), "name the new lab in TROUBLES");
         let mut labs: Vec<&str> = shown.iter().flat_map(|(_, labs)| labs).map(|lab| lab.about().id).collect();
         labs.sort_unstable();

@@ -96,19 +96,19 @@ impl State {
     /// The run's main verdict: the result of checking its history or, if no checker applies, the first violated guarantee.
     fn verdict_json(&self) -> Value {
         let playback = &self.playback;
-        if !playback.has_history_verdict() {
+        if !playback.is_checker_verdict_overall_result() {
             let promises = playback.guarantee_statuses();
             let broken = playback.first_violated_guarantee().map(|(promise, _)| promise);
             let Some(document) = broken.or(promises.first()) else { return Value::Null };
             return guarantee_json(playback.lab(), document);
         }
-        let (guarantee, claimed) = playback.main_guarantee_and_whether_claimed();
+        let (guarantee, claimed) = playback.first_checked_guarantee_claim_status();
         let promise =
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == guarantee.name());
         let promised = promise.map_or(claimed, GuaranteeStatus::is_offered);
         let title = guarantees::describe_guarantee(playback.lab(), guarantee.name()).title;
         let mut document = json!({ "guarantee": guarantee.name(), "title": title, "promised": promised });
-        match playback.main_verdict() {
+        match playback.first_checked_guarantee_verdict() {
             LiveVerdict::Holds { answered, open } => {
                 document["holds"] = true.into();
                 document["answered"] = (*answered).into();

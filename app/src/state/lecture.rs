@@ -32,19 +32,19 @@ pub struct LectureStop {
 pub struct LectureLinkParams {
     /// The comma-separated names of the views to show below the canvas, such as `logs,time`, as in a lesson's `show:` line.
     /// `None` shows only the timeline.
-    views_shown_below_canvas: Option<String>,
+    lower_panel_view_names: Option<String>,
     stops: Vec<LectureStop>,
 }
 
 impl LectureLinkParams {
     /// Whether the link has any lecture parameters.
     pub fn is_any_param_set(&self) -> bool {
-        self.views_shown_below_canvas.is_some() || !self.stops.is_empty()
+        self.lower_panel_view_names.is_some() || !self.stops.is_empty()
     }
 
     /// Sets which views appear below the canvas. `view_names` is the value of a link's `show=` parameter, such as `logs,time`.
-    pub fn set_view_names(&mut self, view_names: &str) {
-        self.views_shown_below_canvas = Some(clean_caption(view_names));
+    pub fn set_lower_panel_view_names(&mut self, view_names: &str) {
+        self.lower_panel_view_names = Some(sanitize_caption(view_names));
     }
 
     /// Adds a stop from the value of a parameter such as `stop=1.2s The leader is cut off`.
@@ -62,14 +62,13 @@ impl LectureLinkParams {
             ));
         }
         let index = self.stops.partition_point(|stop| stop.at <= at.at);
-        self.stops.insert(index, LectureStop { at: at.at, caption: clean_caption(caption) });
+        self.stops.insert(index, LectureStop { at: at.at, caption: sanitize_caption(caption) });
         Ok(())
     }
 
     /// Formats the lecture's views and stops as the link parameters `&show=…&stop=…`.
-    fn to_link_params(&self) -> String {
-        let show =
-            self.views_shown_below_canvas.iter().map(|parts| format!("&show={}", percent_encode(parts)));
+    fn to_query_string(&self) -> String {
+        let show = self.lower_panel_view_names.iter().map(|parts| format!("&show={}", percent_encode(parts)));
         let stops = self.stops.iter().map(|stop| {
             let at = RunPosition::at(stop.at);
             format!("&stop={}", percent_encode(format!("{at} {}", stop.caption).trim_end()))
@@ -80,7 +79,7 @@ impl LectureLinkParams {
 
 /// Sanitises text from a link for display: replaces control characters such as newlines with spaces, and truncates it to
 /// [`MAX_CAPTION_CHARS`].
-fn clean_caption(text: &str) -> String {
+fn sanitize_caption(text: &str) -> String {
     let blank = |c: char| if c.is_control() { ' ' } else { c };
     text.trim().chars().map(blank).take(MAX_CAPTION_CHARS).collect()
 }
@@ -94,13 +93,13 @@ pub fn lecture_link(lecture: &LessonLecture, layout_mode: WindowLayoutMode) -> S
         .stops
         .iter()
         .take(MAX_LECTURE_STOPS)
-        .map(|(at, caption)| LectureStop { at: *at, caption: clean_caption(caption) });
+        .map(|(at, caption)| LectureStop { at: *at, caption: sanitize_caption(caption) });
     let params = LectureLinkParams {
-        views_shown_below_canvas: (!show.is_empty()).then(|| show.join(",")),
+        lower_panel_view_names: (!show.is_empty()).then(|| show.join(",")),
         stops: stops.collect(),
     };
     let layout_param = if layout_mode == WindowLayoutMode::Embedded { "embed" } else { "present" };
-    format!("{}&{layout_param}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
+    format!("{}&{layout_param}{}", lecture.run.to_link(RunPosition::START, None), params.to_query_string())
 }
 
 /// A run that is being presented or embedded, with the views to show and the times at which it pauses for a caption.
@@ -110,7 +109,7 @@ pub struct ActiveLecture {
     /// The caption that is shown from the start of the run until the lecture first pauses.
     opening_caption: String,
     /// The run that the captions describe.
-    captioned_run: Run,
+    presented_run: Run,
     /// The ID of the view below the canvas, if the link names one.
     pub(super) view_id: Option<String>,
     shows_timeline: bool,
@@ -124,17 +123,18 @@ impl State {
         if !params.is_any_param_set() {
             return;
         }
-        let (view_id, shows_timeline) = self.resolve_view_names(params.views_shown_below_canvas.as_deref());
-        let (captioned_run, opening_caption) =
-            (self.playback.run().clone(), clean_caption(caption.lines().next().unwrap_or_default()));
-        let end = captioned_run.end;
+        let (view_id, shows_timeline) =
+            self.resolve_lower_panel_views(params.lower_panel_view_names.as_deref());
+        let (presented_run, opening_caption) =
+            (self.playback.run().clone(), sanitize_caption(caption.lines().next().unwrap_or_default()));
+        let end = presented_run.end;
         if params.stops.last().is_some_and(|last| last.at > end) {
             self.toasts
                 .show_message(format!("This link asks to pause after the end of the run, which lasts {end}"));
         }
         let has_stops = !params.stops.is_empty();
         self.narration.lecture =
-            Some(ActiveLecture { params, opening_caption, captioned_run, view_id, shows_timeline });
+            Some(ActiveLecture { params, opening_caption, presented_run, view_id, shows_timeline });
         if has_stops && is_new_run {
             self.seek(RunPosition::START);
         }
@@ -142,7 +142,7 @@ impl State {
 
     /// Resolves the comma-separated view names of a link's `show=` parameter, and reports unknown ones in a toast. Returns the ID
     /// of the view to show below the canvas, if any, and whether to show the timeline.
-    fn resolve_view_names(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
+    fn resolve_lower_panel_views(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
             self.displayed_view().strips.iter().map(|strip| strip.title).collect();
@@ -182,20 +182,19 @@ impl State {
 
     /// Returns `[shows_lab_view, shows_timeline]`: which panels appear below the canvas in presentation or embedded mode. A lab
     /// view is a tab such as the nodes' logs.
-    pub fn shows_lab_view_and_timeline(&self) -> [bool; 2] {
+    pub fn lower_panel_visibility(&self) -> [bool; 2] {
         self.active_lecture()
             .map_or([false, true], |lecture| [lecture.view_id.is_some(), lecture.shows_timeline])
     }
 
     /// Whether each side of a side-by-side comparison shows its lab's overview diagram. In a lesson or a lecture, the author's
     /// choice of view decides.
-    pub(crate) fn comparison_shows_overviews(&self) -> bool {
+    pub(crate) fn shows_overview_diagrams_in_comparison(&self) -> bool {
         if self.lesson.is_some() {
             return self.is_overview_shown();
         }
         self.active_lecture().is_none_or(|lecture| {
-            lecture.params.views_shown_below_canvas.is_none()
-                || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
+            lecture.params.lower_panel_view_names.is_none() || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
         })
     }
 
@@ -223,7 +222,7 @@ impl State {
     /// the run has been edited, because the captions may no longer be true.
     pub fn current_lecture_caption(&self) -> &str {
         let Some(lecture) =
-            self.active_lecture().filter(|lecture| lecture.captioned_run == *self.playback.run())
+            self.active_lecture().filter(|lecture| lecture.presented_run == *self.playback.run())
         else {
             return "";
         };
@@ -234,7 +233,7 @@ impl State {
 
     /// The time at which the active lecture next pauses to show a caption, or `None` if no such stop lies ahead in the run.
     pub fn next_lecture_stop(&self) -> Option<Time> {
-        let (shown, end) = (self.seek_target_or_current(), self.playback.run().end);
+        let (shown, end) = (self.position_after_pending_seek(), self.playback.run().end);
         let next = self.lecture_stops().iter().find(|stop| RunPosition::end_of(stop.at) > shown);
         next.map(|stop| stop.at).filter(|at| *at <= end)
     }
@@ -244,13 +243,13 @@ impl State {
         let next = self.next_lecture_stop();
         match request {
             // A second press during playback jumps straight to the stop.
-            action::LectureAction::PlayToNextStop => match next {
+            action::LectureAction::PlayToNextPausePoint => match next {
                 Some(stop) if self.pace.is_playing() => self.seek(RunPosition::end_of(stop)),
                 _ if self.is_playback_at_end() => {}
                 _ => self.run_ui_command(Key::PlayOrPause),
             },
-            action::LectureAction::GoToPreviousStop => {
-                let shown = self.seek_target_or_current();
+            action::LectureAction::GoToPreviousPausePoint => {
+                let shown = self.position_after_pending_seek();
                 let before = self.lecture_stops().iter().rfind(|stop| RunPosition::end_of(stop.at) < shown);
                 let to = before.map_or(Time::ZERO, |stop| stop.at);
                 self.seek(RunPosition::end_of(to));
@@ -266,7 +265,7 @@ impl State {
         } else {
             format!("&say={}", percent_encode(&lecture.opening_caption))
         };
-        format!("{say}{}", lecture.params.to_link_params())
+        format!("{say}{}", lecture.params.to_query_string())
     }
 
     /// Pauses playback if it is running forwards and has reached `stop`, the time of the lecture's next caption. Does nothing if
@@ -296,7 +295,7 @@ mod tests {
         let opened = Run::parse(text, catalog::LABS).unwrap();
         let mut state = State::restore(SavedState::default());
         state.open_link_or_run_text(&format!("#{}{words}", opened.run.to_link(opened.shown, None))).unwrap();
-        state.finish_background_work();
+        state.run_frames_until_idle();
         state
     }
 
@@ -317,7 +316,7 @@ mod tests {
             (WindowLayoutMode::Presentation, (0, "Raft")),
             "it begins at the beginning"
         );
-        assert_eq!((state.shows_lab_view_and_timeline(), state.active_view_id()), ([true, false], "Logs"));
+        assert_eq!((state.lower_panel_visibility(), state.active_view_id()), ([true, false], "Logs"));
         assert!(state.visible_summary().is_none(), "nothing is told ahead");
         let steps = [
             (1_000, "Three agree"),
@@ -325,26 +324,26 @@ mod tests {
             (4_000, "n2 is gone & nobody minds"),
         ];
         for step in steps {
-            press(&mut state, action::LectureAction::PlayToNextStop);
+            press(&mut state, action::LectureAction::PlayToNextPausePoint);
             assert_eq!(seen(&state), step);
         }
-        press(&mut state, action::LectureAction::PlayToNextStop);
+        press(&mut state, action::LectureAction::PlayToNextPausePoint);
         assert!(state.toasts.visible_toasts().is_empty(), "a clicker may be pressed once too often");
         for step in [steps[1], steps[0], (0, "Raft"), (0, "Raft")] {
-            press(&mut state, action::LectureAction::GoToPreviousStop);
+            press(&mut state, action::LectureAction::GoToPreviousPausePoint);
             assert_eq!(seen(&state), step);
         }
         // A second press jumps to the stop.
-        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextStop));
+        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextPausePoint));
         state.tick(0.01);
-        press(&mut state, action::LectureAction::PlayToNextStop);
+        press(&mut state, action::LectureAction::PlayToNextPausePoint);
         assert_eq!(seen(&state), steps[0]);
         // A reload restores the lecture. Changing the run removes its captions, and returning to the workbench removes its stops.
         let saved = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
-        let address = state.save_and_return_url_fragment().unwrap();
+        let address = state.remember_url_fragment().unwrap();
         let mut again = State::restore(SavedState { address: Some(address.clone()), ..saved });
         again.open_startup_link(&address, true);
-        again.finish_background_work();
+        again.run_frames_until_idle();
         assert_eq!((seen(&again), again.next_lecture_stop()), (steps[0], Some(Time::millis(2_000))));
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.current_lecture_caption(), "");

@@ -69,7 +69,7 @@ impl ActiveLesson {
     /// A message for the user, if the lesson cannot be started.
     pub fn begin(lesson: LessonHandle) -> Result<(ActiveLesson, Playback), String> {
         let (mut session, mut playback) = LessonSession::begin(lesson)?;
-        session.treat_solution_searches_as_passed();
+        session.skip_solution_program_tests();
         playback.clear_undo_history();
         Ok((
             ActiveLesson {
@@ -100,12 +100,12 @@ impl ActiveLesson {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
             && self.phase() != StepPhase::Done
-            && self.current_step().continued_lesson_and_step_ids(self.lesson()).is_some()
+            && self.current_step().step_supplying_starting_program(self.lesson()).is_some()
     }
 
     /// Records that the learner issued a command while working on the step's goal, and schedules the next pause. Returns true if
     /// the run should play now, and false if it should pause for another command.
-    pub(super) fn record_learner_command(&mut self, playback: &Playback) -> bool {
+    pub(super) fn schedule_pause_after_learner_command(&mut self, playback: &Playback) -> bool {
         self.pause_scheduler.schedule_pause_after_command(self.session.step(), playback)
     }
 
@@ -242,13 +242,13 @@ impl ActiveLesson {
             ),
             StepPhase::AwaitingPrediction => main(
                 &step.button,
-                action::LessonAction::PerformStepForLearner,
+                action::LessonAction::PerformStepAutomatically,
                 self.selected_answer_index.is_some(),
             ),
             StepPhase::AwaitingLearnerAction
                 if !step.button.is_empty() && !session.is_solution_playback_in_progress() =>
             {
-                main(&step.button, action::LessonAction::PerformStepForLearner, true)
+                main(&step.button, action::LessonAction::PerformStepAutomatically, true)
             }
             StepPhase::Done if !session.is_finished() => {
                 main("Continue", action::LessonAction::NextStep, true)
@@ -344,7 +344,7 @@ impl ActiveLesson {
 
     /// Like [`ActiveLesson::play_until`], but also stops as soon as a significant message is in flight. When time passes quickly, a single
     /// frame could otherwise skip a message's whole flight.
-    pub fn play_until_significant_message(
+    pub fn play_until_non_routine_message(
         &mut self,
         playback: &mut Playback,
         until: Time,
@@ -354,7 +354,7 @@ impl ActiveLesson {
         while playback.shown_moment().at < until {
             let next = (playback.shown_moment().at + SIGNIFICANT_MESSAGE_POLL_INTERVAL).min(until);
             let signal = self.play_until(playback, next, saved);
-            if signal.is_some() || playback_speed::has_deliverable_non_routine_message(playback.view()) {
+            if signal.is_some() || playback_speed::is_significant_message_in_flight(playback.view()) {
                 return signal;
             }
         }
@@ -426,18 +426,18 @@ impl ActiveLesson {
             }
             action::LessonAction::PreviousStep => {
                 (self.selected_answer_index, self.is_step_skipped) = (None, false);
-                self.session.return_to_previous_step(playback);
+                self.session.try_return_to_previous_step(playback);
             }
             action::LessonAction::RestartStep => {
                 (self.selected_answer_index, self.is_step_skipped) = (None, false);
                 self.session.restart_step(playback);
                 // A step that asks for a program restarts with its starter. Any other needs the learner's program again.
-                if !self.current_step().is_solved_by_program() {
+                if !self.current_step().is_programming_exercise() {
                     self.last_step_that_loaded_program = None;
                 }
                 return Ok(self.phase() == StepPhase::AutoPlaying);
             }
-            action::LessonAction::PerformStepForLearner => {
+            action::LessonAction::PerformStepAutomatically => {
                 self.submit_answer(saved);
                 self.session.queue_solution(playback);
                 return Ok(true);

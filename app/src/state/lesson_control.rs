@@ -19,7 +19,7 @@ impl State {
     /// steps introduces it.
     pub fn is_ui_element_revealed(&self, element_name: &str) -> bool {
         match &self.lesson {
-            Some(active_lesson) => active_lesson.session().is_element_visible(element_name),
+            Some(active_lesson) => active_lesson.session().is_ui_element_visible(element_name),
             None => !matches!(element_name, "plain" | "lists"),
         }
     }
@@ -55,8 +55,8 @@ impl State {
             self.reset_run_analyses();
         }
         // Pressing the step's button leaves the welcome screen.
-        self.saved.layout.first &= action != LessonAction::PerformStepForLearner;
-        self.reset_after_run_edit();
+        self.saved.layout.first &= action != LessonAction::PerformStepAutomatically;
+        self.rearm_alerts_after_run_edit();
         self.reveal_panels_for_lesson_step();
         match should_play {
             Ok(true) => self.start_playing(PlaybackDirection::Forwards),
@@ -110,7 +110,7 @@ impl State {
     /// far.
     pub(super) fn switch_to_resumed_lesson(&mut self, active_lesson: ActiveLesson, playback: run::Playback) {
         self.playback = playback;
-        self.narration.shared_run_summary = None;
+        self.narration.summary_of_linked_run = None;
         self.pace.motion = if active_lesson.phase() == lessons::StepPhase::AutoPlaying {
             PlaybackDirection::Forwards
         } else {
@@ -138,7 +138,7 @@ impl State {
         else {
             return;
         };
-        if !active_lesson.record_learner_command(&self.playback) {
+        if !active_lesson.schedule_pause_after_learner_command(&self.playback) {
             self.pause_playback();
         } else if !self.is_welcome_screen() && !self.is_playback_at_end() {
             self.start_playing(PlaybackDirection::Forwards);
@@ -162,7 +162,7 @@ impl State {
     /// Shows the panels that the lesson's current step needs, in addition to those of earlier steps.
     pub fn reveal_panels_for_lesson_step(&mut self) {
         self.load_previous_step_program();
-        self.save_passing_program();
+        self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);
         let title = self
             .view_tab_ids()

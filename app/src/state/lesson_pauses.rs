@@ -4,7 +4,7 @@
 //! second command. Instead it follows the rhythm of the step's recorded solution: after the learner's nth command, time passes
 //! as it does after the solution's nth command, and then the run pauses. The learner can still play and pause at any time.
 
-use lessons::condition::EventsVisibleToCondition;
+use lessons::condition::ConditionEventWindow;
 use lessons::file::StepAction;
 use lessons::{Condition, LessonStep};
 use run::Playback;
@@ -24,7 +24,7 @@ pub(super) struct LessonPauseScheduler {
 #[derive(Clone, Debug)]
 struct ScheduledPlaybackPause {
     earliest_pause_at: Time,
-    pause_condition: Option<(Condition, EventsVisibleToCondition)>,
+    pause_condition: Option<(Condition, ConditionEventWindow)>,
 }
 
 impl LessonPauseScheduler {
@@ -47,7 +47,7 @@ impl LessonPauseScheduler {
                 StepAction::Until(condition) => {
                     pause.pause_condition = Some((
                         condition.clone(),
-                        EventsVisibleToCondition { since: playback.shown_event_count() },
+                        ConditionEventWindow { since: playback.shown_event_count() },
                     ))
                 }
                 _ => {}

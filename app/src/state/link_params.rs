@@ -28,11 +28,11 @@ use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
 use super::run_summary::RunSummaryState;
 use super::{AppShellRequest, State};
-use crate::action::{self, ComparedRunDifference, SidePanelTab, WindowLayoutMode};
+use crate::action::{self, ComparisonVariation, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
 
-/// The maximum number of frames that [`State::finish_background_work`] runs before it gives up and leaves partial results.
-const MAX_BACKGROUND_WORK_FRAMES: u32 = 10_000;
+/// The maximum number of frames that [`State::run_frames_until_idle`] runs before it gives up and leaves partial results.
+const MAX_FRAMES_UNTIL_IDLE: u32 = 10_000;
 /// The maximum length of the part of the URL after `#`, in bytes. Some chat apps truncate longer links.
 const MAX_URL_FRAGMENT_BYTES: usize = 1_900;
 
@@ -52,7 +52,7 @@ pub struct ParsedLinkParams {
     /// The `say=` parameter: a caption that the link's sender wrote to explain the run.
     pub say: Option<String>,
     /// The `beside=` parameter: the other setting or lab to run side by side with this run.
-    pub beside: Option<ComparedRunDifference>,
+    pub beside: Option<ComparisonVariation>,
     /// The lesson to open, and its step, from 0.
     pub lesson: Option<(String, usize)>,
     /// The lesson's text, if the link contains it.
@@ -65,7 +65,7 @@ pub struct ParsedLinkParams {
 
 impl ParsedLinkParams {
     /// Whether the link has parameters that can apply to a run that is already open.
-    pub fn has_params_for_open_run(&self) -> bool {
+    pub fn can_apply_to_current_run(&self) -> bool {
         let shown = self.stage != WindowLayoutMode::AllPanels
             || self.play
             || self.beside.is_some()
@@ -84,13 +84,13 @@ impl ParsedLinkParams {
                 ("embed", _) => linked.stage = WindowLayoutMode::Embedded,
                 ("present", _) => linked.stage = WindowLayoutMode::Presentation,
                 ("play", _) => linked.play = true,
-                ("show", parts) => linked.lecture.set_view_names(&percent_decode(parts)),
+                ("show", parts) => linked.lecture.set_lower_panel_view_names(&percent_decode(parts)),
                 ("stop", text) => {
                     if let Err(error) = linked.lecture.parse_and_add_stop(&percent_decode(text)) {
                         linked.wrong = Some(error);
                     }
                 }
-                ("assignment", text) => linked.parse_assignment_param(text),
+                ("assignment", text) => linked.parse_linked_assignment(text),
                 ("text", text) => match decode_text_from_url(text) {
                     Ok(text) => linked.text = Some(text),
                     Err(error) => {
@@ -101,7 +101,7 @@ impl ParsedLinkParams {
                 ("goal", text) => goal = Some(percent_decode(text)),
                 ("faults", number) => faults = number.parse().ok(),
                 ("say", text) => linked.say = Some(percent_decode(text)),
-                ("beside", text) => linked.beside = parse_run_variation(&percent_decode(text)),
+                ("beside", text) => linked.beside = parse_compared_run_difference(&percent_decode(text)),
                 ("step", id) => step = Some(percent_decode(id)),
                 ("lesson", text) => linked.lesson = parse_lesson_id_and_step(&percent_decode(text)),
                 _ if word.is_empty() || word.contains('=') || linked.run.is_some() => {}
@@ -116,8 +116,12 @@ impl ParsedLinkParams {
         }
         if let Some(goal) = goal {
             let run = linked.run.as_deref().and_then(|run| run::Run::from_link(run, catalog::labs()).ok());
-            match Assignment::from_task_and_goal(&task, &goal, faults, run.as_ref().map(|opened| &opened.run))
-            {
+            match Assignment::from_legacy_link_fields(
+                &task,
+                &goal,
+                faults,
+                run.as_ref().map(|opened| &opened.run),
+            ) {
                 Ok(assignment) => linked.assignment = Some(assignment),
                 Err(error) => linked.wrong = Some(format!("Could not read the goal in this link: {error}")),
             }
@@ -127,7 +131,7 @@ impl ParsedLinkParams {
 
     /// Parses the value of a link's `assignment=` parameter, which is either the name of a `.md` file or the whole assignment,
     /// encoded for a URL. Stores the result, or an error message, in `self`.
-    fn parse_assignment_param(&mut self, value: &str) {
+    fn parse_linked_assignment(&mut self, value: &str) {
         let name = percent_decode(value);
         if name.ends_with(".md") {
             self.file = Some(name);
@@ -143,11 +147,11 @@ impl ParsedLinkParams {
 }
 
 /// Parses the value of `beside=`, which is `PARAM=VALUE` or a lab's ID.
-pub fn parse_run_variation(text: &str) -> Option<ComparedRunDifference> {
+pub fn parse_compared_run_difference(text: &str) -> Option<ComparisonVariation> {
     if text.contains('=') {
-        return Some(ComparedRunDifference::Setting(text.to_owned()));
+        return Some(ComparisonVariation::Setting(text.to_owned()));
     }
-    catalog::lab(text).map(|lab| ComparedRunDifference::Lab(lab.about().id))
+    catalog::lab(text).map(|lab| ComparisonVariation::Lab(lab.about().id))
 }
 
 /// Parses the value of a link's `lesson=` parameter into a lesson ID and a zero-based step index: `lost-write.3` gives
@@ -191,10 +195,10 @@ impl State {
             let until = if linked.play {
                 sim::RunPosition::end_of(self.playback.run().end)
             } else {
-                self.seek_target_or_current()
+                self.position_after_pending_seek()
             };
             self.start_summarizing_opened_run(until, &caption);
-            self.linkable_view.run_time_when_link_opened =
+            self.linkable_view_state.run_time_when_link_opened =
                 (!self.playback.run().commands.is_empty()).then_some(until.at);
         }
         if linked.play {
@@ -212,18 +216,18 @@ impl State {
         let mut state = State::new(run::Playback::new(super::lesson::fallback_run()), saved);
         state.open_link_or_run_text(link)?;
         state.playback.set_max_events(max_events);
-        state.finish_background_work();
+        state.run_frames_until_idle();
         Ok(state)
     }
 
     /// Pauses playback, then runs frames until background work, such as a seek or a consistency check, has finished.
-    pub fn finish_background_work(&mut self) {
+    pub fn run_frames_until_idle(&mut self) {
         self.pause_playback();
-        let _ = (0..MAX_BACKGROUND_WORK_FRAMES).find(|_| !self.tick(0.0));
+        let _ = (0..MAX_FRAMES_UNTIL_IDLE).find(|_| !self.tick(0.0));
     }
 
     /// The target of the seek in progress, or else the current moment.
-    pub(super) fn seek_target_or_current(&self) -> sim::RunPosition {
+    pub(super) fn position_after_pending_seek(&self) -> sim::RunPosition {
         self.playback.seek_target().unwrap_or(self.playback.shown_moment())
     }
 
@@ -253,8 +257,8 @@ impl State {
         let mut add = |word: &str, text: &str| link.push_str(&format!("&{word}={}", percent_encode(text)));
         if let Some(beside) = &self.beside {
             match beside.variation() {
-                ComparedRunDifference::Setting(assignment) => add("beside", assignment),
-                ComparedRunDifference::Lab(id) => add("beside", id),
+                ComparisonVariation::Setting(assignment) => add("beside", assignment),
+                ComparisonVariation::Lab(id) => add("beside", id),
             }
         }
         if let Some(caption) = self.shared_link_caption().filter(|caption| !caption.is_empty()) {
@@ -305,7 +309,7 @@ impl State {
     }
 
     /// Returns [`State::url_fragment`] and records it in the saved state, so that a reload of that address can be recognised.
-    pub fn save_and_return_url_fragment(&mut self) -> Option<String> {
+    pub fn remember_url_fragment(&mut self) -> Option<String> {
         let address = self.url_fragment()?;
         self.saved.address = Some(address.clone());
         Some(address)
@@ -351,13 +355,13 @@ mod tests {
         let mut state = lab();
         assert_eq!(state.url_fragment().as_deref(), Some(state.playback.shareable_link().as_str()));
         state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-            ComparedRunDifference::Setting("nodes=3".to_owned()),
+            ComparisonVariation::Setting("nodes=3".to_owned()),
         )));
         let words = assignment_link_params(
-            &Assignment::from_task_and_goal("Crash it", "down(n2)", Some(1), None).unwrap(),
+            &Assignment::from_legacy_link_fields("Crash it", "down(n2)", Some(1), None).unwrap(),
         );
         state.apply_action(UiAction::Assign(Some(words)));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         let other = State::from_link(&state.url_fragment().unwrap(), u64::MAX).unwrap();
         assert_eq!(
             (other.playback.run(), other.playback.shown_moment()),
@@ -373,7 +377,7 @@ mod tests {
 
         let mut state = lab();
         state.apply_action(UiAction::Lesson(action::LessonAction::Begin("leader-nobody-hears".to_owned())));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         let address = state.url_fragment().unwrap();
         assert!(address.ends_with("&lesson=leader-nobody-hears.1"), "{address}");
         let other = State::from_link(&address, u64::MAX).unwrap();
@@ -392,7 +396,7 @@ mod tests {
             sim::TimedCommand::new(at, sim::command::parse_command(&words).unwrap())
         };
         state.playback.set_commands((0..400).map(timed).collect());
-        state.finish_background_work();
+        state.run_frames_until_idle();
         assert!(state.share_link().len() > MAX_URL_FRAGMENT_BYTES);
         assert_eq!(state.url_fragment().as_deref(), Some(""));
     }
@@ -400,7 +404,7 @@ mod tests {
     #[test]
     fn an_assignment_survives_its_link() {
         let task = "Cause a stale read & say “why”: 100 %";
-        let made = Assignment::from_task_and_goal(task, "broken(linearizable)", Some(1), None).unwrap();
+        let made = Assignment::from_legacy_link_fields(task, "broken(linearizable)", Some(1), None).unwrap();
         let linked = ParsedLinkParams::parse(&format!("#2abc{}", assignment_link_params(&made)));
         assert_eq!(linked.assignment, Some(made));
         let text = format!("---\ntitle: {task} # &\nlab: raft\ngoal: down(n2)\n---\n");

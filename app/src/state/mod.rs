@@ -121,7 +121,7 @@ pub struct State {
     /// The causes or the point of view that the canvas and the timeline highlight.
     highlight_mode: highlight::HighlightMode,
     /// The view state that links save and restore, such as the timeline's visible time range.
-    pub(crate) linkable_view: view_params::LinkableViewState,
+    pub(crate) linkable_view_state: view_params::LinkableViewState,
     /// Background analyses of how the run could have gone: a comparison with another branch, and replays with new seeds that find
     /// when a violation became inevitable.
     alternative_runs: alternative_runs::AlternativeRunsState,
@@ -175,7 +175,7 @@ pub struct State {
     /// The violations and warnings that have already interrupted the user.
     shown_alerts: alerts::AlertsAlreadyShown,
     /// Keeps [`crash_recovery_link`] up to date.
-    crash_link_refresher: crash_link::CrashRecoveryLinkTimer,
+    recovery_link_refresh_timer: crash_link::CrashRecoveryLinkTimer,
 }
 
 /// Shown when the user tries to move on while a lesson is waiting for a prediction.
@@ -192,7 +192,7 @@ impl State {
             preview: None,
             why: None,
             highlight_mode: highlight::HighlightMode::default(),
-            linkable_view: view_params::LinkableViewState::default(),
+            linkable_view_state: view_params::LinkableViewState::default(),
             alternative_runs: alternative_runs::AlternativeRunsState::default(),
             home: None,
             page: None,
@@ -218,7 +218,7 @@ impl State {
             requests: vec![AppShellRequest::ApplyPreferences],
             wide: false,
             shown_alerts: alerts::AlertsAlreadyShown::default(),
-            crash_link_refresher: crash_link::CrashRecoveryLinkTimer::default(),
+            recovery_link_refresh_timer: crash_link::CrashRecoveryLinkTimer::default(),
         }
     }
 

@@ -12,7 +12,7 @@ use super::run_summary::{self, RunSummaryState};
 #[derive(Default)]
 pub(super) struct NarrationState {
     /// The summary that is shown for a run opened from a shared link. It may still be being computed.
-    pub shared_run_summary: Option<RunSummaryState>,
+    pub summary_of_linked_run: Option<RunSummaryState>,
     /// The lecture that came with the run's link: which views to show, and when to pause for a caption. It applies only in
     /// presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,
@@ -24,7 +24,7 @@ fn describe_latest_event(playback: &Playback) -> String {
     let shown = playback.shown_moment();
     let events = playback.view().events;
     let trace = playback.trace();
-    let fact = trace.facts.previous_significant_index(trace.facts.first_index_at_or_after(events));
+    let fact = trace.facts.previous_significant_fact_index(trace.facts.first_fact_index_from_event(events));
     let fact = fact.and_then(|index| trace.facts.get(index));
     let marks = &trace.story.marks;
     let mark = marks[..marks.partition_point(|mark| mark.event < events)].last();

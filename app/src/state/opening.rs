@@ -1,6 +1,6 @@
 //! Opens a lab, a link or a file in place of the current run.
 
-use lessons::TeachingFileKind;
+use lessons::CourseFileKind;
 use run::pasted_link::ExtractLinkError;
 use run::{Playback, Run};
 use sim::{Lab, RunPosition, Time};
@@ -67,7 +67,7 @@ impl State {
                 return Ok(());
             }
             // A link without a run applies to the open run.
-            None if linked.has_params_for_open_run() => {}
+            None if linked.can_apply_to_current_run() => {}
             None => {
                 Run::from_link(text, catalog::labs()).map_err(|error| error.to_string())?;
             }
@@ -82,7 +82,7 @@ impl State {
     /// link or a history.
     pub fn open_file(&mut self, name: &str, bytes: &[u8]) {
         if let Ok(text) = lessons::text_decoding::decode_text_file(bytes)
-            && TeachingFileKind::detect(name, &text).is_some()
+            && CourseFileKind::detect(name, &text).is_some()
         {
             return match UserLessonContent::parse(name, &text) {
                 Ok(Some(own)) => self.open_user_lesson_content(own),
@@ -134,7 +134,7 @@ impl State {
         self.selection = Selection::None;
         self.why = None;
         self.reset_run_analyses();
-        self.linkable_view = view_params::LinkableViewState::default();
+        self.linkable_view_state = view_params::LinkableViewState::default();
         self.preview = None;
         self.lesson = None;
         (self.home, self.page) = (None, None);
@@ -144,7 +144,7 @@ impl State {
         self.narration = NarrationState::default();
         self.shown_alerts.has_warned_version_mismatch = false;
         self.pause_playback();
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
         if self.program_text().is_some() {
             self.show_tab(SidePanelTab::CodeEditor);
         }

@@ -27,8 +27,8 @@ use crate::command::Command as Key;
 pub enum SearchEntryKind {
     Link,
     TypedCommand,
-    GalleryFailure,
-    WindowCommand,
+    FailureGalleryEntry,
+    AppCommand,
     Lab,
     Lesson,
     /// A glossary term or one of a lab's guarantees.
@@ -44,8 +44,8 @@ impl SearchEntryKind {
     pub const fn display_name(self) -> &'static str {
         match self {
             SearchEntryKind::Link => "Link",
-            SearchEntryKind::TypedCommand | SearchEntryKind::WindowCommand => "Command",
-            SearchEntryKind::GalleryFailure => "Failure",
+            SearchEntryKind::TypedCommand | SearchEntryKind::AppCommand => "Command",
+            SearchEntryKind::FailureGalleryEntry => "Failure",
             SearchEntryKind::Lab => "Lab",
             SearchEntryKind::Lesson => "Lesson",
             SearchEntryKind::GlossaryTerm => "Glossary",
@@ -59,7 +59,7 @@ impl SearchEntryKind {
 
 /// What choosing an entry does.
 #[derive(Clone, Debug, PartialEq)]
-pub enum SearchEntryEffect {
+pub enum SearchEntryAction {
     /// Applies these actions in order.
     Does(Vec<UiAction>),
     /// Opens this link or run text.
@@ -82,12 +82,12 @@ pub struct SearchEntry {
     /// The UI command that the entry runs, if any, which may have a keyboard shortcut.
     pub key: Option<Key>,
     /// What choosing the entry does.
-    pub chosen: SearchEntryEffect,
+    pub chosen: SearchEntryAction,
 }
 
 impl SearchEntry {
     fn new(kind: SearchEntryKind, label: impl Into<String>, actions: Vec<UiAction>) -> Self {
-        let chosen = SearchEntryEffect::Does(actions);
+        let chosen = SearchEntryAction::Does(actions);
         Self { kind, label: label.into(), told: String::new(), also: "", of: "", key: None, chosen }
     }
 
@@ -97,8 +97,8 @@ impl SearchEntry {
 
     fn actions(&self) -> &[UiAction] {
         match &self.chosen {
-            SearchEntryEffect::Does(actions) => actions,
-            SearchEntryEffect::Opens(_) | SearchEntryEffect::NoAction => &[],
+            SearchEntryAction::Does(actions) => actions,
+            SearchEntryAction::Opens(_) | SearchEntryAction::NoAction => &[],
         }
     }
 

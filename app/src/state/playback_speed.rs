@@ -29,7 +29,7 @@ const MESSAGE_ON_SCREEN_SECONDS: f64 = 1.0;
 /// How long a routine message, such as a heartbeat, takes to cross the screen at normal speed, in real seconds.
 const ROUTINE_MESSAGE_ON_SCREEN_SECONDS: f64 = 0.35;
 /// The real time, in seconds at normal speed, in which playback aims to reach the next event while no message is in flight.
-const IDLE_GAP_PLAYBACK_SECONDS: f64 = 0.35;
+const TARGET_SECONDS_TO_NEXT_EVENT: f64 = 0.35;
 /// The minimum playback rate while no message is in flight, in virtual nanoseconds per real second. Without it, the rate would
 /// shrink with the time left until the next event, and playback would never get there.
 const MIN_IDLE_PLAYBACK_RATE: f64 = 3e8;
@@ -43,9 +43,9 @@ const IDLE_SECONDS_PER_RATE_DOUBLING: f64 = 0.2;
 /// that a user can follow.
 const MAX_FAST_FORWARD_RATE: f64 = 1.5e9;
 /// When fast-forwarding to an awaited event, the real seconds of non-routine message traffic after which the learner has seen
-/// enough and playback starts to accelerate. The rate then doubles every [`BUSY_SECONDS_PER_RATE_DOUBLING`].
-const BUSY_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
-const BUSY_SECONDS_PER_RATE_DOUBLING: f64 = 1.2;
+/// enough and playback starts to accelerate. The rate then doubles every [`TRAFFIC_SECONDS_PER_RATE_DOUBLING`].
+const TRAFFIC_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
+const TRAFFIC_SECONDS_PER_RATE_DOUBLING: f64 = 1.2;
 /// The minimum rate in virtual nanoseconds per second, so that playback never appears to stop.
 const MIN_PLAYBACK_RATE: f64 = 1e6;
 /// The maximum playback rate at normal speed, in virtual nanoseconds per real second. Any faster, and a whole run would pass too
@@ -66,7 +66,7 @@ pub struct PlaybackSpeed {
     /// The real seconds of fast-forwarding since a non-routine message was last in flight.
     seconds_without_significant_message: f64,
     /// The real seconds during the current fast-forward in which non-routine messages were in flight.
-    fast_forward_busy_seconds: f64,
+    fast_forward_traffic_seconds: f64,
 }
 
 impl Default for PlaybackSpeed {
@@ -77,7 +77,7 @@ impl Default for PlaybackSpeed {
             virtual_ns_per_second: 0.0,
             leftover_fractional_ns: 0.0,
             seconds_without_significant_message: 0.0,
-            fast_forward_busy_seconds: 0.0,
+            fast_forward_traffic_seconds: 0.0,
         }
     }
 }
@@ -140,11 +140,11 @@ impl PlaybackSpeed {
     /// speed-up grows with the time since the last non-routine message or, while one is in flight, with the time spent watching
     /// them.
     pub fn fast_forward_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
-        if has_deliverable_non_routine_message(view) {
+        if is_significant_message_in_flight(view) {
             self.seconds_without_significant_message = 0.0;
-            self.fast_forward_busy_seconds += frame_seconds;
-            let doublings = (self.fast_forward_busy_seconds - BUSY_SECONDS_BEFORE_SPEEDUP).max(0.0)
-                / BUSY_SECONDS_PER_RATE_DOUBLING;
+            self.fast_forward_traffic_seconds += frame_seconds;
+            let doublings = (self.fast_forward_traffic_seconds - TRAFFIC_SECONDS_BEFORE_SPEEDUP).max(0.0)
+                / TRAFFIC_SECONDS_PER_RATE_DOUBLING;
             return rate_after_doublings(desired_rate * FAST_FORWARD_MESSAGE_SPEEDUP, doublings);
         }
         self.seconds_without_significant_message += frame_seconds;
@@ -157,7 +157,7 @@ impl PlaybackSpeed {
 
     /// Resets the smoothing and the wait timers, after a pause or a seek.
     pub fn reset_rate_smoothing(&mut self) {
-        (self.seconds_without_significant_message, self.fast_forward_busy_seconds) = (0.0, 0.0);
+        (self.seconds_without_significant_message, self.fast_forward_traffic_seconds) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
         self.leftover_fractional_ns = 0.0;
     }
@@ -174,25 +174,26 @@ fn rate_after_doublings(rate: f64, doublings: f64) -> f64 {
 /// `next_event_at` is the time of the next event, if there is one.
 pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> f64 {
     let now = view.moment.at;
-    let slowest = moving_messages(view).map(playback_rate_for_message).fold(f64::INFINITY, f64::min);
+    let slowest =
+        messages_still_travelling(view).map(playback_rate_for_message).fold(f64::INFINITY, f64::min);
     let rate = if slowest.is_finite() {
         slowest
     } else {
         let idle = next_event_at.map_or(1e9, |at| at.since(now).0 as f64);
-        (idle / IDLE_GAP_PLAYBACK_SECONDS).max(MIN_IDLE_PLAYBACK_RATE)
+        (idle / TARGET_SECONDS_TO_NEXT_EVENT).max(MIN_IDLE_PLAYBACK_RATE)
     };
     rate.within(MIN_PLAYBACK_RATE, MAX_PLAYBACK_RATE)
 }
 
 /// The messages that are still travelling, which excludes those held on a link or queued at their receiver.
-fn moving_messages(view: &ClusterView) -> impl Iterator<Item = &InFlightMessageView> {
+fn messages_still_travelling(view: &ClusterView) -> impl Iterator<Item = &InFlightMessageView> {
     let now = view.moment.at;
     view.flights.iter().filter(move |flight| !flight.held && !flight.waiting && flight.arrives > now)
 }
 
 /// Whether a significant message is in flight: one that is not routine and will not be dropped by a partition.
-pub fn has_deliverable_non_routine_message(view: &ClusterView) -> bool {
-    moving_messages(view).any(|flight| !flight.routine && !flight.doomed)
+pub fn is_significant_message_in_flight(view: &ClusterView) -> bool {
+    messages_still_travelling(view).any(|flight| !flight.routine && !flight.doomed)
 }
 
 fn playback_rate_for_message(flight: &InFlightMessageView) -> f64 {

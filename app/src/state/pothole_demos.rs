@@ -14,64 +14,65 @@ use super::State;
 use crate::action::SidePanelTab;
 use crate::downloads::{self, DownloadableText, text_file};
 
-const POTHOLE_DEMOS_FILE: DownloadableText = text_file!("src/state/mistakes.txt");
+const INJECTED_BUG_DEMOS_FILE: DownloadableText = text_file!("src/state/mistakes.txt");
 
 /// A ready-made demonstration of one pothole.
-pub struct PotholeDemo {
+pub struct InjectedBugDemo {
     pub pothole: &'static Pothole,
     /// Tells the user what to do and what to watch.
     pub hint: &'static str,
     /// The commands that a user who follows [`Self::hint`] would issue to trigger the bug.
     pub does: Vec<Command>,
-    initial_run: ParsedRun,
+    run_before_user_commands: ParsedRun,
 }
 
-impl PotholeDemo {
+impl InjectedBugDemo {
     fn parse(text: &'static str) -> Option<Self> {
         let mut lines = text.lines().filter_map(|line| line.strip_prefix("# "));
         let (hint, does) = (lines.next()?, lines.next()?.strip_prefix("do: ")?);
         let does = does.split("; ").map(sim::command::parse_command).collect::<Result<_, _>>().ok()?;
-        let initial_run = Run::parse(&text[text.find("potholes ")?..], catalog::labs()).ok()?;
-        let run = &initial_run.run;
+        let run_before_user_commands = Run::parse(&text[text.find("potholes ")?..], catalog::labs()).ok()?;
+        let run = &run_before_user_commands.run;
         let pothole = run
             .lab()
             .potholes()
             .iter()
             .find(|pothole| relevant_potholes::is_pothole_enabled(run, pothole))?;
-        Some(Self { pothole, hint, does, initial_run })
+        Some(Self { pothole, hint, does, run_before_user_commands })
     }
 
     /// Whether `run` is this demonstration's run, ignoring its commands.
     pub fn is_demo_run(&self, run: &Run) -> bool {
-        let ready = &self.initial_run.run;
+        let ready = &self.run_before_user_commands.run;
         (run.lab_id(), run.seed, run.end, &run.parameters)
             == (ready.lab_id(), ready.seed, ready.end, &ready.parameters)
     }
 
     /// Whether the user has added a command to the demonstration's run.
     pub fn has_user_added_command(&self, run: &Run) -> bool {
-        run.commands.len() > self.initial_run.run.commands.len()
+        run.commands.len() > self.run_before_user_commands.run.commands.len()
     }
 }
 
 /// All demonstrations. They are parsed once, because a panel needs them in every frame.
-static ALL_DEMOS: LazyLock<Vec<PotholeDemo>> =
-    LazyLock::new(|| POTHOLE_DEMOS_FILE.text().split("\n\n").filter_map(PotholeDemo::parse).collect());
+static ALL_DEMOS: LazyLock<Vec<InjectedBugDemo>> = LazyLock::new(|| {
+    INJECTED_BUG_DEMOS_FILE.text().split("\n\n").filter_map(InjectedBugDemo::parse).collect()
+});
 
 /// A lab's demonstrations. The web app has none until it has downloaded them.
-pub fn demos_for_lab(lab: &dyn Lab) -> Vec<&'static PotholeDemo> {
+pub fn demos_for_lab(lab: &dyn Lab) -> Vec<&'static InjectedBugDemo> {
     if !downloads::are_downloaded_texts_ready() {
         return Vec::new();
     }
     let id = lab.about().id;
-    ALL_DEMOS.iter().filter(|demo| demo.initial_run.run.lab_id() == id).collect()
+    ALL_DEMOS.iter().filter(|demo| demo.run_before_user_commands.run.lab_id() == id).collect()
 }
 
 impl State {
     /// Opens the lab's demonstration with this index, paused where the user has to act.
-    pub(super) fn open_pothole_demo(&mut self, index: usize) {
+    pub(super) fn open_injected_bug_demo(&mut self, index: usize) {
         let Some(demo) = demos_for_lab(self.lab()).into_iter().nth(index) else { return };
-        self.show_opened_run(demo.initial_run.clone());
+        self.show_opened_run(demo.run_before_user_commands.clone());
         self.show_tab(SidePanelTab::ViolationSearch);
     }
 }
@@ -88,7 +89,7 @@ mod tests {
 
     #[test]
     fn each_lab_has_three_demonstrations_whose_hints_cause_a_violation() {
-        let written = POTHOLE_DEMOS_FILE.text().split("\n\n").count() - 1;
+        let written = INJECTED_BUG_DEMOS_FILE.text().split("\n\n").count() - 1;
         assert_eq!(
             catalog::LABS.iter().map(|lab| demos_for_lab(*lab).len()).sum::<usize>(),
             written,

@@ -28,7 +28,7 @@ struct SuspendedRun {
 
 impl SuspendedRun {
     /// The number of trace records, as an estimate of memory use.
-    fn trace_record_count(&self) -> usize {
+    fn estimated_size_in_records(&self) -> usize {
         let trace = self.playback.trace();
         trace.story.arrows.len() + trace.story.operations.len() + trace.facts.len()
     }
@@ -56,7 +56,7 @@ impl RunNavigationHistory {
         self.back_stack.push(suspended);
         let mut records = 0;
         let fit = self.back_stack.iter().rev().take(MAX_BACK_STACK_RUNS).take_while(|suspended| {
-            records += suspended.trace_record_count();
+            records += suspended.estimated_size_in_records();
             records <= MAX_BACK_STACK_TRACE_RECORDS
         });
         let first = self.back_stack.len() - fit.count().max(1);
@@ -86,7 +86,7 @@ impl State {
     /// Returns to the welcome screen, and pushes the open run onto the back stack.
     pub(super) fn return_to_welcome_screen(&mut self) {
         let layout = self.saved.layout.clone();
-        let mut before = self.reset_to_welcome_screen(self.saved.clone());
+        let mut before = self.replace_with_welcome_screen(self.saved.clone());
         let mut run_history = std::mem::take(&mut before.navigation_history);
         let State { playback, lesson, assignment, narration, stage: window_layout_mode, .. } = before;
         run_history.push(SuspendedRun {
@@ -120,7 +120,7 @@ impl State {
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
             self.home = None;
             if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
-                self.start_summarizing_opened_run(self.seek_target_or_current(), &caption);
+                self.start_summarizing_opened_run(self.position_after_pending_seek(), &caption);
             }
             return self.apply_link_view_params(link);
         }
@@ -130,7 +130,7 @@ impl State {
         }
         let same = *self.playback.run() == run;
         if same && has_restored_run && ParsedLinkParams::parse(link).say.is_none() {
-            (self.narration.shared_run_summary, self.saved.layout) = (None, layout);
+            (self.narration.summary_of_linked_run, self.saved.layout) = (None, layout);
         }
         if same || !has_restored_run {
             self.navigation_history.back_stack.clear();
@@ -139,7 +139,7 @@ impl State {
 
     /// Goes back or forward through the opened runs until [`State::run_navigation_index`] equals `run_index`. Returns false if
     /// the navigation history ends first.
-    pub fn go_to_run_index(&mut self, run_index: u32) -> bool {
+    pub fn navigate_to_history_index(&mut self, run_index: u32) -> bool {
         while self.navigation_history.current_index != run_index {
             if !self.navigate_run_history(run_index < self.navigation_history.current_index) {
                 return false;
@@ -224,9 +224,9 @@ mod tests {
         state.apply_action(UiAction::Window(Key::Undo));
         assert_eq!((state.playback.run(), state.playback.shown_moment()), (&raft, shown));
         // The browser's Back and Forward buttons navigate by position.
-        assert!(state.go_to_run_index(3) && state.playback.run().lab_id() == "dynamo");
-        assert!(state.go_to_run_index(1) && state.playback.run() == &raft);
-        assert!(!state.go_to_run_index(9) && state.run_navigation_index() == 5);
+        assert!(state.navigate_to_history_index(3) && state.playback.run().lab_id() == "dynamo");
+        assert!(state.navigate_to_history_index(1) && state.playback.run() == &raft);
+        assert!(!state.navigate_to_history_index(9) && state.run_navigation_index() == 5);
         state.apply_action(UiAction::OpenLab("saga"));
         assert!(!state.navigate_run_history(false), "a new way has nothing ahead");
     }
@@ -260,7 +260,7 @@ mod tests {
         assert!(!again.saved.layout.logs && again.navigation_history.back_stack.is_empty());
         assert_eq!(again.playback.run(), state.playback.run());
         // Reload before the address has caught up with the latest command.
-        let early = state.save_and_return_url_fragment().unwrap();
+        let early = state.remember_url_fragment().unwrap();
         crash(&mut state, 3);
         let mut quick = State::restore(state.to_saved_state());
         quick.open_startup_link(&format!("#{early}"), true);

@@ -45,7 +45,7 @@ pub struct RunSummary {
     /// The ID of the violated guarantee or invariant. `Some("")` stands for an outage, and `None` for a run without a failure.
     violated_property_id: Option<&'static str>,
     /// For each manual step, its moment and its command as a user would type it.
-    manual_step_commands: Vec<(RunPosition, String)>,
+    command_text_per_manual_step: Vec<(RunPosition, String)>,
     /// The time range and the actors that the timeline shows with this summary.
     pub(super) timeline_auto_fit_target: TimelineAutoFitTarget,
 }
@@ -54,7 +54,7 @@ impl RunSummary {
     /// Returns the command behind `step` as a user would type it, such as `crash n1`, or `None` if the step is not a manual
     /// command.
     pub fn command_for_step(&self, step: &SummaryStep) -> Option<&str> {
-        self.manual_step_commands
+        self.command_text_per_manual_step
             .iter()
             .find(|(moment, _)| *moment == step.moment)
             .map(|(_, command)| command.as_str())
@@ -62,22 +62,22 @@ impl RunSummary {
 
     /// Rewrites the summary's text so that actor IDs are introduced by their role in `roster`: `n5` becomes `consumer n5`, for
     /// example.
-    fn with_actor_role_prefixes(mut self, roster: &Roster) -> Self {
+    fn with_roles_before_actor_ids(mut self, roster: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
-            *text = capitalized(&roster.prefix_ids_with_kinds(text));
+            *text = capitalized(&roster.label_ids_with_actor_kinds(text));
         }
         self
     }
 
-    /// Fills in `manual_step_commands` with the text of the command behind each manual step, taken from `playback`.
+    /// Fills in `command_text_per_manual_step` with the text of the command behind each manual step, taken from `playback`.
     fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
                 .find(|mark| playback.moment_after_event(mark.event) == Some(step.moment))?;
             Some((step.moment, playback.lab().names().reformat_with_aliases(&mark.text)))
         };
-        self.manual_step_commands =
+        self.command_text_per_manual_step =
             self.chapters.iter().filter(|step| step.by_hand).filter_map(command).collect();
         self
     }
@@ -119,7 +119,7 @@ pub enum EditedRunOutcome {
 
 impl SummaryStep {
     /// The moment just before the step.
-    fn moment_before(&self) -> RunPosition {
+    fn position_before_step(&self) -> RunPosition {
         RunPosition::end_of(Time(self.moment.at.0.saturating_sub(1)))
     }
 }
@@ -188,7 +188,7 @@ impl RunSummaryState {
     }
 
     /// Whether the summary has a headline to show, or its caption is being edited.
-    pub fn has_content(&self) -> bool {
+    pub fn should_be_shown(&self) -> bool {
         self.writes || !self.headline().is_empty()
     }
 
@@ -209,7 +209,7 @@ impl RunSummaryState {
                 .generated_summary
                 .chapters
                 .first()
-                .map_or(RunPosition::START, SummaryStep::moment_before);
+                .map_or(RunPosition::START, SummaryStep::position_before_step);
             alternatives.push(WhatIfAlternative {
                 words: "Fix the bug".to_owned(),
                 changed_run,
@@ -224,7 +224,7 @@ impl RunSummaryState {
                 alternatives.push(WhatIfAlternative {
                     words: format!("Skip step {number}"),
                     changed_run,
-                    diverges_at: step.moment_before(),
+                    diverges_at: step.position_before_step(),
                 });
             }
         }
@@ -248,19 +248,19 @@ impl RunSummaryState {
     }
 
     /// Replays up to about `EVENTS_REPLAYED_ON_LINK_OPEN` events at once, which is usually enough to complete the summary.
-    fn run_initial_replay(&mut self) {
+    fn start_building_summary(&mut self) {
         let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
-        let _ = (0..slices).find(|_| !self.advance_replay(REPLAY_EVENTS_PER_FRAME));
+        let _ = (0..slices).find(|_| !self.continue_building_summary(REPLAY_EVENTS_PER_FRAME));
     }
 
     /// Advances the background replay by about `event_budget` events, and generates the summary once the replay has finished.
     /// Returns true if more work remains.
-    fn advance_replay(&mut self, event_budget: u64) -> bool {
+    fn continue_building_summary(&mut self, event_budget: u64) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
         if replay.advance_pending_work(event_budget) != PlaybackProgress::Done {
             return true;
         }
-        let found = ViolationOrOutage::from_playback(replay);
+        let found = SummarizedFailure::from_playback(replay);
         let is_decided = found.as_ref().is_none_or(|found| found.counterfactual_causes(replay).is_some());
         let more = !is_decided && replay.advance_counterfactual_searches(event_budget);
         if !more || self.generated_summary.sentence.is_empty() {
@@ -269,7 +269,7 @@ impl RunSummaryState {
                 |found| found.summarize(replay),
             );
             self.generated_summary =
-                tale.with_manual_step_commands(replay).with_actor_role_prefixes(replay.actor_roles());
+                tale.with_manual_step_commands(replay).with_roles_before_actor_ids(replay.actor_roles());
         }
         if !more {
             self.background_replay = None;
@@ -279,7 +279,7 @@ impl RunSummaryState {
 }
 
 /// The violation or outage that a summary is about.
-struct ViolationOrOutage {
+struct SummarizedFailure {
     /// The ID of the violated guarantee or invariant, or empty for an outage.
     violated_property_id: &'static str,
     /// Whether an acknowledged write was lost.
@@ -291,15 +291,15 @@ struct ViolationOrOutage {
     counterexample_operation_ids: Vec<OperationId>,
 }
 
-impl ViolationOrOutage {
+impl SummarizedFailure {
     /// Returns the violation or outage that the verdict headline reports for `playback`, or `None` if it reports neither.
     fn from_playback(playback: &Playback) -> Option<Self> {
         let headline = VerdictHeadline::for_playback(playback);
         let violated_property_id = match headline.about {
             HeadlineSubject::HistoryCheck
-                if matches!(playback.main_verdict(), LiveVerdict::Broken { .. }) =>
+                if matches!(playback.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. }) =>
             {
-                playback.main_guarantee_and_whether_claimed().0.name()
+                playback.first_checked_guarantee_claim_status().0.name()
             }
             HeadlineSubject::Guarantee(violated_property_id)
             | HeadlineSubject::Invariant(violated_property_id) => violated_property_id,
@@ -337,7 +337,7 @@ impl ViolationOrOutage {
         };
         // Evidence that a client saw is more convincing than a node's internal state.
         let seen = is_lost_write.then(|| {
-            let names = ["no-lost-write", playback.main_guarantee_and_whether_claimed().0.name()];
+            let names = ["no-lost-write", playback.first_checked_guarantee_claim_status().0.name()];
             names
                 .into_iter()
                 .filter_map(of_promise)
@@ -374,7 +374,7 @@ impl ViolationOrOutage {
 
     /// Returns `(last, predecessor)`: the counterexample's last operation, and the latest of its other operations that completed
     /// before `last` was invoked. For a lost write, these are typically the read and the acknowledged write that it missed.
-    fn last_counterexample_op_and_predecessor<'a>(
+    fn revealing_operation_pair<'a>(
         &'a self,
         playback: &'a Playback,
     ) -> (Option<&'a OperationRecord>, Option<&'a OperationRecord>) {
@@ -389,7 +389,7 @@ impl ViolationOrOutage {
     }
 
     fn summarize(&self, playback: &Playback) -> RunSummary {
-        let (_, acknowledged) = self.last_counterexample_op_and_predecessor(playback);
+        let (_, acknowledged) = self.revealing_operation_pair(playback);
         let sentence = match acknowledged.filter(|_| self.is_lost_write).and_then(describe_written_value) {
             Some(what) => format!("The write of “{what}” was acknowledged and then lost"),
             // The rest of the text is the proof.
@@ -422,21 +422,21 @@ impl ViolationOrOutage {
         let (sentence, violated_property_id) =
             (tidy_summary_sentence(&sentence), Some(self.violated_property_id));
         let steps = self.summary_steps(playback);
-        let timeline_auto_fit_target = self.compute_timeline_auto_fit_target(playback, &steps);
+        let timeline_auto_fit_target = self.timeline_focus_for_summary(playback, &steps);
         RunSummary {
             sentence,
             chapters: steps,
             because,
             without,
             violated_property_id,
-            manual_step_commands: Vec::new(),
+            command_text_per_manual_step: Vec::new(),
             timeline_auto_fit_target,
         }
     }
 
     /// Chooses what the timeline shows with the summary: a range that covers the failure, the counterexample's operations and all
     /// of `steps`.
-    fn compute_timeline_auto_fit_target(
+    fn timeline_focus_for_summary(
         &self,
         playback: &Playback,
         steps: &[SummaryStep],
@@ -477,7 +477,7 @@ impl ViolationOrOutage {
             let step = how.iter().find(|step| step.event == event)?;
             summary_step_at_event(playback, event, &step.sentence, false)
         };
-        let (last, acknowledged) = self.last_counterexample_op_and_predecessor(playback);
+        let (last, acknowledged) = self.revealing_operation_pair(playback);
         let end = last.map(latest_event_of).or(self.violating_event);
         let since = acknowledged.map(latest_event_of);
         let is_before =
@@ -564,7 +564,12 @@ pub(super) fn describe_executed_command(lab: &dyn Lab, executed: &ExecutedComman
 }
 
 fn summary_step_for_command(playback: &Playback, executed: &ExecutedCommand) -> Option<SummaryStep> {
-    summary_step_at_event(playback, executed.event, &describe_executed_command(playback.lab(), executed), true)
+    summary_step_at_event(
+        playback,
+        executed.event,
+        &describe_executed_command(playback.lab(), executed),
+        true,
+    )
 }
 
 fn summary_step_at_event(
@@ -592,8 +597,8 @@ impl State {
     /// author wrote, and may be empty.
     pub(super) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.run_initial_replay();
-        if summary.has_content() {
+        summary.start_building_summary();
+        if summary.should_be_shown() {
             // The story takes the inspector's room. A phone shows the picture first, under the story's headline.
             if self.lecture_view_id().is_none() {
                 self.bring_overview_to_front();
@@ -604,49 +609,49 @@ impl State {
             (layout.time, layout.verdict) = (true, true);
             layout.sheet = if has_picture { SidePanelTab::LabSpecificViews } else { SidePanelTab::Lesson };
         }
-        self.narration.shared_run_summary = Some(summary);
+        self.narration.summary_of_linked_run = Some(summary);
     }
 
     /// Advances the background replay that computes the run summary by one frame's share of events. Returns true if more work
     /// remains. While the open run is still seeking, it does nothing and returns false.
-    pub(super) fn advance_run_summary(&mut self) -> bool {
+    pub(super) fn continue_summarizing_run(&mut self) -> bool {
         let waits = self.working.is_some();
-        let Some(summary) = self.narration.shared_run_summary.as_mut().filter(|_| !waits) else {
+        let Some(summary) = self.narration.summary_of_linked_run.as_mut().filter(|_| !waits) else {
             return false;
         };
-        let more = summary.advance_replay(REPLAY_EVENTS_PER_FRAME);
-        if !more && !summary.has_content() {
-            self.narration.shared_run_summary = None;
+        let more = summary.continue_building_summary(REPLAY_EVENTS_PER_FRAME);
+        if !more && !summary.should_be_shown() {
+            self.narration.summary_of_linked_run = None;
         }
         more
     }
 
     /// The summary of the open run, if there is one to show.
     pub fn visible_summary(&self) -> Option<&RunSummaryState> {
-        self.narration.shared_run_summary.as_ref().filter(|summary| summary.has_content())
+        self.narration.summary_of_linked_run.as_ref().filter(|summary| summary.should_be_shown())
     }
 
     pub(super) fn apply_summary_action(&mut self, action: action::RunSummaryAction) {
         match action {
             action::RunSummaryAction::EditCaption => {
                 let caption =
-                    self.narration.shared_run_summary.as_ref().map_or("", RunSummaryState::link_caption);
+                    self.narration.summary_of_linked_run.as_ref().map_or("", RunSummaryState::link_caption);
                 let mut summary =
                     RunSummaryState::new(self.playback.run(), self.playback.shown_moment(), caption);
                 summary.writes = true;
-                summary.run_initial_replay();
-                self.narration.shared_run_summary = Some(summary);
+                summary.start_building_summary();
+                self.narration.summary_of_linked_run = Some(summary);
                 self.saved.layout.sheet = SidePanelTab::Lesson;
             }
             action::RunSummaryAction::Say(text) => {
-                if let Some(summary) = &mut self.narration.shared_run_summary {
+                if let Some(summary) = &mut self.narration.summary_of_linked_run {
                     summary.caption_from_shared_link = text.chars().take(MAX_CAPTION_CHARS).collect();
                 }
             }
-            action::RunSummaryAction::RewindToFirstCause => self.rewind_before_first_manual_step(),
+            action::RunSummaryAction::RewindBeforeFailureCause => self.rewind_for_user_retry(),
             action::RunSummaryAction::Otherwise(at) => self.play_alternative_as_branch(at),
             action::RunSummaryAction::Close => {
-                self.narration.shared_run_summary = None;
+                self.narration.summary_of_linked_run = None;
                 self.saved.layout.reveal_all_panels();
             }
         }
@@ -654,11 +659,11 @@ impl State {
 
     /// Rewinds to just before the summary's first manual command (or its first step, if none is manual) and shows all panels, so
     /// that the user can try something else.
-    fn rewind_before_first_manual_step(&mut self) {
-        let Some(summary) = &mut self.narration.shared_run_summary else { return };
+    fn rewind_for_user_retry(&mut self) {
+        let Some(summary) = &mut self.narration.summary_of_linked_run else { return };
         let steps = &summary.generated_summary.chapters;
         let first = steps.iter().find(|step| step.by_hand).or(steps.first());
-        let before = first.map_or(RunPosition::START, SummaryStep::moment_before);
+        let before = first.map_or(RunPosition::START, SummaryStep::position_before_step);
         summary.tries = Some(before);
         self.saved.layout.reveal_all_panels();
         self.seek(before);
@@ -669,13 +674,13 @@ impl State {
     fn play_alternative_as_branch(&mut self, index: usize) {
         let alternatives = self
             .narration
-            .shared_run_summary
+            .summary_of_linked_run
             .as_ref()
             .map(RunSummaryState::what_if_alternatives)
             .unwrap_or_default();
         let Some(other) = alternatives.into_iter().nth(index) else { return };
         self.playback.open_on_new_branch(other.changed_run, other.diverges_at, &other.words.to_lowercase());
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
         self.pace.motion = PlaybackDirection::Forwards;
     }
 
@@ -683,7 +688,7 @@ impl State {
     pub(super) fn is_playing_what_if(&self) -> bool {
         let run = self.playback.run();
         self.narration
-            .shared_run_summary
+            .summary_of_linked_run
             .as_ref()
             .is_some_and(|summary| summary.tries.is_some() && !summary.is_summary_of(run))
     }
@@ -752,10 +757,10 @@ mod tests {
             "{commands:?}"
         );
         // The steps are marked on the timeline, and trying an alternative rewinds to just before the second.
-        let marks: Vec<(Time, String)> = state.timeline_markers();
+        let marks: Vec<(Time, String)> = state.analysis_timeline_markers();
         assert_eq!(marks.iter().map(|(_, word)| word.as_str()).collect::<Vec<_>>(), ["1", "2", "3"]);
-        state.apply_action(UiAction::Tale(action::RunSummaryAction::RewindToFirstCause));
-        state.finish_background_work();
+        state.apply_action(UiAction::Tale(action::RunSummaryAction::RewindBeforeFailureCause));
+        state.run_frames_until_idle();
         assert!(
             state.playback.shown_moment().at < marks[1].0 && marks[0].0 < state.playback.shown_moment().at
         );
@@ -778,7 +783,7 @@ mod tests {
         for failure in testkit::every_nth_unless_deep(super::super::gallery::all_gallery_failures(), 24) {
             let mut state =
                 State::from_link(&failure.autoplay_link().unwrap(), MAX_SUMMARIZED_EVENTS).unwrap();
-            state.finish_background_work();
+            state.run_frames_until_idle();
             let tale = state.visible_summary().unwrap();
             assert_eq!(tale.headline(), failure.title);
             assert_eq!(tale.cause_sentences().next(), Some(failure.told));
@@ -801,8 +806,8 @@ mod tests {
     #[test]
     fn an_alternative_shows_its_outcome_and_can_be_undone() {
         let mut state = opened(FORGOTTEN, "");
-        state.apply_action(UiAction::Tale(action::RunSummaryAction::RewindToFirstCause));
-        state.finish_background_work();
+        state.apply_action(UiAction::Tale(action::RunSummaryAction::RewindBeforeFailureCause));
+        state.run_frames_until_idle();
         let run = state.playback.run().clone();
         let words: Vec<String> = state
             .visible_summary()
@@ -821,14 +826,14 @@ mod tests {
             );
             state.apply_action(UiAction::Window(crate::command::Command::GoToEnd));
             state.playback.seek(RunPosition::end_of(run.end));
-            state.finish_background_work();
+            state.run_frames_until_idle();
             assert_eq!(
                 state.visible_summary().unwrap().outcome_of_edited_run(&state.playback),
                 EditedRunOutcome::FailureAvoided,
                 "{words}"
             );
             state.apply_action(UiAction::Window(crate::command::Command::Undo));
-            state.finish_background_work();
+            state.run_frames_until_idle();
             assert_eq!(*state.playback.run(), run);
         }
     }
@@ -852,7 +857,7 @@ mod tests {
         assert!(opened(text, "").visible_summary().is_none());
         let state = opened(text, "&say=Two%20go%20on%0AThat%20is%20a%20majority");
         let tale = state.visible_summary().unwrap();
-        let crash = capitalized(&state.playback.actor_roles().prefix_ids_with_kinds("n2 crashes"));
+        let crash = capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("n2 crashes"));
         assert_eq!((tale.headline(), told(&state)), ("Two go on", vec![crash.as_str()]));
         assert_eq!(tale.cause_sentences().collect::<Vec<_>>(), ["That is a majority"]);
     }
@@ -863,10 +868,10 @@ mod tests {
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut state = State::new(Playback::open(run), saved);
-        state.finish_background_work();
+        state.run_frames_until_idle();
         assert!(state.visible_summary().is_none(), "one's own run is not explained");
         state.apply_action(UiAction::Tale(action::RunSummaryAction::EditCaption));
-        state.finish_background_work();
+        state.run_frames_until_idle();
         assert!(state.visible_summary().unwrap().writes && told(&state).len() == 3);
         state
             .apply_action(UiAction::Tale(action::RunSummaryAction::Say("We lost the tea & more".to_owned())));

@@ -14,9 +14,9 @@ use crate::within::Within;
 /// The key under which [`SavedState`] is kept, as JSON, in the app's persistent storage.
 pub const STATE_STORAGE_KEY: &str = "potholes";
 /// The storage key for a backup copy of the saved state. The copy is made when the state cannot be read or has crashed the app.
-pub const BACKUP_STORAGE_KEY: &str = "potholes-unread";
+pub const STATE_BACKUP_STORAGE_KEY: &str = "potholes-unread";
 /// The storage key for the number of times in a row that the app has crashed on startup. `page.js` also writes this value.
-pub const CRASH_COUNT_STORAGE_KEY: &str = "potholes-stops";
+pub const STARTUP_CRASH_COUNT_KEY: &str = "potholes-stops";
 /// The maximum size of the saved state's JSON, in bytes. The app never writes a larger document, and refuses to load one.
 const MAX_SAVED_BYTES: usize = 4 << 20;
 
@@ -139,7 +139,7 @@ pub struct LabTabSelection {
 /// The maximum number of charts that the Charts tab shows at once.
 pub const MAX_CHARTS_SHOWN: usize = 12;
 /// The maximum number of labs for which the user's choice of tab is remembered.
-const MAX_REMEMBERED_LABS: usize = 200;
+const MAX_SAVED_TAB_SELECTIONS: usize = 200;
 
 impl Default for PanelLayout {
     fn default() -> Self {
@@ -241,7 +241,7 @@ pub struct LessonProgress {
 /// A program that the user wrote.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct SavedProgram {
+pub struct SavedUserProgram {
     /// The saved text. For a lab's program, this is the run that contains the program, in its text format and without commands.
     /// For a draft, it is the editor's contents.
     pub run: String,
@@ -269,7 +269,7 @@ pub struct SavedState {
     pub address: Option<String>,
     /// The user's code. Each lab's latest program is keyed by the lab's ID, and the editor drafts of lesson steps and assignments
     /// have keys of their own.
-    pub programs: SortedMap<String, SavedProgram>,
+    pub programs: SortedMap<String, SavedUserProgram>,
     /// The user-written lessons that were opened last. The open lesson may be one of them.
     pub folder: Option<lessons::LessonFolder>,
     /// The open assignment, encoded as the URL parameters of a link that reopens it.
@@ -392,10 +392,10 @@ impl SavedState {
         let preferences = &mut self.preferences;
         preferences.text_scale = within(preferences.text_scale, 0.5, 4.0);
         preferences.pace = within(preferences.pace, 0.0625, 16.0);
-        let too_many = self.field_guide.len().saturating_sub(MAX_FIELD_GUIDE_ENTRIES);
+        let too_many = self.field_guide.len().saturating_sub(MAX_USER_CAUSED_VIOLATIONS);
         self.field_guide.drain(..too_many);
         let shelves = &mut self.layout.shelves;
-        while shelves.len() > MAX_REMEMBERED_LABS {
+        while shelves.len() > MAX_SAVED_TAB_SELECTIONS {
             shelves.pop_last();
         }
         for shelf in shelves.values_mut() {
@@ -407,7 +407,7 @@ impl SavedState {
 }
 
 /// The maximum number of violations kept for the "Field guide" page. The oldest are dropped first.
-pub const MAX_FIELD_GUIDE_ENTRIES: usize = 200;
+pub const MAX_USER_CAUSED_VIOLATIONS: usize = 200;
 
 crate::deprecated::aliases!(state::saved_state);
 

@@ -9,14 +9,14 @@ use sim::lab::InvariantMode;
 use sim::{Lab, RunPosition, Span, Time};
 
 use super::State;
-use super::challenge::{ExerciseFailingRuns, RegressionReplays};
+use super::challenge::{ExerciseFailingRuns, FailingRunRetests};
 use crate::action::{self, Selection, SidePanelTab};
 use crate::background::{self, FailureSearchStatus};
 use crate::command::Command as Key;
 use crate::text_format::format_count_with_noun;
 
 /// Playback of a found run starts this long before its first command.
-const LEAD_IN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
+const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 const POLL_INTERVAL_SECONDS: f64 = 0.1;
 
@@ -28,17 +28,17 @@ pub struct ViolationSearch {
     background_task: Option<background::BackgroundFailureSearch>,
     status: FailureSearchStatus,
     was_stopped: bool,
-    regression_replays: RegressionReplays,
-    coverage: background::SearchCoverage,
+    regression_replays: FailingRunRetests,
+    coverage: background::SearchAttemptCounts,
     /// Whether the learner has been told of the first failure.
     is_failure_announced: bool,
     /// The failing run that was opened as a preview while the search was still shrinking it, if any. The final result replaces
     /// it.
-    previewed_failing_run: Option<Run>,
+    failing_run_opened_early: Option<Run>,
 }
 
 impl ViolationSearch {
-    fn start_in_background(base_run: Run, goal: SearchGoal, regression_replays: RegressionReplays) -> Self {
+    fn start_in_background(base_run: Run, goal: SearchGoal, regression_replays: FailingRunRetests) -> Self {
         let mut background_task = background::BackgroundFailureSearch::start(&base_run, goal, None);
         let status = background_task.poll_status();
         let background_task = Some(background_task);
@@ -49,9 +49,9 @@ impl ViolationSearch {
             status,
             was_stopped: false,
             regression_replays,
-            coverage: background::SearchCoverage::default(),
+            coverage: background::SearchAttemptCounts::default(),
             is_failure_announced: false,
-            previewed_failing_run: None,
+            failing_run_opened_early: None,
         }
     }
 
@@ -73,13 +73,13 @@ impl ViolationSearch {
     }
 
     /// The smallest failing run so far, with its violation and how much it has been shrunk.
-    pub fn best_failure(&self) -> Option<(&Run, &FoundViolation, ShrinkStats)> {
+    pub fn smallest_failing_run(&self) -> Option<(&Run, &FoundViolation, ShrinkStats)> {
         self.status.best.as_ref().map(|(run, violation, shrink_stats)| (run, violation, *shrink_stats))
     }
 
     /// How many of the possible single faults (such as one lost message or one crash) the search has tried on the base run.
-    /// `None` if there are none to try: they are only enumerated for runs of at most `MAX_EVENTS_IN_SHORT_RUN` events.
-    pub fn single_fault_progress(&self) -> Option<SingleFaultCoverage> {
+    /// `None` if there are none to try: they are only enumerated for runs of at most `MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH` events.
+    pub fn single_fault_search_progress(&self) -> Option<SingleFaultCoverage> {
         self.coverage.single_fault_coverage
     }
 
@@ -145,7 +145,7 @@ pub struct SearchPanelState {
     selected_goal: Option<(&'static str, SearchGoal)>,
     includes_open_run_commands: bool,
     latest_search: Option<ViolationSearch>,
-    exercise_failing_runs: ExerciseFailingRuns,
+    earlier_exercise_failures: ExerciseFailingRuns,
 }
 
 impl SearchPanelState {
@@ -223,7 +223,7 @@ impl State {
                     search.stop();
                 }
             }
-            action::ViolationSearchAction::Ready(at) => self.open_pothole_demo(at),
+            action::ViolationSearchAction::Ready(at) => self.open_injected_bug_demo(at),
             action::ViolationSearchAction::OpenFoundRun => self.open_found_run(false),
             action::ViolationSearchAction::PlayFoundRun => self.open_found_run(true),
         }
@@ -233,7 +233,7 @@ impl State {
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
-        if self.warn_if_program_missing() {
+        if self.warn_if_external_program_missing() {
             return;
         }
         // An assignment allows the search only for testing a program. Otherwise the learner must find the failure.
@@ -247,14 +247,17 @@ impl State {
     }
 
     fn start_violation_search(&mut self) {
-        let regression_replays = self.regression_replays(&self.search.exercise_failing_runs);
-        self.search.latest_search =
-            Some(ViolationSearch::start_in_background(self.base_run_for_search(), self.search_goal(), regression_replays));
+        let regression_replays = self.regression_replays(&self.search.earlier_exercise_failures);
+        self.search.latest_search = Some(ViolationSearch::start_in_background(
+            self.base_run_for_search(),
+            self.search_goal(),
+            regression_replays,
+        ));
     }
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.
     fn search_goal(&self) -> SearchGoal {
-        if self.base_run_for_exercise().is_some() {
+        if self.base_run_for_violation_search().is_some() {
             SearchGoal::AnyViolation
         } else {
             self.search.selected_goal(self.lab())
@@ -264,7 +267,7 @@ impl State {
     /// The run that the search adds its faults to: the open run with its current settings and potholes (planted bugs), and with
     /// its commands only if the user has chosen to include them. If a challenge is open, the challenge's run is used instead.
     fn base_run_for_search(&self) -> Run {
-        if let Some(challenge) = self.base_run_for_exercise() {
+        if let Some(challenge) = self.base_run_for_violation_search() {
             return challenge;
         }
         let mut run = self.playback.run().clone();
@@ -280,7 +283,7 @@ impl State {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
         };
-        let shows_preview = search.previewed_failing_run.as_ref() == Some(self.playback.run());
+        let shows_preview = search.failing_run_opened_early.as_ref() == Some(self.playback.run());
         if search.lab().about().id != self.lab().about().id || shows_preview {
             return;
         }
@@ -290,8 +293,8 @@ impl State {
     }
 
     /// Starts a search for violations if that is the open lesson's next action and no search is running.
-    pub(super) fn start_lesson_search(&mut self) {
-        if self.lesson.as_ref().is_some_and(|course| course.session().is_next_action_a_search())
+    pub(super) fn start_lesson_violation_search(&mut self) {
+        if self.lesson.as_ref().is_some_and(|course| course.session().is_waiting_for_program_tests())
             && !self.search.is_running()
         {
             self.start_violation_search_if_allowed();
@@ -309,14 +312,16 @@ impl State {
             .is_some_and(|search| search.is_running() && search.poll_for_completion());
         self.record_passing_run_count();
         let is_first = (self.search.latest_search.as_mut()).is_some_and(|search| {
-            search.best_failure().is_some() && !std::mem::replace(&mut search.is_failure_announced, true)
+            search.smallest_failing_run().is_some()
+                && !std::mem::replace(&mut search.is_failure_announced, true)
         });
         let Some(search) = self.search.latest_search.as_ref().filter(|_| ended || is_first) else { return };
-        if let (Some((run, ..)), Some(exercise)) = (search.best_failure(), self.exercise_id()) {
-            self.search.exercise_failing_runs.record_failure(exercise, run);
+        if let (Some((run, ..)), Some(exercise)) = (search.smallest_failing_run(), self.exercise_id()) {
+            self.search.earlier_exercise_failures.record_failure(exercise, run);
         }
-        let found =
-            search.best_failure().map(|(_, violation, _)| violation_headline(search.lab(), violation));
+        let found = search
+            .smallest_failing_run()
+            .map(|(_, violation, _)| violation_headline(search.lab(), violation));
         let same_lab = search.lab().about().id == self.lab().about().id;
         let layout = &self.saved.layout;
         let watched = self.page.is_none()
@@ -349,12 +354,12 @@ impl State {
         else {
             return;
         };
-        if search.best_failure().is_some()
+        if search.smallest_failing_run().is_some()
             || !matches!(search.status.progress, SearchProgress::Hunting { found: 0, .. })
         {
             return;
         }
-        let parameters = match self.base_run_for_exercise() {
+        let parameters = match self.base_run_for_violation_search() {
             None => search.base_run.parameters.clone(),
             Some(base) if base == search.base_run && search.goal == SearchGoal::AnyViolation => {
                 self.playback.parameters().clone()
@@ -369,7 +374,7 @@ impl State {
     /// plays the run from shortly before its first command instead.
     fn open_found_run(&mut self, should_play: bool) {
         let Some((run, violation, _)) =
-            self.search.latest_search.as_ref().and_then(ViolationSearch::best_failure)
+            self.search.latest_search.as_ref().and_then(ViolationSearch::smallest_failing_run)
         else {
             return;
         };
@@ -377,7 +382,7 @@ impl State {
         let name = violation_headline(run.lab(), violation);
         let preview = self.search.latest_search.as_mut().and_then(|search| {
             let shown = search.is_running().then(|| run.clone());
-            std::mem::replace(&mut search.previewed_failing_run, shown)
+            std::mem::replace(&mut search.failing_run_opened_early, shown)
         });
         if preview.is_some_and(|preview| preview != run && preview == *self.playback.run()) {
             // The smaller failure takes the place of the preview, so one undo still leads back to the learner's own run.
@@ -385,13 +390,13 @@ impl State {
         }
         let began = run.commands.first().map_or(Time::ZERO, |first| first.at.at);
         let moment = if should_play {
-            RunPosition::at(Time(began.0.saturating_sub(LEAD_IN_BEFORE_FIRST_COMMAND.0)))
+            RunPosition::at(Time(began.0.saturating_sub(PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND.0)))
         } else {
             RunPosition::end_of(at)
         };
         if run.lab_id() == self.playback.run().lab_id() {
             // The summary describes the previous run.
-            self.narration.shared_run_summary = None;
+            self.narration.summary_of_linked_run = None;
             self.playback.open_on_new_branch(run, moment, &name);
         } else {
             self.open_run(Playback::new(run));
@@ -404,7 +409,7 @@ impl State {
         (self.home, self.page) = (None, None);
         self.selection = Selection::None;
         self.why = None;
-        self.reset_after_run_edit();
+        self.rearm_alerts_after_run_edit();
         self.saved.layout.reveal_all_panels();
         self.pause_playback();
         if should_play {
@@ -455,8 +460,11 @@ mod tests {
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         assert!(state.search.is_running());
         until_ended(&mut state);
-        let (found, broken, made) =
-            state.search.latest_search().and_then(ViolationSearch::best_failure).expect("it is found");
+        let (found, broken, made) = state
+            .search
+            .latest_search()
+            .and_then(ViolationSearch::smallest_failing_run)
+            .expect("it is found");
         let (found, at) = (found.clone(), broken.at);
         assert!(made.after <= made.before && !broken.sentence.is_empty());
         while state.tick(0.1) {}
@@ -500,7 +508,7 @@ mod tests {
         assert_eq!(*state.playback.run(), first);
         until_ended(&mut state);
         let (small, smaller, _) =
-            state.search.latest_search().and_then(ViolationSearch::best_failure).unwrap();
+            state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).unwrap();
         assert!(small == state.playback.run() && *small != first, "{broken:?} {smaller:?}");
         state.apply_action(UiAction::Window(Key::Undo));
         assert_eq!(*state.playback.run(), own);
@@ -517,7 +525,7 @@ mod tests {
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StopSearch));
         until_ended(&mut state);
         let search = state.search.latest_search().unwrap();
-        assert!(search.was_stopped() && search.best_failure().is_none());
+        assert!(search.was_stopped() && search.smallest_failing_run().is_none());
         assert!(
             search.describe_progress().starts_with("Tried ") && search.describe_progress().contains("events"),
             "{}",
@@ -537,8 +545,11 @@ mod tests {
             "linearizable",
         ))));
         until_ended(&mut state);
-        let (found, broken, _) =
-            state.search.latest_search().and_then(ViolationSearch::best_failure).expect("it is found");
+        let (found, broken, _) = state
+            .search
+            .latest_search()
+            .and_then(ViolationSearch::smallest_failing_run)
+            .expect("it is found");
         assert!(found.parameters.non_default_assignments().contains(&pothole().to_owned()));
         assert_eq!(broken.goal, SearchGoal::Guarantee("linearizable"));
     }

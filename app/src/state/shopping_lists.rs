@@ -51,7 +51,7 @@ impl ShoppingListWrite {
             OperationOutcome::Ok if known => "ok",
             OperationOutcome::Failed if known => "failed",
             OperationOutcome::Unknown if known => {
-                match first_read_result_after(operations, operation.completed, now) {
+                match first_read_text_since(operations, operation.completed, now) {
                     Some(list) if !list.split(", ").any(|word| word == value) => "missing",
                     Some(_) => "found",
                     None => "?",
@@ -65,7 +65,7 @@ impl ShoppingListWrite {
 
 /// Returns, as text, the result of the first successful read that was invoked at or after `after` and completed by `now`. If
 /// `after` is `None`, there is no lower bound.
-fn first_read_result_after(operations: &[OperationRecord], after: Option<Time>, now: Time) -> Option<String> {
+fn first_read_text_since(operations: &[OperationRecord], after: Option<Time>, now: Time) -> Option<String> {
     let reads =
         operations.iter().filter(|item| item.input.is_empty() && item.outcome == OperationOutcome::Ok);
     let mut reads =

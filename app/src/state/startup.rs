@@ -76,7 +76,7 @@ impl State {
 
     /// Replaces this state with the welcome screen's, and returns the old state. What was found out at startup is carried over: the
     /// platform's capabilities, the page's URL and any backup.
-    pub(crate) fn reset_to_welcome_screen(&mut self, saved: SavedState) -> State {
+    pub(crate) fn replace_with_welcome_screen(&mut self, saved: SavedState) -> State {
         let welcome = State {
             clipboard: self.clipboard,
             collects: self.collects,

@@ -52,7 +52,7 @@ impl ToastQueue {
 
     /// Counts every toast down by `seconds` of real time and removes the expired ones. Returns the seconds until the next one
     /// expires, or `None` if none remain.
-    pub fn advance_time(&mut self, seconds: f64) -> Option<f64> {
+    pub fn count_down_toasts(&mut self, seconds: f64) -> Option<f64> {
         for toast in &mut self.visible_toasts {
             toast.left -= seconds;
         }
@@ -86,9 +86,9 @@ mod tests {
         toasts.show_message("n1 is down");
         toasts.show_message("");
         assert_eq!(toasts.visible_toasts().len(), 1);
-        let left = toasts.advance_time(1.0).unwrap();
+        let left = toasts.count_down_toasts(1.0).unwrap();
         assert!(left > 1.0, "{left}");
-        assert_eq!(toasts.advance_time(left + 0.1), None);
+        assert_eq!(toasts.count_down_toasts(left + 0.1), None);
         (0..9).for_each(|n| toasts.show_message(format!("{n}")));
         assert_eq!(toasts.visible_toasts().len(), MAX_TOASTS);
     }

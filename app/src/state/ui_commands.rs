@@ -18,7 +18,7 @@ impl State {
             },
             CommandCategory::Faults => self.run_fault_command(ui_command),
             CommandCategory::WholeRun => self.run_edit_command(ui_command),
-            CommandCategory::Window => self.run_window_ui_command(ui_command),
+            CommandCategory::Window => self.run_page_or_panel_command(ui_command),
         }
     }
 
@@ -39,7 +39,7 @@ impl State {
                 self.pause_playback();
                 let moved = match ui_command {
                     Key::StepBack => self.playback.step_back(),
-                    _ => self.playback.step_to_previous_significant_event(),
+                    _ => self.playback.try_seek_previous_significant_event(),
                 };
                 if !moved {
                     self.toasts.show_message("You are at the start of the run");
@@ -56,7 +56,7 @@ impl State {
         }
         let from = self.playback.view().events;
         let moved = match ui_command {
-            Key::StepForward => self.playback.step_one_event(),
+            Key::StepForward => self.playback.try_step_one_event(),
             _ => self.playback.try_seek_next_significant_event(),
         };
         if moved {
@@ -95,14 +95,14 @@ impl State {
             Key::Undo => self.undo(),
             Key::Redo => match self.playback.redo() {
                 Some(command_text) => {
-                    self.reset_after_run_edit();
+                    self.rearm_alerts_after_run_edit();
                     let command_text = self.lab().names().reformat_with_aliases(&command_text);
                     self.toasts.show_message(format!("Redid “{command_text}”"));
                 }
                 None if self.navigate_run_history(false) => {}
                 None => self.toasts.show_message("Nothing to redo"),
             },
-            Key::CopyLink => match self.self_contained_link() {
+            Key::CopyLink => match self.link_with_recorded_program_output() {
                 Some(link) => {
                     self.requests.push(AppShellRequest::Copy(link));
                     self.show_copied_toast("Link copied. It opens this run at this moment");
@@ -131,7 +131,7 @@ impl State {
         match self.playback.undo() {
             Some(command_text) => {
                 self.pause_playback();
-                self.reset_after_run_edit();
+                self.rearm_alerts_after_run_edit();
                 let command_text = self.lab().names().reformat_with_aliases(&command_text);
                 self.toasts.show_message(format!(
                     "Undid “{command_text}”. The previous run is still available as a branch"
@@ -142,13 +142,13 @@ impl State {
         }
     }
 
-    fn run_window_ui_command(&mut self, ui_command: Key) {
+    fn run_page_or_panel_command(&mut self, ui_command: Key) {
         match ui_command {
             Key::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
             Key::GoHome => self.open_page(Some(AppPage::Home)),
             Key::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
             Key::BrowseLabs => self.open_page(Some(AppPage::Labs)),
-            Key::ShowCausedFailures => self.page = Some(AppPage::ViolationsCausedByLearner),
+            Key::ShowCausedFailures => self.page = Some(AppPage::UserViolationList),
             Key::ShowGlossary => self.page = Some(AppPage::Glossary),
             Key::ShowPreferences => self.page = Some(AppPage::Settings),
             Key::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),

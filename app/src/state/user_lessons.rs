@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use lessons::folder::{COURSE_FILE_NAME, CourseManifest, LessonFile, is_sibling_markdown_name};
-use lessons::{Assignment, Lesson, LessonFolder, TeachingFileKind};
+use lessons::{Assignment, CourseFileKind, Lesson, LessonFolder};
 
 use super::lesson::{self, ActiveLesson};
 use super::{AppShellRequest, State};
@@ -23,23 +23,23 @@ impl UserLessonContent {
     /// # Errors
     /// A message that names the invalid line and says what is expected there.
     pub fn parse(name: &str, text: &str) -> Result<Option<UserLessonContent>, String> {
-        match TeachingFileKind::detect(name, text) {
-            Some(TeachingFileKind::Lesson) => {
-                validate_names_in_conditions(&Lesson::parse(name, text).map_err(|error| error.to_string())?)?;
+        match CourseFileKind::detect(name, text) {
+            Some(CourseFileKind::Lesson) => {
+                validate_referenced_names(&Lesson::parse(name, text).map_err(|error| error.to_string())?)?;
                 Ok(Some(UserLessonContent::Lessons(LessonFolder::from_single_lesson(name, text))))
             }
-            Some(TeachingFileKind::Assignment) => {
+            Some(CourseFileKind::Assignment) => {
                 let assignment = Assignment::parse(name, text).map_err(|error| error.to_string())?;
                 Ok(Some(UserLessonContent::Assignment(Box::new(assignment))))
             }
-            Some(TeachingFileKind::Course) | None => Ok(None),
+            Some(CourseFileKind::Course) | None => Ok(None),
         }
     }
 }
 
 /// Checks that the names that a lesson refers to, such as the nodes in its conditions, exist. A condition on an unknown name
 /// would make the lesson wait forever. The error describes the first problem, with its line number.
-fn validate_names_in_conditions(lesson: &Lesson) -> Result<(), String> {
+fn validate_referenced_names(lesson: &Lesson) -> Result<(), String> {
     match lessons::check::check_referenced_names(lesson).first() {
         Some(error) => Err(format!("{}:{}: {error}", lesson.id, error.line)),
         None => Ok(()),
@@ -60,9 +60,9 @@ pub(super) struct LinkedFileDownload {
 /// The result of receiving one file of a download.
 enum LessonDownloadProgress {
     /// The course also needs the file with this name.
-    CourseNeedsFile(String),
+    AwaitingCourseFile(String),
     /// The file is a standalone lesson. Holds a folder with just that lesson, and the zero-based index of the step to open.
-    SingleLesson(LessonFolder, usize),
+    StandaloneLessonReady(LessonFolder, usize),
     /// An assignment or a whole course has arrived.
     Complete(UserLessonContent),
 }
@@ -71,8 +71,7 @@ impl LinkedFileDownload {
     /// Processes one downloaded file, which is a course's list of lessons, one of those lessons, or a standalone lesson or
     /// assignment. Returns either the next file to fetch or the content to open. The error is a message for the user.
     fn receive_file(&mut self, name: &str, text: &str) -> Result<LessonDownloadProgress, String> {
-        if name == COURSE_FILE_NAME && TeachingFileKind::detect(name, text) == Some(TeachingFileKind::Course)
-        {
+        if name == COURSE_FILE_NAME && CourseFileKind::detect(name, text) == Some(CourseFileKind::Course) {
             let list = CourseManifest::parse(text).map_err(|error| error.to_string())?;
             self.lessons_downloaded_so_far.title = list.title;
             self.remaining_files = list.files.into_iter().map(|(_, name)| name).collect();
@@ -80,7 +79,7 @@ impl LinkedFileDownload {
             let step = std::mem::take(self).start_step_index;
             return match UserLessonContent::parse(name, text)? {
                 Some(UserLessonContent::Lessons(folder)) => {
-                    Ok(LessonDownloadProgress::SingleLesson(folder, step))
+                    Ok(LessonDownloadProgress::StandaloneLessonReady(folder, step))
                 }
                 Some(content) => Ok(LessonDownloadProgress::Complete(content)),
                 None => Err("this file is neither a lesson nor an assignment".to_owned()),
@@ -89,7 +88,7 @@ impl LinkedFileDownload {
             self.lessons_downloaded_so_far.files.push(LessonFile::new(name, text));
         }
         Ok(match self.remaining_files.front() {
-            Some(next) => LessonDownloadProgress::CourseNeedsFile(next.clone()),
+            Some(next) => LessonDownloadProgress::AwaitingCourseFile(next.clone()),
             None => LessonDownloadProgress::Complete(UserLessonContent::Lessons(
                 std::mem::take(self).lessons_downloaded_so_far,
             )),
@@ -187,10 +186,10 @@ impl State {
         self.linked_file_download.remaining_files.pop_front();
         let text = bytes.and_then(|bytes| lessons::text_decoding::decode_text_file(&bytes));
         match text.and_then(|text| self.linked_file_download.receive_file(name, &text)) {
-            Ok(LessonDownloadProgress::CourseNeedsFile(next)) => {
+            Ok(LessonDownloadProgress::AwaitingCourseFile(next)) => {
                 self.requests.push(AppShellRequest::Fetch(next))
             }
-            Ok(LessonDownloadProgress::SingleLesson(folder, step)) => {
+            Ok(LessonDownloadProgress::StandaloneLessonReady(folder, step)) => {
                 self.open_lesson_in_folder(folder, name, step)
             }
             Ok(LessonDownloadProgress::Complete(content)) => self.open_user_lesson_content(content),

@@ -33,13 +33,13 @@ pub(crate) struct LinkableViewState {
     /// The start and end of the timeline's visible range, if the user has panned or zoomed or a link has set it.
     pub timeline_range: Option<(Time, Time)>,
     /// Whether `timeline_range` was set by a link and has not been applied to the timeline yet.
-    pub is_linked_range_pending: bool,
+    pub is_timeline_range_unapplied: bool,
     /// The simulated time at which a link opened this run. The timeline zooms to the commands leading up to it. `None` if the run
     /// has no commands or did not come from a link.
     pub run_time_when_link_opened: Option<Time>,
     /// The tab name from a link's `view=` parameter. It is held here until the run has finished seeking and the tab can be
     /// opened.
-    pending_view_name: Option<String>,
+    tab_name_to_open: Option<String>,
 }
 
 fn format_selection(selection: &Selection) -> String {
@@ -105,7 +105,7 @@ impl State {
         {
             add("panel", name);
         }
-        if let Some((from, to)) = self.linkable_view.timeline_range {
+        if let Some((from, to)) = self.linkable_view_state.timeline_range {
             // A thousandth of the range is less than a pixel.
             let unit = 10_u64.pow((to.since(from).0 / 1_000).max(1).ilog10());
             let [from, to] = [from, to].map(|time| RunPosition::at(Time((time.0 + unit / 2) / unit * unit)));
@@ -134,7 +134,7 @@ impl State {
 
     fn apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
         match key {
-            "view" => self.linkable_view.pending_view_name = Some(text.to_owned()),
+            "view" => self.linkable_view_state.tab_name_to_open = Some(text.to_owned()),
             "charts" => {
                 self.saved.layout.tab_selection_mut(self.playback.lab()).plots =
                     Some(text.split(',').take(MAX_CHARTS_SHOWN).map(str::to_owned).collect());
@@ -149,8 +149,10 @@ impl State {
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
             "range" => {
-                (self.linkable_view.timeline_range, self.linkable_view.is_linked_range_pending) =
-                    (Some(parse_time_range(text)?), true)
+                (
+                    self.linkable_view_state.timeline_range,
+                    self.linkable_view_state.is_timeline_range_unapplied,
+                ) = (Some(parse_time_range(text)?), true)
             }
             _ => {}
         }
@@ -160,7 +162,7 @@ impl State {
     /// Opens the tab named by a link's `view=` parameter. It waits until the run has finished seeking to the link's position,
     /// because some tabs do not exist before then.
     pub(super) fn open_tab_named_in_link(&mut self) {
-        let Some(name) = self.linkable_view.pending_view_name.take_if(|_| self.working.is_none()) else {
+        let Some(name) = self.linkable_view_state.tab_name_to_open.take_if(|_| self.working.is_none()) else {
             return;
         };
         match self.view_tab_ids().into_iter().find(|id| self.view_matches_name(id, &name)) {
@@ -191,7 +193,7 @@ mod tests {
         state.apply_action(UiAction::ShowStrip(view.to_owned()));
         state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
         state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
-        state.linkable_view.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
+        state.linkable_view_state.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
         for link in [state.share_link(), state.url_fragment().unwrap()] {
             assert!(link.contains("&select=n2&panel=settings&range=1.9s-2.6s"), "{link}");
             assert!(run::Run::from_link(&link, catalog::LABS).is_ok());

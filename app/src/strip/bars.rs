@@ -23,9 +23,9 @@ const BAR_WIDTH_TO_SPACING_RATIO: f32 = 0.56;
 /// The maximum width of a bar, in points.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// In a chart narrower than this many points, the reference line's name and value are drawn on separate lines.
-const NARROW_CHART_WIDTH: f32 = 480.0;
+const NARROW_LAYOUT_WIDTH_THRESHOLD: f32 = 480.0;
 /// The height reserved under the bars for their names, in points.
-const NAME_LABEL_HEIGHT: f32 = 20.0;
+const BAR_NAME_LABEL_HEIGHT: f32 = 20.0;
 /// The height reserved above the tallest bar for its value label, in points.
 const VALUE_LABEL_HEIGHT: f32 = 16.0;
 
@@ -33,7 +33,7 @@ const VALUE_LABEL_HEIGHT: f32 = 16.0;
 #[derive(Debug, Clone, PartialEq)]
 struct BarLayout {
     /// The full-height column of the chart that belongs to this bar, including its name label and the space beside it.
-    slot_rect: Rect,
+    full_column_rect: Rect,
     /// The stacked segments, from the bottom up.
     segments: Vec<(Rect, Emphasis)>,
     /// The y coordinate of the line that marks this bar's capacity, if it has one.
@@ -50,7 +50,7 @@ pub(super) struct BarChartLayout<'a> {
     /// The y coordinate of the horizontal line that marks a reference value, such as an average, if the chart has one.
     reference_line_y: Option<f32>,
     /// The axis ticks as (y coordinate, value).
-    axis_ticks: Vec<(f32, f64)>,
+    tick_y_value_pairs: Vec<(f32, f64)>,
     max_scroll_offset: Vec2,
     is_narrow_layout: bool,
     axis_gutter_width: f32,
@@ -60,7 +60,7 @@ impl<'a> BarChartLayout<'a> {
     pub fn new(rect: Rect, bars: &'a BarChart, scroll_offset: Vec2) -> Self {
         let axis_gutter_width = (rect.width() * 0.09).within(56.0, 60.0);
         // The reference line's label goes to the right of the bars.
-        let is_narrow_layout = rect.width() < NARROW_CHART_WIDTH;
+        let is_narrow_layout = rect.width() < NARROW_LAYOUT_WIDTH_THRESHOLD;
         let letters = |(value, name): (f64, &str)| {
             let (one, other) = (name.chars().count(), format_number(value).chars().count());
             if is_narrow_layout { one.max(other) } else { one + other + 1 }
@@ -73,7 +73,7 @@ impl<'a> BarChartLayout<'a> {
                 rect.bottom().max(rect.top()),
             ),
         );
-        let baseline_y = (plot_area.bottom() - NAME_LABEL_HEIGHT).max(plot_area.top());
+        let baseline_y = (plot_area.bottom() - BAR_NAME_LABEL_HEIGHT).max(plot_area.top());
         let top = (plot_area.top() + VALUE_LABEL_HEIGHT).min(baseline_y);
         let axis_max = axis_max(bars);
         let y = |value: f64| baseline_y - (baseline_y - top) * (value / axis_max).within(0.0, 1.0) as f32;
@@ -83,7 +83,7 @@ impl<'a> BarChartLayout<'a> {
         let max_scroll_offset = vec2((apart * count - plot_area.width()).max(0.0), 0.0);
         let left = plot_area.left() - scroll_offset.x.within(0.0, max_scroll_offset.x);
         let place = |(at, bar): (usize, &Bar)| {
-            let slot_rect = Rect::from_min_max(
+            let full_column_rect = Rect::from_min_max(
                 pos2(left + apart * at as f32, plot_area.top()),
                 pos2(left + apart * (at + 1) as f32, plot_area.bottom()),
             );
@@ -93,14 +93,14 @@ impl<'a> BarChartLayout<'a> {
                     let (from, to) = (y(below), y(below + value));
                     below += value;
                     let rect = Rect::from_min_max(
-                        pos2(slot_rect.center().x - width / 2.0, to.min(from - 1.0)),
-                        pos2(slot_rect.center().x + width / 2.0, from),
+                        pos2(full_column_rect.center().x - width / 2.0, to.min(from - 1.0)),
+                        pos2(full_column_rect.center().x + width / 2.0, from),
                     );
                     (rect, tone)
                 });
             let segments = segments.collect();
             BarLayout {
-                slot_rect,
+                full_column_rect,
                 segments,
                 limit_line_y: bar.limit.filter(|limit| limit.is_finite()).map(y),
             }
@@ -109,7 +109,7 @@ impl<'a> BarChartLayout<'a> {
         let reference_line_y = bars.line.map(|(value, _)| y(value));
         let step = round_up_to_nice_step(axis_max / f64::from(((baseline_y - top) / 34.0).max(1.0)));
         let count = if step > 0.0 { (axis_max / step).floor() as u32 } else { 0 };
-        let axis_ticks =
+        let tick_y_value_pairs =
             (0..=count.min(8)).map(|n| f64::from(n) * step).map(|value| (y(value), value)).collect();
         Self {
             bars,
@@ -117,7 +117,7 @@ impl<'a> BarChartLayout<'a> {
             baseline_y,
             bar_layouts,
             reference_line_y,
-            axis_ticks,
+            tick_y_value_pairs,
             max_scroll_offset,
             is_narrow_layout,
             axis_gutter_width,
@@ -146,13 +146,13 @@ impl super::Placed for BarChartLayout<'_> {
         let palette = paint.palette;
         let hairline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline);
         let small = LabelStyle::monospace(TextSize::Small);
-        for (y, value) in &self.axis_ticks {
+        for (y, value) in &self.tick_y_value_pairs {
             paint.shapes.push(Shape::hline(self.plot_area.x_range(), *y, hairline));
             let at = pos2(self.plot_area.left() - 8.0, *y);
             paint.draw_text(at, Align2::RIGHT_CENTER, small, &format_number(*value), palette.faint);
         }
         if !self.bars.unit.is_empty() {
-            let at = pos2(self.plot_area.left() - 8.0, self.baseline_y + NAME_LABEL_HEIGHT / 2.0 + 1.0);
+            let at = pos2(self.plot_area.left() - 8.0, self.baseline_y + BAR_NAME_LABEL_HEIGHT / 2.0 + 1.0);
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Regular);
             paint.draw_truncated_text(
                 at,
@@ -166,7 +166,7 @@ impl super::Placed for BarChartLayout<'_> {
         let outer = paint.painter.clone();
         paint.clip_to(self.plot_area.expand2(vec2(2.0, 0.0)));
         for (bar, placed) in self.bars.bars.iter().zip(&self.bar_layouts) {
-            if placed.slot_rect.intersects(self.plot_area) {
+            if placed.full_column_rect.intersects(self.plot_area) {
                 let is_selected = bar.actor.is_some_and(|actor| selection.contains_actor(actor));
                 paint_bar(paint, bar, placed, self.baseline_y, is_selected);
             }
@@ -189,7 +189,7 @@ impl super::Placed for BarChartLayout<'_> {
         // Paint the values over the reference line, because it crosses some of them.
         paint.clip_to(self.plot_area.expand2(vec2(2.0, 0.0)));
         for (bar, placed) in self.bars.bars.iter().zip(&self.bar_layouts) {
-            if placed.slot_rect.intersects(self.plot_area) {
+            if placed.full_column_rect.intersects(self.plot_area) {
                 paint_bar_total(paint, bar, placed, self.baseline_y);
             }
         }
@@ -200,7 +200,7 @@ impl super::Placed for BarChartLayout<'_> {
     fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let bars = self.bars.bars.iter().zip(&self.bar_layouts);
         let hit = |(bar, placed): (&'_ Bar, &BarLayout)| {
-            let rect = placed.slot_rect.shrink2(vec2(1.0, 0.0));
+            let rect = placed.full_column_rect.shrink2(vec2(1.0, 0.0));
             (rect, bar.actor)
         };
         let what = |bar| LabViewElement::Bar(bar, self.bars.unit);
@@ -218,11 +218,11 @@ fn paint_bar_total(paint: &mut ChartPainter<'_>, bar: &Bar, layout: &BarLayout, 
     let style = LabelStyle::monospace(TextSize::Small);
     let value = format_number(bar_total(bar));
     let width = paint.text_width(style, &value);
-    if width > layout.slot_rect.width() - 2.0 {
+    if width > layout.full_column_rect.width() - 2.0 {
         return;
     }
     let top = layout.segments.iter().map(|(rect, _)| rect.top()).fold(baseline_y, f32::min);
-    let at = pos2(layout.slot_rect.center().x, top - 2.0);
+    let at = pos2(layout.full_column_rect.center().x, top - 2.0);
     paint.fill_rect(Align2::CENTER_BOTTOM.anchor_size(at, vec2(width + 4.0, 11.0)), 2, palette.canvas);
     paint.draw_text(at, Align2::CENTER_BOTTOM, style, &value, palette.text);
 }
@@ -235,8 +235,8 @@ fn paint_bar(
     is_selected: bool,
 ) {
     let palette = paint.palette;
-    let middle = layout.slot_rect.center().x;
-    let half = (layout.slot_rect.width() * BAR_WIDTH_TO_SPACING_RATIO).min(MAX_BAR_WIDTH) / 2.0;
+    let middle = layout.full_column_rect.center().x;
+    let half = (layout.full_column_rect.width() * BAR_WIDTH_TO_SPACING_RATIO).min(MAX_BAR_WIDTH) / 2.0;
     if let Some(limit) = layout.limit_line_y {
         // Show the capacity as a pale box, with a line on top for the limit.
         let room = Rect::from_min_max(pos2(middle - half, limit), pos2(middle + half, baseline_y));
@@ -264,18 +264,18 @@ fn paint_bar(
     }
     let colour = if is_selected { palette.act } else { palette.soft };
     let name = LabelStyle::proportional(TextSize::Label, FontWeight::Semibold);
-    let at = pos2(middle, baseline_y + NAME_LABEL_HEIGHT / 2.0 + 1.0);
+    let at = pos2(middle, baseline_y + BAR_NAME_LABEL_HEIGHT / 2.0 + 1.0);
     paint.draw_truncated_text(
         at,
         Align2::CENTER_CENTER,
         name,
         &bar.name,
         colour,
-        layout.slot_rect.width() - 2.0,
+        layout.full_column_rect.width() - 2.0,
     );
     if is_selected {
-        let under = pos2(middle, baseline_y + NAME_LABEL_HEIGHT - 2.0);
-        let half = 9.0f32.min(layout.slot_rect.width() / 2.0);
+        let under = pos2(middle, baseline_y + BAR_NAME_LABEL_HEIGHT - 2.0);
+        let half = 9.0f32.min(layout.full_column_rect.width() / 2.0);
         paint.shapes.push(Shape::hline(
             under.x - half..=under.x + half,
             under.y,
@@ -288,7 +288,7 @@ impl fmt::Display for BarChartLayout<'_> {
     /// Writes one line per bar with its name, centre, segment heights and limit.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (bar, placed) in self.bars.bars.iter().zip(&self.bar_layouts) {
-            write!(f, "{} at {:.0}:", bar.name, placed.slot_rect.center().x)?;
+            write!(f, "{} at {:.0}:", bar.name, placed.full_column_rect.center().x)?;
             for (rect, tone) in &placed.segments {
                 write!(f, " {:.0} {tone:?}", self.baseline_y - rect.top())?;
             }
@@ -300,7 +300,8 @@ impl fmt::Display for BarChartLayout<'_> {
         if let Some(line) = self.reference_line_y {
             writeln!(f, "line {:.0}", self.baseline_y - line)?;
         }
-        let ticks: Vec<String> = self.axis_ticks.iter().map(|(_, value)| format_number(*value)).collect();
+        let ticks: Vec<String> =
+            self.tick_y_value_pairs.iter().map(|(_, value)| format_number(*value)).collect();
         writeln!(f, "axis {}", ticks.join(" "))
     }
 }
@@ -336,7 +337,7 @@ mod tests {
         let chart = BarChartLayout::new(RECT, bars(&strip), vec2(1e9, 0.0));
         assert!(chart.max_scroll_offset.x > 800.0, "{:?}", chart.max_scroll_offset);
         assert!(
-            (chart.bar_layouts[59].slot_rect.right() - chart.plot_area.right()).abs() < 1.0,
+            (chart.bar_layouts[59].full_column_rect.right() - chart.plot_area.right()).abs() < 1.0,
             "the last one is in sight"
         );
     }

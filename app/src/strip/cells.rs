@@ -35,12 +35,12 @@ pub(super) struct LogGridView {
 }
 
 /// The minimum width of a cell in points, including the gap after it: `[normal, on a narrow screen]`.
-const MIN_CELL_WIDTHS: [f32; 2] = [66.0, 52.0];
+const MIN_CELL_WIDTH_BY_SCREEN: [f32; 2] = [66.0, 52.0];
 const CELL_GAP: f32 = 4.0;
 /// The width of one character of a cell's text, in points.
-const CHAR_WIDTH: f32 = 6.7;
+const CELL_TEXT_CHAR_WIDTH: f32 = 6.7;
 /// The width that a cell needs for its version number and padding, in points.
-const CELL_NON_TEXT_WIDTH: f32 = 26.0;
+const PADDED_VERSION_NUMBER_WIDTH: f32 = 26.0;
 /// The minimum and maximum row height, in points.
 const ROW_HEIGHT_RANGE: [f32; 2] = [16.0, 19.0];
 /// The height of the row of column numbers above the log grid, in points.
@@ -83,11 +83,11 @@ fn first_and_last_column(rows: &[LogRow]) -> Option<(u64, u64)> {
 fn untruncated_cell_width(rows: &[LogRow], available_width: f32) -> f32 {
     let columns = first_and_last_column(rows).map_or(1, |(first, last)| last + 2 - first);
     let share = available_width / columns as f32;
-    if share <= MIN_CELL_WIDTHS[0] {
+    if share <= MIN_CELL_WIDTH_BY_SCREEN[0] {
         return 0.0;
     }
     let letters = rows.iter().flat_map(|row| &row.cells).map(|cell| cell.text.chars().count()).max();
-    let wanted = letters.unwrap_or(0) as f32 * CHAR_WIDTH + CELL_NON_TEXT_WIDTH;
+    let wanted = letters.unwrap_or(0) as f32 * CELL_TEXT_CHAR_WIDTH + PADDED_VERSION_NUMBER_WIDTH;
     if wanted <= share { wanted } else { 0.0 }
 }
 
@@ -102,7 +102,11 @@ impl CellGridLayout {
                 (rect.bottom() - 4.0).max(rect.top() + COLUMN_HEADER_HEIGHT),
             ),
         );
-        let min_cell_width = if cells_area.width() < 420.0 { MIN_CELL_WIDTHS[1] } else { MIN_CELL_WIDTHS[0] };
+        let min_cell_width = if cells_area.width() < 420.0 {
+            MIN_CELL_WIDTH_BY_SCREEN[1]
+        } else {
+            MIN_CELL_WIDTH_BY_SCREEN[0]
+        };
         let cell_width = untruncated_cell_width(rows, cells_area.width()).max(min_cell_width);
         let row_height =
             (cells_area.height() / rows.len().max(1) as f32).within(ROW_HEIGHT_RANGE[0], ROW_HEIGHT_RANGE[1]);

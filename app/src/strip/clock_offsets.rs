@@ -7,11 +7,11 @@ use eframe::egui::{Align2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use run::figure::distribution::round_up_to_nice_step;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, Emphasis};
 
-use super::formatting::{TimeUnit, best_time_unit};
+use super::formatting::{TimeUnitWithNanos, best_time_unit};
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
 use crate::canvas::labels::LabelStyle;
-use crate::chart_painter::{ChartPainter, marker_vertices};
+use crate::chart_painter::{ChartPainter, series_marker_vertices};
 use crate::number_format::format_number;
 use crate::theme::{FontWeight, TextSize, blend_colours, spacing};
 use crate::within::Within;
@@ -39,10 +39,10 @@ pub(super) struct ClockOffsetChartLayout<'a> {
     first_row_y: f32,
     /// The offsets from true time at the left and right edges, in nanoseconds.
     offset_range_nanos: (f64, f64),
-    unit: TimeUnit,
+    unit: TimeUnitWithNanos,
     /// The distinct names of the clock readings, such as `wall`, in order of first appearance. A name's index selects the shape
     /// of its marker.
-    clock_reading_names: Vec<&'a str>,
+    legend_labels: Vec<&'a str>,
     max_scroll_offset: Vec2,
 }
 
@@ -60,11 +60,11 @@ impl<'a> ClockOffsetChartLayout<'a> {
         let rows = chart.rows.len().max(1) as f32;
         let row_height = (rows_area.height() / rows).within(ROW_HEIGHT_RANGE[0], ROW_HEIGHT_RANGE[1]);
         let max_scroll_offset = vec2(0.0, (rows * row_height - rows_area.height()).max(0.0));
-        let offset_range_nanos = compute_offset_range(chart);
-        let mut clock_reading_names: Vec<&str> = Vec::new();
+        let offset_range_nanos = axis_range_nanos(chart);
+        let mut legend_labels: Vec<&str> = Vec::new();
         for mark in chart.rows.iter().flat_map(|row_height| &row_height.marks) {
-            if !clock_reading_names.contains(&&*mark.name) {
-                clock_reading_names.push(&mark.name);
+            if !legend_labels.contains(&&*mark.name) {
+                legend_labels.push(&mark.name);
             }
         }
         let first_row_y = rows_area.top() - scroll_offset.y.within(0.0, max_scroll_offset.y);
@@ -78,7 +78,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
             first_row_y,
             offset_range_nanos,
             unit,
-            clock_reading_names,
+            legend_labels,
             max_scroll_offset,
         }
     }
@@ -118,12 +118,12 @@ impl<'a> ClockOffsetChartLayout<'a> {
     }
 
     fn marker_shape_index(&self, name: &str) -> usize {
-        self.clock_reading_names.iter().position(|known| *known == name).unwrap_or(0)
+        self.legend_labels.iter().position(|known| *known == name).unwrap_or(0)
     }
 }
 
 /// The axis range in nanoseconds. It covers all readings, uncertainty intervals and true time, with a margin.
-fn compute_offset_range(chart: &ClockOffsetChart) -> (f64, f64) {
+fn axis_range_nanos(chart: &ClockOffsetChart) -> (f64, f64) {
     let marks = chart.rows.iter().flat_map(|row| row.marks.iter().map(|mark| mark.at));
     let interval_ends = chart.rows.iter().filter_map(|row| row.doubt).flat_map(|(from, to)| [from, to]);
     let (low, high) = marks
@@ -228,14 +228,14 @@ impl ClockOffsetChartLayout<'_> {
         let below = self.rows_area.height() - rows > 20.0;
         let y = if below { self.rows_area.top() + rows + 14.0 } else { self.axis_y };
         let mut right = end;
-        for (number, name) in self.clock_reading_names.iter().enumerate().rev() {
+        for (number, name) in self.legend_labels.iter().enumerate().rev() {
             let at = pos2(right, y);
             let rect = paint.draw_text(at, Align2::RIGHT_CENTER, style, name, palette.text);
-            let points = marker_vertices(number, pos2(rect.left() - 9.0, y), 4.5);
+            let points = series_marker_vertices(number, pos2(rect.left() - 9.0, y), 4.5);
             paint.shapes.push(Shape::convex_polygon(points, palette.text, Stroke::NONE));
             right = rect.left() - 26.0;
         }
-        if self.clock_reading_names.is_empty() || below { end } else { right + 10.0 }
+        if self.legend_labels.is_empty() || below { end } else { right + 10.0 }
     }
 
     fn paint_clock_row(&self, paint: &mut ChartPainter<'_>, row: &ClockOffsetRow, centre_y: f32) {
@@ -261,7 +261,7 @@ impl ClockOffsetChartLayout<'_> {
             let number = self.marker_shape_index(&reading.name);
             let at = pos2(self.offset_to_x(reading.at as f64), centre_y);
             let colour = paint.text_colour_for_emphasis(reading.tone);
-            let points = marker_vertices(number, at, 5.0);
+            let points = series_marker_vertices(number, at, 5.0);
             let hollow = matches!(reading.tone, Emphasis::Divergent | Emphasis::InTransition);
             let (fill, stroke) = if hollow {
                 (palette.canvas, Stroke::new(spacing::LINE_WIDTH + 0.3, colour))

@@ -22,10 +22,10 @@ pub(super) fn describe_difference_from_expected(gauge: &Gauge) -> String {
 }
 
 /// A unit of time: its symbol and its length in nanoseconds.
-pub(super) type TimeUnit = (&'static str, f64);
+pub(super) type TimeUnitWithNanos = (&'static str, f64);
 
 /// The most readable unit for durations of up to `max_nanos` nanoseconds.
-pub(super) fn best_time_unit(max_nanos: f64) -> TimeUnit {
+pub(super) fn best_time_unit(max_nanos: f64) -> TimeUnitWithNanos {
     match max_nanos {
         max_nanos if max_nanos >= 1e9 => ("s", 1e9),
         max_nanos if max_nanos >= 1e6 => ("ms", 1e6),

@@ -56,7 +56,7 @@ impl<'a> GaugesLayout<'a> {
 
 /// Returns the positions of a gauge's value and of its expected value, if any, along the gauge's bar, each from 0 to 1. The bar's
 /// scale starts at zero, and for a percentage it extends to at least 100.
-fn gauge_fill_fractions(gauge: &Gauge) -> (f32, Option<f32>) {
+fn gauge_track_positions(gauge: &Gauge) -> (f32, Option<f32>) {
     let largest = gauge.value.max(gauge.expected.unwrap_or(0.0)).max(0.0);
     let track_max = if gauge.unit == "%" { largest.max(100.0) } else { largest * 1.12 };
     let part = |value: f64| {
@@ -155,7 +155,7 @@ fn paint_gauge_track(paint: &mut ChartPainter<'_>, gauge: &Gauge, card: Rect, di
     let track = Rect::from_min_size(card.left_top() + vec2(0.0, 49.0), vec2(card.width(), 9.0));
     let track = paint.round_to_pixels(track);
     paint.fill_rect(track, 2, palette.raised);
-    let (value, expected) = gauge_fill_fractions(gauge);
+    let (value, expected) = gauge_track_positions(gauge);
     let x = |part: f32| track.left() + track.width() * part;
     let upto = |to: f32| Rect::from_min_max(track.min, pos2(to, track.bottom()));
     let same = expected.map_or(value, |expected| expected.min(value));
@@ -235,10 +235,10 @@ mod tests {
         );
         assert_eq!(describe_difference_from_expected(&gauge(0.0, Some(100.0))), "expected 100");
         assert_eq!(describe_difference_from_expected(&gauge(3.0, None)), "");
-        let (value, expected) = gauge_fill_fractions(&gauge(1_020.0, Some(1_000.0)));
+        let (value, expected) = gauge_track_positions(&gauge(1_020.0, Some(1_000.0)));
         assert!(value > expected.unwrap() && value < 1.0);
         for odd in [f64::NAN, f64::INFINITY, -4.0, 0.0] {
-            let (value, expected) = gauge_fill_fractions(&gauge(odd, Some(odd)));
+            let (value, expected) = gauge_track_positions(&gauge(odd, Some(odd)));
             assert!((0.0..=1.0).contains(&value) && (0.0..=1.0).contains(&expected.unwrap()), "{odd}");
         }
     }

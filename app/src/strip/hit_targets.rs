@@ -4,7 +4,7 @@ use eframe::egui::{
     CornerRadius, CursorIcon, Id, Rect, Response, Role, Sense, StrokeKind, Tooltip, Ui, WidgetInfo,
 };
 use sim::ActorId;
-use sim::kit::join_and;
+use sim::kit::join_as_prose_list;
 use sim::names::DisplayNames;
 use sim::view::{Bar, ClockOffsetRow, Emphasis, Gauge, HashRingKey, HashRingToken, TableEntry, TableRow};
 
@@ -109,11 +109,11 @@ impl LabViewElement<'_> {
             LabViewElement::RingKey(key) => {
                 let kept = match key.owners.as_slice() {
                     [] => "is not stored on any node".to_owned(),
-                    owners => format!("is stored on {}", join_and(owners)),
+                    owners => format!("is stored on {}", join_as_prose_list(owners)),
                 };
                 let strays = match key.strays.as_slice() {
                     [] => String::new(),
-                    strays => format!("; missing or misplaced on {}", join_and(strays)),
+                    strays => format!("; missing or misplaced on {}", join_as_prose_list(strays)),
                 };
                 format!("Key {} {kept}{strays}", key.name)
             }
@@ -172,7 +172,7 @@ pub(super) fn bar_total(bar: &Bar) -> f64 {
 /// open until the next tap.
 #[derive(Default)]
 pub(super) struct ElementInteractionState {
-    pinned_tooltip_index: Option<usize>,
+    pinned_tooltip_element_index: Option<usize>,
     pub lab_names: DisplayNames,
 }
 
@@ -200,11 +200,13 @@ impl ElementInteractionState {
         }
         let elsewhere = ui.input(|input| input.pointer.any_click());
         match tapped {
-            Some(index) if hits[index].actor.is_none() && self.pinned_tooltip_index != Some(index) => {
-                self.pinned_tooltip_index = Some(index)
+            Some(index)
+                if hits[index].actor.is_none() && self.pinned_tooltip_element_index != Some(index) =>
+            {
+                self.pinned_tooltip_element_index = Some(index)
             }
-            Some(_) => self.pinned_tooltip_index = None,
-            None if elsewhere => self.pinned_tooltip_index = None,
+            Some(_) => self.pinned_tooltip_element_index = None,
+            None if elsewhere => self.pinned_tooltip_element_index = None,
             None => {}
         }
     }
@@ -248,7 +250,7 @@ impl ElementInteractionState {
         {
             actions.push(UiAction::Select(Selection::Actor(actor)));
         }
-        if self.pinned_tooltip_index == Some(index) {
+        if self.pinned_tooltip_element_index == Some(index) {
             let layer = ui.layer_id();
             Tooltip::always_open(ui.ctx().clone(), layer, id.with("open"), rect)
                 .show(|ui| show_tooltip(ui, hit));

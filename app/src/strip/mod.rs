@@ -84,7 +84,7 @@ pub struct LabViewPanel {
 /// The height of the header (the title and legend, or the tabs), in points.
 pub const HEADER_HEIGHT: f32 = 30.0;
 /// How far one arrow key press scrolls, in points.
-const ARROW_KEY_SCROLL_POINTS: f32 = 48.0;
+const ARROW_KEY_SCROLL_DISTANCE: f32 = 48.0;
 
 /// The preferred height of the panel when it shows the view `view`, in points, including the header.
 pub fn preferred_height(view: &StatePanel) -> f32 {
@@ -230,7 +230,7 @@ impl LabViewPanel {
             };
             ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
             self.scroll_offset += ui.input(|input| {
-                let pressed = |key| ARROW_KEY_SCROLL_POINTS * f32::from(u8::from(input.key_pressed(key)));
+                let pressed = |key| ARROW_KEY_SCROLL_DISTANCE * f32::from(u8::from(input.key_pressed(key)));
                 let across = pressed(Key::ArrowRight) - pressed(Key::ArrowLeft);
                 vec2(
                     across,

@@ -31,15 +31,15 @@ const RING_STROKE_WIDTH: f32 = 7.0;
 const MAX_RING_DIAMETER: f32 = 300.0;
 /// The maximum number of tokens that are labelled on the ring. With more, the labels would overlap, so only the legend names the
 /// nodes.
-const MAX_LABELLED_TOKENS: usize = 24;
+const MAX_TOKENS_BEFORE_HIDING_LABELS: usize = 24;
 /// The width of one character of a key's name, in points.
-const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
+const KEY_NAME_CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 /// The width, in points, that each replica takes up in a key's legend line, including its colour swatch and node name.
 const REPLICA_LABEL_WIDTH: f32 = 32.0;
 /// The width of a node's line in the legend, in points.
 const NODE_LEGEND_LINE_WIDTH: f32 = 152.0;
 /// The gap, in points, in a key's legend line between the nodes that own the key and the nodes where it is missing or misplaced.
-const STRAY_REPLICAS_GAP: f32 = 12.0;
+const MISPLACED_REPLICAS_LEGEND_GAP: f32 = 12.0;
 /// The gap between two columns of keys in the legend, in points.
 const LEGEND_COLUMN_GAP: f32 = 22.0;
 
@@ -51,7 +51,7 @@ pub fn preferred_height(ring: &HashRingView) -> f32 {
 
 /// A node that owns part of the hash ring, with the figures that the legend shows for it.
 #[derive(Debug, Clone, Copy, PartialEq)]
-struct RingOwner {
+struct NodeRingShare {
     actor: ActorId,
     /// The fraction of the ring that the node owns.
     ring_fraction: f64,
@@ -65,7 +65,7 @@ pub(crate) struct HashRingLayout<'a> {
     ring: &'a HashRingView,
     centre: Pos2,
     radius: f32,
-    owner_legend_entries: Vec<RingOwner>,
+    owner_legend_entries: Vec<NodeRingShare>,
     legend_area: Rect,
     /// The rectangle of each line in the legend: first one per node, then one per key.
     legend_line_rects: Vec<Rect>,
@@ -85,8 +85,8 @@ fn hash_to_fraction(hash: u32) -> f64 {
 }
 
 /// Computes each node's share of the ring and number of keys, sorted by node.
-fn ring_owners(ring: &HashRingView) -> Vec<RingOwner> {
-    let mut owners: SortedMap<ActorId, RingOwner> = SortedMap::new();
+fn node_ring_shares(ring: &HashRingView) -> Vec<NodeRingShare> {
+    let mut owners: SortedMap<ActorId, NodeRingShare> = SortedMap::new();
     for (at, point) in ring.points.iter().enumerate() {
         let before = if at == 0 { ring.points.len() - 1 } else { at - 1 };
         let arc = if ring.points.len() == 1 {
@@ -95,7 +95,7 @@ fn ring_owners(ring: &HashRingView) -> Vec<RingOwner> {
             hash_to_fraction(point.at.wrapping_sub(ring.points[before].at))
         };
         let owner = owners.entry(point.actor);
-        let owner = owner.or_insert(RingOwner {
+        let owner = owner.or_insert(NodeRingShare {
             actor: point.actor,
             ring_fraction: 0.0,
             key_count: 0,
@@ -124,7 +124,7 @@ impl<'a> HashRingLayout<'a> {
             pos2((centre.x + radius + NODE_NAME_MARGIN + 18.0).min(rect.right()), rect.top() + 2.0),
             pos2((rect.right() - 12.0).max(centre.x), (rect.bottom() - 4.0).max(rect.top() + 2.0)),
         );
-        let owner_legend_entries = ring_owners(ring);
+        let owner_legend_entries = node_ring_shares(ring);
         let (legend_line_rects, max_scroll_offset) =
             layout_legend(ring, &owner_legend_entries, legend_area, scroll_offset);
         Self { ring, centre, radius, owner_legend_entries, legend_area, legend_line_rects, max_scroll_offset }
@@ -163,14 +163,15 @@ impl<'a> HashRingLayout<'a> {
 /// scroll offset.
 fn layout_legend(
     ring: &HashRingView,
-    owners: &[RingOwner],
+    owners: &[NodeRingShare],
     legend_area: Rect,
     scroll_offset: Vec2,
 ) -> (Vec<Rect>, Vec2) {
     let name = ring.keys.iter().map(|key| key.name.chars().count()).max().unwrap_or(0).min(14) as f32;
     let replicas = ring.keys.iter().map(|key| key.owners.len() + key.strays.len()).max().unwrap_or(0) as f32;
-    let apart = if ring.keys.iter().any(|key| !key.strays.is_empty()) { STRAY_REPLICAS_GAP } else { 0.0 };
-    let key = name * CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
+    let apart =
+        if ring.keys.iter().any(|key| !key.strays.is_empty()) { MISPLACED_REPLICAS_LEGEND_GAP } else { 0.0 };
+    let key = name * KEY_NAME_CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
     let tall = ((legend_area.height() / LEGEND_LINE_HEIGHT).floor() as usize).max(1);
     let single = legend_area.width() < NODE_LEGEND_LINE_WIDTH + key;
     let (all, kinds) =
@@ -248,8 +249,8 @@ impl super::Placed for HashRingLayout<'_> {
     }
 
     fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
-        let owner = |(owner, line): (&RingOwner, &Rect)| {
-            let RingOwner { actor, ring_fraction, key_count, is_up } = *owner;
+        let owner = |(owner, line): (&NodeRingShare, &Rect)| {
+            let NodeRingShare { actor, ring_fraction, key_count, is_up } = *owner;
             HoverableElement {
                 rect: *line,
                 actor: Some(actor),
@@ -322,7 +323,7 @@ impl HashRingLayout<'_> {
                 }
             }
         }
-        let ticks = points.len() > MAX_LABELLED_TOKENS;
+        let ticks = points.len() > MAX_TOKENS_BEFORE_HIDING_LABELS;
         for point in points {
             let at = self.point_for_hash(point.at, self.radius);
             let tint = if point.up { node_colour(palette, point.actor) } else { palette.down };
@@ -366,7 +367,7 @@ impl HashRingLayout<'_> {
         let palette = paint.palette;
         let mut taken: Vec<Rect> = Vec::new();
         let style = LabelStyle::proportional(TextSize::Small, FontWeight::Semibold);
-        if self.ring.points.len() <= MAX_LABELLED_TOKENS {
+        if self.ring.points.len() <= MAX_TOKENS_BEFORE_HIDING_LABELS {
             for point in &self.ring.points {
                 let at = self.point_for_hash(point.at, self.radius + RING_STROKE_WIDTH / 2.0 + 14.0);
                 let name = point.actor.to_string();
@@ -412,7 +413,7 @@ impl HashRingLayout<'_> {
     }
 }
 
-fn paint_owner_legend_line(paint: &mut ChartPainter<'_>, line: Rect, owner: &RingOwner, selected: bool) {
+fn paint_owner_legend_line(paint: &mut ChartPainter<'_>, line: Rect, owner: &NodeRingShare, selected: bool) {
     let palette = paint.palette;
     let middle = line.center().y;
     paint_colour_swatch(paint, pos2(line.left() + 6.0, middle), owner.actor, owner.is_up);
@@ -451,7 +452,7 @@ fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRin
     let middle = line.center().y;
     let values = LabelStyle::monospace(TextSize::Label);
     let replicas = (key.owners.len() + key.strays.len()) as f32 * REPLICA_LABEL_WIDTH;
-    let apart = if key.strays.is_empty() { 0.0 } else { STRAY_REPLICAS_GAP };
+    let apart = if key.strays.is_empty() { 0.0 } else { MISPLACED_REPLICAS_LEGEND_GAP };
     let mut left = (line.right() - LEGEND_COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
     let width = left - line.left() - 4.0;
     paint.draw_truncated_text(
@@ -492,7 +493,7 @@ impl fmt::Display for HashRingLayout<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "circle at {:.0} {:.0} radius {:.0}", self.centre.x, self.centre.y, self.radius)?;
         for (owner, line) in self.owner_legend_entries.iter().zip(&self.legend_line_rects) {
-            let RingOwner { actor, ring_fraction, key_count, is_up } = owner;
+            let NodeRingShare { actor, ring_fraction, key_count, is_up } = owner;
             let down = if *is_up { "" } else { " down" };
             let (x, y) = (line.left(), line.top());
             writeln!(f, "{actor} {:.0} % {key_count} keys{down} at {x:.0} {y:.0}", ring_fraction * 100.0)?;
@@ -531,12 +532,13 @@ mod tests {
             points: vec![point(0, 1), point(quarter, 2), point(2 * quarter, 1)],
             keys: vec![],
         };
-        let shares: Vec<f64> = ring_owners(&ring).iter().map(|owner| owner.ring_fraction).collect();
+        let shares: Vec<f64> = node_ring_shares(&ring).iter().map(|owner| owner.ring_fraction).collect();
         assert_eq!(shares, [0.75, 0.25], "the arc over the top is the first point's");
         let alone = HashRingView { points: vec![point(77, 1)], keys: vec![] };
-        assert_eq!(ring_owners(&alone)[0].ring_fraction, 1.0);
+        assert_eq!(node_ring_shares(&alone)[0].ring_fraction, 1.0);
         let many = strips::ring(6, 8, 12);
-        let sum: f64 = ring_owners(super::tests::ring(&many)).iter().map(|owner| owner.ring_fraction).sum();
+        let sum: f64 =
+            node_ring_shares(super::tests::ring(&many)).iter().map(|owner| owner.ring_fraction).sum();
         assert!((sum - 1.0).abs() < 1e-9);
     }
 

@@ -18,10 +18,10 @@ use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
 
 /// The width of one character in points, which is 0.6 times the size of the monospaced font.
-const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
+const MONOSPACE_CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 /// The height of a table row in points, as `[with a mouse, on a touch screen]`. With a mouse, rows grow slightly if there is
 /// spare space.
-const ROW_HEIGHTS: [f32; 2] = [20.0, 30.0];
+const ROW_HEIGHT_BY_INPUT_DEVICE: [f32; 2] = [20.0, 30.0];
 /// The height of the row of column names, in points.
 const HEADER_HEIGHT: f32 = 22.0;
 /// The minimum and maximum column width, in points. A column may exceed the maximum if the table has width to spare.
@@ -35,7 +35,9 @@ const MAX_ROWS_WITHOUT_SCROLLING: usize = 9;
 
 /// The table's preferred height in points, not counting the panel's header.
 pub fn preferred_height(table: &Table) -> f32 {
-    HEADER_HEIGHT + ROW_HEIGHTS[0] * table.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32 + 8.0
+    HEADER_HEIGHT
+        + ROW_HEIGHT_BY_INPUT_DEVICE[0] * table.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32
+        + 8.0
 }
 
 /// The horizontal position, width and alignment of one table column.
@@ -60,7 +62,7 @@ pub(super) struct TableLayout<'a> {
     row_height: f32,
     columns: Vec<ColumnLayout>,
     /// The top left corner of the first entry, after scrolling.
-    first_entry_origin: Vec2,
+    first_entry_top_left: Vec2,
     max_scroll_offset: Vec2,
 }
 
@@ -91,9 +93,10 @@ impl<'a> TableLayout<'a> {
         );
         let rows = table.rows.len().max(1) as f32;
         let row_height = if is_touch {
-            ROW_HEIGHTS[1]
+            ROW_HEIGHT_BY_INPUT_DEVICE[1]
         } else {
-            (entries_area.height() / rows).within(ROW_HEIGHTS[0], ROW_HEIGHTS[0] + 4.0)
+            (entries_area.height() / rows)
+                .within(ROW_HEIGHT_BY_INPUT_DEVICE[0], ROW_HEIGHT_BY_INPUT_DEVICE[0] + 4.0)
         };
         // If the rows overflow, show only whole rows.
         let whole = (entries_area.height() / row_height + 0.01).floor();
@@ -103,7 +106,7 @@ impl<'a> TableLayout<'a> {
         let entries = |at: usize| table.rows.iter().filter_map(move |row_height| row_height.entries.get(at));
         let wants = |(at, name): (usize, &Arc<str>)| {
             let longest = entries(at).map(entry_char_count).max().unwrap_or(0).max(name.chars().count());
-            (longest as f32 * CHAR_WIDTH + 2.0 * ENTRY_PADDING).max(COLUMN_WIDTH_RANGE[0])
+            (longest as f32 * MONOSPACE_CHAR_WIDTH + 2.0 * ENTRY_PADDING).max(COLUMN_WIDTH_RANGE[0])
         };
         let wanted: Vec<f32> = table.columns.iter().enumerate().map(wants).collect();
         let taken: f32 = wanted.iter().map(|wanted| wanted.min(COLUMN_WIDTH_RANGE[1]) + COLUMN_GAP).sum();
@@ -131,27 +134,28 @@ impl<'a> TableLayout<'a> {
             row_names_right_x,
             row_height,
             columns,
-            first_entry_origin: entries_area.min.to_vec2() - scroll_offset,
+            first_entry_top_left: entries_area.min.to_vec2() - scroll_offset,
             max_scroll_offset,
         }
     }
 
     fn row_centre_y(&self, row: usize) -> f32 {
-        self.first_entry_origin.y + self.row_height * (row as f32 + 0.5)
+        self.first_entry_top_left.y + self.row_height * (row as f32 + 0.5)
     }
 
     fn entry_rect(&self, row: usize, column: &ColumnLayout) -> Rect {
         let corner = pos2(
-            self.first_entry_origin.x + column.left_x,
-            self.first_entry_origin.y + self.row_height * row as f32 + 1.0,
+            self.first_entry_top_left.x + column.left_x,
+            self.first_entry_top_left.y + self.row_height * row as f32 + 1.0,
         );
         Rect::from_min_size(corner, vec2(column.width, self.row_height - 2.0))
     }
 
     /// The visible rows, with their indices.
     fn visible_rows(&self) -> impl Iterator<Item = (usize, &'a TableRow)> {
-        let first = ((self.entries_area.top() - self.first_entry_origin.y) / self.row_height).floor().max(0.0)
-            as usize;
+        let first = ((self.entries_area.top() - self.first_entry_top_left.y) / self.row_height)
+            .floor()
+            .max(0.0) as usize;
         let count = (self.entries_area.height() / self.row_height).ceil() as usize + 1;
         self.table.rows.iter().enumerate().skip(first).take(count)
     }
@@ -161,7 +165,7 @@ impl<'a> TableLayout<'a> {
         let names = self.table.columns.iter().map(|name| &**name);
         let all = self.columns.iter().zip(names).enumerate();
         all.map(|(at, (column, name))| (at, column, name)).filter(|(_, column, _)| {
-            let left = self.first_entry_origin.x + column.left_x;
+            let left = self.first_entry_top_left.x + column.left_x;
             left + column.width > self.entries_area.left() && left < self.entries_area.right()
         })
     }
@@ -194,7 +198,7 @@ impl super::Placed for TableLayout<'_> {
         paint.clip_to(Rect::from_x_y_ranges(self.entries_area.x_range(), outer.clip_rect().y_range()));
         let style = LabelStyle::monospace(TextSize::Label);
         for (_, column, name) in self.visible_columns() {
-            let left = self.first_entry_origin.x + column.left_x;
+            let left = self.first_entry_top_left.x + column.left_x;
             let width = column.width - 2.0 * ENTRY_PADDING + 4.0;
             let (at, anchor) = if column.is_numeric {
                 (pos2(left + column.width - ENTRY_PADDING, self.header_centre_y), Align2::RIGHT_CENTER)
@@ -264,14 +268,14 @@ impl super::Placed for TableLayout<'_> {
 impl TableLayout<'_> {
     /// Paints a chevron at the right edge if more columns are hidden there, and one at the bottom edge if more rows are.
     fn paint_scroll_hints(&self, paint: &mut ChartPainter<'_>) {
-        if self.entries_area.left() - self.first_entry_origin.x < self.max_scroll_offset.x - 0.5 {
+        if self.entries_area.left() - self.first_entry_top_left.x < self.max_scroll_offset.x - 0.5 {
             super::paint_scroll_hint(
                 paint,
                 pos2(self.entries_area.right() + 6.0, self.header_centre_y),
                 Vec2::RIGHT,
             );
         }
-        if self.entries_area.top() - self.first_entry_origin.y < self.max_scroll_offset.y - 0.5 {
+        if self.entries_area.top() - self.first_entry_top_left.y < self.max_scroll_offset.y - 0.5 {
             super::paint_scroll_hint(
                 paint,
                 pos2(self.row_names_right_x - 6.0, self.entries_area.bottom() + 2.0),
@@ -327,8 +331,8 @@ fn paint_entry(paint: &mut ChartPainter<'_>, rect: Rect, entry: &TableEntry, is_
     let mut left = inner.left();
     if let Some(version) = entry.version {
         let at = pos2(left, inner.center().y);
-        left =
-            paint.draw_text(at, Align2::LEFT_CENTER, style, &version.to_string(), ink).right() + CHAR_WIDTH;
+        left = paint.draw_text(at, Align2::LEFT_CENTER, style, &version.to_string(), ink).right()
+            + MONOSPACE_CHAR_WIDTH;
     }
     let room = inner.right() - left + 4.0;
     if is_numeric {
@@ -353,7 +357,7 @@ impl fmt::Display for TableLayout<'_> {
             writeln!(
                 f,
                 "column {name} at {:.0} wide {:.0}{numbers}",
-                self.first_entry_origin.x + column.left_x,
+                self.first_entry_top_left.x + column.left_x,
                 column.width
             )?;
         }
@@ -393,7 +397,7 @@ mod tests {
             vec![TableEntry::new("x".repeat(60)), TableEntry::new("y".repeat(60)), TableEntry::new("z")];
         let rows = vec![TableRow { actor: None, name: "row".into(), entries }];
         let table = Table { columns: ["a", "b", "c"].map(Into::into).into(), rows };
-        let whole = 60.0 * CHAR_WIDTH + 2.0 * ENTRY_PADDING;
+        let whole = 60.0 * MONOSPACE_CHAR_WIDTH + 2.0 * ENTRY_PADDING;
         let widths = |width: f32| {
             let grid = TableLayout::new(RECT.with_max_x(width), &table, Vec2::ZERO, false);
             (grid.columns[0].width, grid.columns[1].width, grid.max_scroll_offset.x > 0.0)

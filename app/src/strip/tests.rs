@@ -172,9 +172,9 @@ fn an_idle_strip_does_not_repaint_or_repeat_layout() {
         let mut h = window(strip, &[], [703.0, 200.0]);
         // `run` fails if anything keeps requesting a repaint.
         h.run();
-        let before = h.state().panel.label_cache.text_layout_count();
+        let before = h.state().panel.label_cache.cache_miss_count();
         h.run_steps(3);
-        assert_eq!(h.state().panel.label_cache.text_layout_count(), before, "{}", h.state().strip.title);
+        assert_eq!(h.state().panel.label_cache.cache_miss_count(), before, "{}", h.state().strip.title);
     }
 }
 

@@ -14,7 +14,7 @@ pub use palette::{NodeRole, Palette, Verdict, blend_colours};
 pub use type_scale::{
     FontWeight, HEADLINE_STYLE_NAME, SECONDARY_STYLE_NAME, SUBTITLE_STYLE_NAME, TextSize, accent_text,
     body_text, heading_text, headline_text, mono_font, mono_font_sized, mono_medium_font, mono_text,
-    muted_text, overline_text, secondary_text, subtitle_text, text_font, text_font_sized, title_text,
+    muted_text, secondary_text, subtitle_text, text_font, text_font_sized, title_text, uppercase_label_text,
 };
 
 use eframe::egui::{

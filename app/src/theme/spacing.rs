@@ -34,7 +34,7 @@ pub const LINE_WIDTH: f32 = 1.5;
 /// The width of a leader's ring, and of the selection and focus rings.
 pub const HIGHLIGHT_RING_STROKE_WIDTH: f32 = 2.5;
 /// The stroke width of the ring that shows a node's role, for nodes drawn with a radius of 30 points or more.
-pub const LARGE_RING_STROKE_WIDTH: f32 = 3.5;
+pub const LARGE_ROLE_RING_STROKE_WIDTH: f32 = 3.5;
 
 /// The size of an icon within a line of text.
 pub const SMALL_ICON_SIZE: f32 = 14.0;

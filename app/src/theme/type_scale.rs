@@ -156,7 +156,7 @@ pub fn secondary_text(ui: &Ui, text: impl Into<String>) -> RichText {
 }
 
 /// Styles an uppercase label above a title, such as the course that a lesson belongs to.
-pub fn overline_text(ui: &Ui, text: &str) -> RichText {
+pub fn uppercase_label_text(ui: &Ui, text: &str) -> RichText {
     RichText::new(text.to_uppercase())
         .font(text_font(TextSize::Label, FontWeight::Medium))
         .extra_letter_spacing(0.8)

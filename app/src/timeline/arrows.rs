@@ -18,27 +18,27 @@ use crate::theme::blend_colours;
 
 /// The highest legible density of arrows, per point of timeline width: `[when all messages are drawn, at the reduced levels of
 /// detail]`.
-const MAX_ARROWS_PER_POINT: [f32; 2] = [0.22, 0.3];
+const MAX_ARROW_DENSITY_BY_DETAIL: [f32; 2] = [0.22, 0.3];
 /// The density of arrows, per point of timeline width, above which frequent kinds of message are dimmed. Background traffic, such
 /// as heartbeats, is not counted.
-const DIMMING_DENSITY_THRESHOLD: f32 = 0.12;
+const ARROW_DENSITY_DIMMING_THRESHOLD: f32 = 0.12;
 /// The density of arrows of one kind of message, per point of timeline width, above which that kind counts as frequent.
-const FREQUENT_KIND_MIN_DENSITY: f32 = 0.02;
+const FREQUENT_MESSAGE_DENSITY_THRESHOLD: f32 = 0.02;
 /// The minimum timeline width, in points, used to compute arrow density for dimming. Without it, even a single round of a
 /// protocol would be dense enough to be dimmed on a phone.
-const MIN_WIDTH_FOR_ARROW_DENSITY: f32 = 600.0;
+const DENSITY_CALCULATION_MIN_WIDTH: f32 = 600.0;
 /// How strongly the arrows of a frequent kind of message fade when arrows are dense, from 0 (unchanged) to 255 (the background
 /// colour).
-const FREQUENT_KIND_FADE_AMOUNT: u16 = 175;
+const FREQUENT_MESSAGE_FADE_OF_255: u16 = 175;
 /// Hysteresis: the current level of detail is kept until its limit is exceeded by this factor, so that it does not flicker
 /// during playback.
 const DETAIL_LEVEL_HYSTERESIS_FACTOR: f32 = 1.25;
 /// The most messages that are checked one by one against a reduced level of detail. If more than this are in view, no arrows are
 /// drawn.
-const MAX_SCANNED_MESSAGES: usize = 20_000;
+const MAX_MESSAGES_TO_FILTER: usize = 20_000;
 /// How strongly the causal filter fades the arrows and other elements that it dims, from 0 (unchanged) to 255 (the background
 /// colour).
-pub const DIMMED_ARROW_FADE_AMOUNT: u16 = 205;
+pub const CAUSAL_FILTER_FADE_OF_255: u16 = 205;
 
 /// The level of detail: which messages are drawn.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +47,7 @@ pub enum ArrowDetailLevel {
     #[default]
     AllMessages,
     /// All messages except heartbeats and client traffic, plus any that the selection or the causal filter highlights.
-    SignificantOrHighlightedMessages,
+    NonBackgroundOrHighlighted,
     /// Only the messages that the causal filter highlights or, without a filter, those to or from a selected actor.
     HighlightedOnly,
 }
@@ -78,12 +78,12 @@ impl ArrowFilter {
         let max_arrows = |detail: ArrowDetailLevel| {
             let hysteresis = if previous_level <= detail { DETAIL_LEVEL_HYSTERESIS_FACTOR } else { 1.0 };
             (area.width()
-                * MAX_ARROWS_PER_POINT[usize::from(detail != ArrowDetailLevel::AllMessages)]
+                * MAX_ARROW_DENSITY_BY_DETAIL[usize::from(detail != ArrowDetailLevel::AllMessages)]
                 * hysteresis) as usize
         };
         let some = Self {
             among: among.clone(),
-            detail: ArrowDetailLevel::SignificantOrHighlightedMessages,
+            detail: ArrowDetailLevel::NonBackgroundOrHighlighted,
             of: selected_actors.to_vec(),
         };
         if among.len() <= max_arrows(ArrowDetailLevel::AllMessages) {
@@ -91,10 +91,10 @@ impl ArrowFilter {
         }
         let all = || among.clone().zip(timeline.arrows.range(among.clone()));
         let fits = |filter: &Self, max_arrows: usize| {
-            among.len() <= MAX_SCANNED_MESSAGES
+            among.len() <= MAX_MESSAGES_TO_FILTER
                 && all().filter(|(_, arrow)| filter.includes(viewport, arrow)).nth(max_arrows).is_none()
         };
-        if fits(&some, max_arrows(ArrowDetailLevel::SignificantOrHighlightedMessages)) {
+        if fits(&some, max_arrows(ArrowDetailLevel::NonBackgroundOrHighlighted)) {
             return some;
         }
         let asked = Self { detail: ArrowDetailLevel::HighlightedOnly, ..some };
@@ -119,7 +119,7 @@ impl ArrowFilter {
         };
         match self.detail {
             ArrowDetailLevel::AllMessages => true,
-            ArrowDetailLevel::SignificantOrHighlightedMessages => !is_background_traffic(arrow) || asked(),
+            ArrowDetailLevel::NonBackgroundOrHighlighted => !is_background_traffic(arrow) || asked(),
             ArrowDetailLevel::HighlightedOnly => asked(),
         }
     }
@@ -146,9 +146,9 @@ impl TimelineViewport<'_> {
             if arrow.sent > self.shown { blend_colours(colour, self.palette.canvas, 170) } else { colour };
         match self.arrow_visibility(arrow) {
             CausalVisibility::Normal => colour,
-            CausalVisibility::StartedButOutcomeUnseen => blend_colours(colour, self.palette.canvas, 120),
+            CausalVisibility::OnlyStartKnownToObserver => blend_colours(colour, self.palette.canvas, 120),
             CausalVisibility::Dimmed | CausalVisibility::Hidden => {
-                blend_colours(colour, self.palette.canvas, DIMMED_ARROW_FADE_AMOUNT)
+                blend_colours(colour, self.palette.canvas, CAUSAL_FILTER_FADE_OF_255)
             }
         }
     }
@@ -181,7 +181,7 @@ impl TimelineViewport<'_> {
                         blend_colours(
                             self.arrow_colour(arrow),
                             self.palette.canvas,
-                            FREQUENT_KIND_FADE_AMOUNT,
+                            FREQUENT_MESSAGE_FADE_OF_255,
                         ),
                     );
                 } else {
@@ -201,14 +201,14 @@ impl TimelineViewport<'_> {
         let light = self.arrow_visibility(arrow);
         // The observer may not know the message's outcome yet.
         let over =
-            (self.future || arrow.ended <= self.shown) && light != CausalVisibility::StartedButOutcomeUnseen;
+            (self.future || arrow.ended <= self.shown) && light != CausalVisibility::OnlyStartKnownToObserver;
         let dim = light == CausalVisibility::Dimmed;
         if arrow.end.is_lost() && over && dim {
             lines.add_cross(
                 ends[1],
                 2.5,
                 1.0,
-                blend_colours(self.palette.soft, self.palette.canvas, DIMMED_ARROW_FADE_AMOUNT),
+                blend_colours(self.palette.soft, self.palette.canvas, CAUSAL_FILTER_FADE_OF_255),
             );
         } else if arrow.end.is_lost() && over {
             let cross = if arrow.sent > self.shown {
@@ -270,9 +270,11 @@ fn message_kinds_to_dim(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 
             *count += 1.0;
         }
     }
-    let is_dense =
-        counts.iter().sum::<f32>() > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * DIMMING_DENSITY_THRESHOLD;
-    counts.map(|count| is_dense && count > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * FREQUENT_KIND_MIN_DENSITY)
+    let is_dense = counts.iter().sum::<f32>()
+        > width.max(DENSITY_CALCULATION_MIN_WIDTH) * ARROW_DENSITY_DIMMING_THRESHOLD;
+    counts.map(|count| {
+        is_dense && count > width.max(DENSITY_CALCULATION_MIN_WIDTH) * FREQUENT_MESSAGE_DENSITY_THRESHOLD
+    })
 }
 
 /// Whether a message is drawn faintly: a heartbeat, or a client's request or response, which its operation box shows better.
@@ -357,11 +359,11 @@ mod tests {
         let story = sample::busy(9, 300, Time::millis(10_000));
         assert_eq!(
             drawn(&story, 10.0, &[], ArrowDetailLevel::HighlightedOnly),
-            (ArrowDetailLevel::SignificantOrHighlightedMessages, 150)
+            (ArrowDetailLevel::NonBackgroundOrHighlighted, 150)
         );
         let (detail, asked) = drawn(&story, 10.0, &[sample::n(3)], ArrowDetailLevel::HighlightedOnly);
         assert!(
-            detail == ArrowDetailLevel::SignificantOrHighlightedMessages && (151..200).contains(&asked),
+            detail == ArrowDetailLevel::NonBackgroundOrHighlighted && (151..200).contains(&asked),
             "{detail:?} {asked}"
         );
         // Hysteresis keeps the level of detail from flickering.
@@ -369,7 +371,7 @@ mod tests {
         assert_eq!(drawn(&story, 10.0, &[], ArrowDetailLevel::AllMessages).0, ArrowDetailLevel::AllMessages);
         assert_eq!(
             drawn(&story, 10.0, &[], ArrowDetailLevel::HighlightedOnly).0,
-            ArrowDetailLevel::SignificantOrHighlightedMessages
+            ArrowDetailLevel::NonBackgroundOrHighlighted
         );
     }
 

@@ -17,7 +17,7 @@ pub enum AxisSpacing {
     #[default]
     ByTime,
     /// Equal distances represent equal numbers of messages sent.
-    ByEvent,
+    ByMessageCount,
 }
 
 /// The visible part of the time axis, measured in seconds or in messages sent, depending on the [`AxisSpacing`].
@@ -32,7 +32,7 @@ pub struct VisibleRange {
 /// Where the playhead stays while the timeline scrolls during playback, as a fraction of the axis's width from the left edge.
 const PLAYHEAD_X_FRACTION_DURING_PLAYBACK: f64 = 0.8;
 /// The zoom limit: the smallest span that the axis can show, as `[seconds when spaced by time, messages when spaced by event]`.
-const MIN_VISIBLE_SPANS: [f64; 2] = [1e-4, 0.5];
+const MIN_SPAN_BY_AXIS_SPACING: [f64; 2] = [1e-4, 0.5];
 
 /// The timeline's horizontal axis. It converts between simulated times, axis positions (seconds or messages sent) and screen x
 /// coordinates.
@@ -44,7 +44,7 @@ pub struct TimeAxis<'a> {
     pub window: VisibleRange,
     /// Whether axis positions are measured in seconds or in messages sent.
     pub spacing: AxisSpacing,
-    /// The run's messages, sorted by send time. They determine the axis positions under [`AxisSpacing::ByEvent`].
+    /// The run's messages, sorted by send time. They determine the axis positions under [`AxisSpacing::ByMessageCount`].
     pub arrows: &'a MessageArrows,
 }
 
@@ -53,14 +53,14 @@ impl TimeAxis<'_> {
     pub fn time_to_axis_position(&self, time: Time) -> f64 {
         match self.spacing {
             AxisSpacing::ByTime => time.seconds(),
-            AxisSpacing::ByEvent => self.position_on_message_count_axis(
+            AxisSpacing::ByMessageCount => self.position_on_message_count_axis(
                 self.arrows.partition_point(|arrow| arrow.sent <= time),
                 time,
             ),
         }
     }
 
-    /// The axis position of `time` under [`AxisSpacing::ByEvent`]. It is `sent_count`, the number of messages sent by then, plus
+    /// The axis position of `time` under [`AxisSpacing::ByMessageCount`]. It is `sent_count`, the number of messages sent by then, plus
     /// a fraction for the time elapsed between the last send and the next.
     fn position_on_message_count_axis(&self, sent_count: usize, time: Time) -> f64 {
         let from = sent_count
@@ -80,7 +80,7 @@ impl TimeAxis<'_> {
         let position = position.max(0.0);
         match self.spacing {
             AxisSpacing::ByTime => Time((position * 1e9).min(9e18) as u64),
-            AxisSpacing::ByEvent => {
+            AxisSpacing::ByMessageCount => {
                 let sent = (position as usize).min(self.arrows.len());
                 let from = sent
                     .checked_sub(1)
@@ -125,7 +125,7 @@ impl TimeAxis<'_> {
     /// Returns the tick marks as (x, label), about `spacing_points` points apart.
     pub fn tick_marks(&self, spacing_points: f32) -> Vec<(f32, String)> {
         let count = f64::from((self.across.span() / spacing_points.max(1.0)).max(1.0));
-        if self.spacing == AxisSpacing::ByEvent {
+        if self.spacing == AxisSpacing::ByMessageCount {
             // Skip the first slot, which the title occupies.
             let places = (1..=count as usize).map(|index| self.across.min + spacing_points * index as f32);
             let ticks = places.map(|x| (x, self.x_to_time(x).to_string()));
@@ -159,7 +159,7 @@ impl VisibleRange {
         let max_span = if axis.spacing == AxisSpacing::ByTime { 8.0 } else { 80.0 };
         let steps: &[f64] = match axis.spacing {
             AxisSpacing::ByTime => &[1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0],
-            AxisSpacing::ByEvent => &[20.0, 30.0, 40.0, 60.0],
+            AxisSpacing::ByMessageCount => &[20.0, 30.0, 40.0, 60.0],
         };
         let wanted = end * 1.15;
         let span = steps.iter().copied().find(|step| *step >= wanted).unwrap_or(max_span);
@@ -199,7 +199,7 @@ impl VisibleRange {
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
-        let min_span = MIN_VISIBLE_SPANS[usize::from(spacing == AxisSpacing::ByEvent)];
+        let min_span = MIN_SPAN_BY_AXIS_SPACING[usize::from(spacing == AxisSpacing::ByMessageCount)];
         let fixed = self.from + anchor_fraction * self.span;
         self.span = (self.span / factor).within(min_span, (run_end * 1.2).max(min_span * 10.0));
         self.from = fixed - anchor_fraction * self.span;
@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn times_and_positions_round_trip() {
         let story = sample::desk_story();
-        for spacing in [AxisSpacing::ByTime, AxisSpacing::ByEvent] {
+        for spacing in [AxisSpacing::ByTime, AxisSpacing::ByMessageCount] {
             let axis =
                 axis(&story.arrows, spacing, 0.0, if spacing == AxisSpacing::ByTime { 4.0 } else { 80.0 });
             let mut before = f64::MIN;
@@ -299,7 +299,7 @@ mod tests {
         window.zoom(1e-9, 0.5, AxisSpacing::ByTime, 30.0);
         assert_eq!(window.span, 36.0);
         window.zoom(1e99, 0.0, AxisSpacing::ByTime, 30.0);
-        assert_eq!(window.span, MIN_VISIBLE_SPANS[0]);
+        assert_eq!(window.span, MIN_SPAN_BY_AXIS_SPACING[0]);
         window.zoom(f64::NAN, 0.0, AxisSpacing::ByTime, 30.0);
         window.pan(-1e99, 30.0);
         assert_eq!(window.from, 0.0);

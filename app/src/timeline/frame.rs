@@ -7,7 +7,7 @@ use super::arrows::{ArrowDetailLevel, ArrowFilter};
 use super::hit_testing::TimelineHitAreas;
 use super::message_rate::MessageRateChart;
 use super::paint::TimelinePainter;
-use super::{COMMAND_FLAG_ROW_Y, TimelineAreas, TimelineInputs, TimelineOverlays, drawn_until_time};
+use super::{COMMAND_MARKER_ROW_Y, TimelineAreas, TimelineInputs, TimelineOverlays, latest_time_to_draw};
 use crate::action::Selection;
 use crate::canvas::labels::LabelStyle;
 use crate::canvas::overlap::PaintedElementKind;
@@ -30,7 +30,7 @@ pub(super) fn paint_timeline(
     let label = LabelStyle::proportional(TextSize::Small, FontWeight::Regular);
     let foot = pos2(areas.lane_names_right_x + 4.0, areas.scrubber_track.center().y);
     if !inputs.bare {
-        painter.paint_text_if_clear(
+        painter.paint_text_unless_overlapping(
             PaintedElementKind::SectionTitle,
             (foot, Align2::RIGHT_CENTER),
             label,
@@ -46,33 +46,36 @@ pub(super) fn paint_timeline(
         && !matches!(inputs.lens, Some(CausalFilter::Knowledge { .. }));
     let load = Rect::from_x_y_ranges(
         lanes.x_range(),
-        rect.top() + COMMAND_FLAG_ROW_Y - 8.0..=rect.top() + COMMAND_FLAG_ROW_Y + 9.0,
+        rect.top() + COMMAND_MARKER_ROW_Y - 8.0..=rect.top() + COMMAND_MARKER_ROW_Y + 9.0,
     );
     let peak = if has_load { paint_message_rate_row(painter, inputs, load) } else { 0.0 };
     // The most important labels claim their space first.
-    let broken_at = inputs.broken_at.filter(|at| *at <= drawn_until_time(inputs));
+    let broken_at = inputs.broken_at.filter(|at| *at <= latest_time_to_draw(inputs));
     let marker = inputs.going_to.unwrap_or(inputs.moment.at);
-    let broken = painter.reserve_playhead_and_violation_space(
-        rect.top() + 22.0,
-        (!inputs.bare).then_some(marker),
-        broken_at,
-    );
+    let broken =
+        painter.reserve_header_marker_space(rect.top() + 22.0, (!inputs.bare).then_some(marker), broken_at);
     // Lines go under all text.
     if let (Some(at), Some(sign)) = (broken_at, broken) {
         painter.paint_violation_marker(at, sign, bottom);
     }
-    painter.paint_time_marker_lines(inputs.notches, rect.top() + COMMAND_FLAG_ROW_Y, bottom);
+    painter.paint_time_marker_lines(inputs.notches, rect.top() + COMMAND_MARKER_ROW_Y, bottom);
     // On a narrow timeline, the playhead at the very start takes the title's place.
     let title = LabelStyle::proportional(TextSize::Body, FontWeight::Semibold);
     let place = (rect.min + vec2(17.0, 15.0), Align2::LEFT_CENTER);
-    painter.paint_text_if_clear(PaintedElementKind::SectionTitle, place, title, "Timeline", palette.text);
-    let flags = painter.paint_command_flags(&story.marks, rect.top() + COMMAND_FLAG_ROW_Y, nodes_end);
+    painter.paint_text_unless_overlapping(
+        PaintedElementKind::SectionTitle,
+        place,
+        title,
+        "Timeline",
+        palette.text,
+    );
+    let flags = painter.paint_command_markers(&story.marks, rect.top() + COMMAND_MARKER_ROW_Y, nodes_end);
     painter.paint_time_ticks(rect.top() + 16.0, bottom);
     if peak > 0.0 {
         paint_message_rate_labels(painter, load, areas.lane_names_right_x, peak);
     }
 
-    paint_headings(painter, inputs, (rect, areas), actor_kind_per_lane);
+    paint_lane_heading_column(painter, inputs, (rect, areas), actor_kind_per_lane);
     let (mut operation_rects, mut diamonds) = (Vec::new(), Vec::new());
     // Leave space for crowns above the bands and flags above the first lane.
     let inside = Rect::from_min_max(lanes.min - vec2(4.0, 10.0), pos2(lanes.right() + 8.0, lanes.bottom()));
@@ -81,10 +84,10 @@ pub(super) fn paint_timeline(
         let lines = painter.sight.arrows_mesh(story, &drawn, lanes);
         painter.shapes.push(lines);
         for lane in &story.lanes {
-            painter.paint_lane(lane, drawn_until_time(inputs));
+            painter.paint_lane(lane, latest_time_to_draw(inputs));
         }
         painter.flush_shapes_and_icons();
-        painter.paint_causal_filter_dimming(story);
+        painter.dim_causally_filtered_lanes(story);
         if !causal_chain.is_empty() {
             painter.shapes.push(painter.sight.causal_chain_mesh(story, causal_chain));
         }
@@ -95,18 +98,23 @@ pub(super) fn paint_timeline(
         }
     });
     let place = |mark| story.marks.iter().position(|other| std::ptr::eq(other, mark));
-    let command_flag_rects =
+    let executed_command_flag_rects =
         flags.into_iter().filter_map(|(rect, mark)| Some((rect, place(mark)?))).collect();
     painter.paint_time_marker_captions(inputs.notches, bottom);
     if !inputs.bare {
         painter.paint_playhead(marker, rect.top() + 22.0, bottom + 4.0);
     }
-    TimelineHitAreas { arrow_filter: drawn, operation_rects, command_flag_rects, milestone_rects: diamonds }
+    TimelineHitAreas {
+        arrow_filter: drawn,
+        operation_rects,
+        executed_command_flag_rects,
+        milestone_rects: diamonds,
+    }
 }
 
 /// Paints the headings to the left of the lanes, and an arrow above or below them if there are more lanes to scroll to. `actor_kinds`
 /// holds the kind of each lane's actor, or is empty to show only their names.
-fn paint_headings(
+fn paint_lane_heading_column(
     painter: &mut TimelinePainter<'_>,
     inputs: &TimelineInputs<'_>,
     (rect, areas): (Rect, TimelineAreas),
@@ -145,7 +153,11 @@ fn paint_message_rate_row(painter: &mut TimelinePainter<'_>, inputs: &TimelineIn
     let crowd = MessageRateChart::from_timeline_data(&painter.sight, inputs.story, painter.sight.axis.across);
     if crowd.most > 0.0 {
         let now = painter.sight.axis.time_to_x(inputs.moment.at);
-        painter.shapes.push(crowd.area_shape(row, now, painter.sight.palette.follower.gamma_multiply(0.4)));
+        painter.shapes.push(crowd.to_area_chart_shape(
+            row,
+            now,
+            painter.sight.palette.follower.gamma_multiply(0.4),
+        ));
     }
     crowd.most
 }
@@ -156,7 +168,7 @@ fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right
     let (style, colour) =
         (LabelStyle::proportional(TextSize::Small, FontWeight::Regular), painter.sight.palette.soft);
     let heading = (pos2(right_x + 5.0, row.center().y), Align2::RIGHT_CENTER);
-    painter.paint_text_if_clear(PaintedElementKind::SectionTitle, heading, style, "load", colour);
+    painter.paint_text_unless_overlapping(PaintedElementKind::SectionTitle, heading, style, "load", colour);
     let hint = if row.width() > 700.0 { "; zoom in to see each message" } else { "" };
     let text = format!("up to {}{hint}", format_with_unit(peak_rate.round(), "messages per second"));
     let size = painter.labels.cached_galley(painter.painter, style, &text).size();
@@ -168,7 +180,7 @@ fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right
             3.0,
             painter.sight.palette.canvas,
         ));
-        painter.paint_text_if_clear(
+        painter.paint_text_unless_overlapping(
             PaintedElementKind::EventLabel,
             (rect.center(), Align2::CENTER_CENTER),
             style,

@@ -3,7 +3,7 @@
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
 use sim::kit::capitalized;
 use sim::names::DisplayNames;
-use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineState};
+use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState};
 use sim::{EventId, MessageId, OperationId, Time, TimelineData};
 
 use super::TimelineInputs;
@@ -28,7 +28,7 @@ pub(super) enum HoverTarget {
     Message(MessageId),
     Operation(OperationId),
     CommandFlag(usize),
-    StateBand(sim::ActorId, Time),
+    ActorStateAtTime(sim::ActorId, Time),
     /// The event at which a lane's state changed.
     StateTransition(EventId),
 }
@@ -37,7 +37,7 @@ pub(super) enum HoverTarget {
 pub(super) struct TimelineHitAreas {
     pub(super) arrow_filter: ArrowFilter,
     pub(super) operation_rects: Vec<(Rect, OperationId)>,
-    pub(super) command_flag_rects: Vec<(Rect, usize)>,
+    pub(super) executed_command_flag_rects: Vec<(Rect, usize)>,
     /// The rectangle of each milestone marker, with the index of its fact in the trace.
     pub(super) milestone_rects: Vec<(Rect, usize)>,
 }
@@ -45,7 +45,7 @@ pub(super) struct TimelineHitAreas {
 impl TimelineHitAreas {
     pub(super) fn target_at(&self, pointer: Pos2) -> Option<HoverTarget> {
         let mark = self
-            .command_flag_rects
+            .executed_command_flag_rects
             .iter()
             .find(|(rect, _)| rect.contains(pointer))
             .map(|(_, index)| HoverTarget::CommandFlag(*index));
@@ -85,7 +85,7 @@ pub(super) fn state_band_at(
     let turn = beside
         .min_by(|a, b| near(a).total_cmp(&near(b)))
         .map(|band| HoverTarget::StateTransition(band.event));
-    turn.or((time <= timeline.end).then_some(HoverTarget::StateBand(*actor, time)))
+    turn.or((time <= timeline.end).then_some(HoverTarget::ActorStateAtTime(*actor, time)))
 }
 
 /// Registers client operations and command flags as named widgets, so that screen readers can reach them and they can be looked
@@ -112,7 +112,7 @@ pub(super) fn add_accessible_names(
             actions.push(UiAction::Select(Selection::Operation(*id)));
         }
     }
-    for (rect, index) in hits.command_flag_rects.iter().rev().take(MAX_ACCESSIBLE_ITEMS) {
+    for (rect, index) in hits.executed_command_flag_rects.iter().rev().take(MAX_ACCESSIBLE_ITEMS) {
         let Some(mark) = inputs.story.marks.get(*index) else { continue };
         let response = ui.interact(*rect, ui.scope_id().with(("mark", index)), Sense::CLICK);
         response.widget_info(|| {
@@ -155,18 +155,22 @@ fn command_tooltip_details(names: DisplayNames, executed: &ExecutedCommand) -> S
 }
 
 /// Describes an actor's state with a phrase that can follow "n1 is" in a tooltip, such as "down" or "paused".
-fn describe_lane_state(inputs: &TimelineInputs<'_>, names: DisplayNames, state: TimelineState) -> String {
+fn describe_lane_state(
+    inputs: &TimelineInputs<'_>,
+    names: DisplayNames,
+    state: TimelineActorState,
+) -> String {
     match state {
-        TimelineState::Role(role) => {
+        TimelineActorState::Role(role) => {
             let noun = role_with_article(names, role);
             match inputs.version_word {
                 "" => noun,
                 word => format!("{noun} ({word} {})", role.version),
             }
         }
-        TimelineState::Up => "up".to_owned(),
-        TimelineState::Down => "down".to_owned(),
-        TimelineState::Paused => "paused".to_owned(),
+        TimelineActorState::Up => "up".to_owned(),
+        TimelineActorState::Down => "down".to_owned(),
+        TimelineActorState::Paused => "paused".to_owned(),
     }
 }
 
@@ -224,7 +228,7 @@ pub(super) fn tooltip_heading_and_body(
             let mark = story.marks.get(index)?;
             Some((describe_executed_command(names, mark), command_tooltip_details(names, mark)))
         }
-        HoverTarget::StateBand(actor, at) => {
+        HoverTarget::ActorStateAtTime(actor, at) => {
             let band = story.state_period_at(actor, at)?;
             Some((
                 format!("{actor} is {}", describe_lane_state(inputs, names, band.state)),

@@ -10,14 +10,14 @@ use super::hit_testing::HoverTarget;
 use super::paint::RunScrubber;
 use super::{
     DragMode, FOOTER_HEIGHT, Timeline, TimelineAreas, TimelineInputs, TimelineMenuAction, axis_end_time,
-    drawn_until_time,
+    latest_time_to_draw,
 };
 use crate::action::{Selection, UiAction};
 use crate::theme::{self, spacing};
 use crate::within::Within;
 
 /// An arrow key seeks by this fraction of the visible range.
-const ARROW_KEY_SEEK_FRACTION: f64 = 0.01;
+const SEEK_FRACTION_OF_VISIBLE_RANGE: f64 = 0.01;
 
 impl Timeline {
     pub(super) fn handle_pointer(
@@ -38,7 +38,7 @@ impl Timeline {
                     inputs.story.marks.get(index).map(|mark| UiAction::ShowEvent(mark.event))
                 }
                 Some(HoverTarget::StateTransition(event)) => Some(UiAction::ShowEvent(event)),
-                Some(HoverTarget::StateBand(..)) | None => None,
+                Some(HoverTarget::ActorStateAtTime(..)) | None => None,
             };
             // Clicking a single event also opens its explanation, which highlights its causes.
             let asked = match hovered {
@@ -73,7 +73,7 @@ impl Timeline {
         let time = time.min(axis_end_time(inputs));
         // The scrubber can move the playhead out of view, in which case the window follows it.
         let in_sight = self.visible_time_range.is_some_and(|(first, last)| (first..=last).contains(&time));
-        self.dropped_playhead_time = in_sight.then_some(time);
+        self.user_placed_playhead_time = in_sight.then_some(time);
         if time != inputs.going_to.unwrap_or(inputs.moment.at) {
             actions.push(UiAction::Seek(RunPosition::end_of(time)));
         }
@@ -94,7 +94,7 @@ impl Timeline {
         }
         let arrows = EventFilter { horizontal_arrows: true, ..EventFilter::default() };
         ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
-        let step = axis.window.span * ARROW_KEY_SEEK_FRACTION;
+        let step = axis.window.span * SEEK_FRACTION_OF_VISIBLE_RANGE;
         let now = axis.time_to_axis_position(inputs.moment.at);
         let to = ui.input(|input| {
             let pressed = |key| input.key_pressed(key);
@@ -129,12 +129,12 @@ impl Timeline {
         let scrubber = RunScrubber {
             rail: areas.scrubber_track,
             whole: axis_end_time(inputs),
-            known: drawn_until_time(inputs),
+            known: latest_time_to_draw(inputs),
             story: inputs.story,
             shown: inputs.moment.at,
             marker: inputs.going_to.unwrap_or(inputs.moment.at),
             window: axis.visible_time_range(),
-            broken_at: inputs.broken_at.filter(|at| *at <= drawn_until_time(inputs)),
+            broken_at: inputs.broken_at.filter(|at| *at <= latest_time_to_draw(inputs)),
         };
         let id = ui.scope_id().with("scrubber");
         let reach =
@@ -191,7 +191,11 @@ impl Timeline {
                 let by_time = self.axis_spacing == AxisSpacing::ByTime;
                 for (label, selected, choice) in [
                     ("Scale by time", by_time, TimelineMenuAction::SetSpacing(AxisSpacing::ByTime)),
-                    ("Space events evenly", !by_time, TimelineMenuAction::SetSpacing(AxisSpacing::ByEvent)),
+                    (
+                        "Space events evenly",
+                        !by_time,
+                        TimelineMenuAction::SetSpacing(AxisSpacing::ByMessageCount),
+                    ),
                     ("Show the whole run", false, TimelineMenuAction::ShowWholeRun),
                     (
                         "Follow the playhead",

@@ -16,15 +16,15 @@ use crate::theme::{FontWeight, TextSize};
 
 /// The width, in points, of a lane heading's margins, icon and actor ID. It excludes the name of the actor's kind, such as
 /// "broker".
-const LANE_HEADING_BASE_WIDTH: f32 = 68.0;
+const HEADING_WIDTH_WITHOUT_ACTOR_KIND: f32 = 68.0;
 /// A generous estimate of the width, in points, of one character in the name of an actor's kind, such as "broker".
-const CHAR_WIDTH: f32 = 6.0;
+const ACTOR_KIND_CHAR_WIDTH: f32 = 6.0;
 /// The largest fraction of the timeline's width that lane headings may take when they name each actor's kind, such as "broker".
 /// If they would be wider, they show only the icon and the ID.
 const MAX_HEADING_WIDTH_FRACTION: f32 = 0.25;
 const ICON_SIZE: f32 = 13.0;
 /// The minimum number of nodes of one kind, such as brokers, for their lanes to be folded into thin lines under a shared heading.
-const MIN_NODES_TO_FOLD: usize = 6;
+const MIN_NODES_TO_COLLAPSE_LANES: usize = 6;
 
 impl Timeline {
     /// Prepares the timeline to draw `playback`'s run by loading its display names, actor kinds and milestones. `focus` is the
@@ -43,38 +43,42 @@ impl Timeline {
             self.actor_kind_per_lane.extend(
                 playback.timeline().lanes.iter().map(|lane| playback.actor_roles().kind_of(lane.actor)),
             );
-            self.milestones.scan_new_facts(playback);
+            self.milestones.update_from_trace(playback);
         }
     }
 
     /// The time range that the user has chosen by panning, zooming or opening a URL. Returns `None` while the range is chosen
     /// automatically.
-    pub(crate) fn user_chosen_range(&self) -> Option<(Time, Time)> {
-        self.requested_range.or(self.visible_time_range.filter(|_| self.has_user_zoomed_or_panned))
+    pub(crate) fn user_chosen_visible_range(&self) -> Option<(Time, Time)> {
+        self.pending_range_from_url.or(self.visible_time_range.filter(|_| self.has_user_zoomed_or_panned))
     }
 
     /// Shows this range once any seek in progress has finished, as if the user had chosen it.
     pub(crate) fn request_visible_range(&mut self, range: (Time, Time)) {
-        self.requested_range = Some(range);
+        self.pending_range_from_url = Some(range);
     }
 
     /// The width of the column of lane headings in a timeline that is `timeline_width` points wide. Returns `None` if the headings show
     /// only the actors' names, in which case the default width applies.
     pub(super) fn lane_heading_width(&self, timeline_width: f32) -> Option<f32> {
         let longest = self.actor_kind_per_lane.iter().map(|part| part.name.len()).max()?;
-        let named = LANE_HEADING_BASE_WIDTH + CHAR_WIDTH * longest as f32;
-        Some(if named <= timeline_width * MAX_HEADING_WIDTH_FRACTION { named } else { LANE_HEADING_BASE_WIDTH - 8.0 })
+        let named = HEADING_WIDTH_WITHOUT_ACTOR_KIND + ACTOR_KIND_CHAR_WIDTH * longest as f32;
+        Some(if named <= timeline_width * MAX_HEADING_WIDTH_FRACTION {
+            named
+        } else {
+            HEADING_WIDTH_WITHOUT_ACTOR_KIND - 8.0
+        })
     }
 
     /// Returns the nodes whose lanes may be folded into thin lines under a shared heading. They are the nodes of the first kind
-    /// (such as broker) with at least `MIN_NODES_TO_FOLD` members, except any that are selected or in `auto_fit_target`.
+    /// (such as broker) with at least `MIN_NODES_TO_COLLAPSE_LANES` members, except any that are selected or in `auto_fit_target`.
     /// The list is empty if all nodes are of one kind.
-    pub(super) fn foldable_nodes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
+    pub(super) fn nodes_with_collapsible_lanes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
         let nodes = || {
             inputs.story.lanes.iter().zip(&self.actor_kind_per_lane).filter(|(lane, _)| lane.actor.is_node())
         };
         let count = |part: &ActorKind| nodes().filter(|(_, other)| other.icon == part.icon).count();
-        let tier = nodes().map(|(_, part)| part).find(|part| count(part) >= MIN_NODES_TO_FOLD);
+        let tier = nodes().map(|(_, part)| part).find(|part| count(part) >= MIN_NODES_TO_COLLAPSE_LANES);
         let Some(tier) = tier.filter(|part| count(part) < nodes().count()) else { return Vec::new() };
         let actors = nodes().filter(|(_, part)| *part == tier).map(|(lane, _)| lane.actor);
         actors
@@ -88,12 +92,12 @@ impl Timeline {
     /// or `available_height` have changed since the last call.
     pub(super) fn scroll_lanes_into_view(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
         let actors = [inputs.selection.actors(), &self.auto_fit_target.actors].concat();
-        if self.last_scroll_into_view.0 != actors || self.last_scroll_into_view.1 != available_height {
+        if self.last_auto_scroll_inputs.0 != actors || self.last_auto_scroll_inputs.1 != available_height {
             // The most important lane comes last, so it stays in view if they do not all fit.
             self.lane_scroll_offset = actors.iter().rev().fold(self.lane_scroll_offset, |scroll, actor| {
                 self.lane_layout.scroll_offset_to_reveal(*actor, scroll, available_height)
             });
-            self.last_scroll_into_view = (actors, available_height);
+            self.last_auto_scroll_inputs = (actors, available_height);
         }
     }
 }
@@ -110,13 +114,15 @@ impl TimelinePainter<'_> {
     ) {
         let palette = self.palette();
         let left = self.painter.clip_rect().left();
-        let has_names = right_x - left > LANE_HEADING_BASE_WIDTH;
+        let has_names = right_x - left > HEADING_WIDTH_WITHOUT_ACTOR_KIND;
         let (rows, mut next) = (self.sight.rows, 0);
         while let (Some(lane), Some(part), Some((_, first))) =
             (timeline.lanes.get(next), actor_kinds.get(next), rows.lanes.get(next))
         {
-            let folded =
-                rows.lanes[next..].iter().take_while(|(actor, _)| rows.folded_nodes.contains(actor)).count();
+            let folded = rows.lanes[next..]
+                .iter()
+                .take_while(|(actor, _)| rows.nodes_with_collapsed_lanes.contains(actor))
+                .count();
             next += folded.max(1);
             let last = rows.lanes[next - 1].1;
             let y = self.sight.top + (first + last) / 2.0;

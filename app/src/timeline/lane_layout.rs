@@ -15,13 +15,13 @@ pub struct LaneLayout {
     /// The height of an unfolded node lane, which is also the distance between the centre lines of two adjacent ones.
     pub step: f32,
     /// Whether the client lanes are too short to fit labels above their operation boxes.
-    pub(super) client_lanes_lack_label_space: bool,
+    pub(super) is_client_label_space_insufficient: bool,
     /// The nodes whose lanes are too thin for a heading of their own.
-    pub(super) folded_nodes: Vec<ActorId>,
+    pub(super) nodes_with_collapsed_lanes: Vec<ActorId>,
     /// The y offset of each lane's bottom edge.
     lane_bottom_ys: Vec<f32>,
-    node_line_ys: Vec<f32>,
-    client_line_ys: Vec<f32>,
+    node_lifeline_ys: Vec<f32>,
+    client_lifeline_ys: Vec<f32>,
 }
 
 /// The minimum and maximum height of a node's lane.
@@ -29,14 +29,14 @@ const NODE_LANE_HEIGHT_RANGE: [f32; 2] = [17.0, 28.0];
 /// The preferred height of a node's lane.
 const PREFERRED_NODE_LANE_HEIGHT: f32 = 26.0;
 /// The height of a client's lane relative to a node's. Client lanes are taller to fit labels above their operation boxes.
-const CLIENT_LANE_HEIGHT_RATIO: f32 = 1.32;
+const CLIENT_TO_NODE_HEIGHT_RATIO: f32 = 1.32;
 /// The minimum height of a client's lane, in points, unless the lanes are squeezed to avoid scrolling.
 const MIN_CLIENT_LANE_HEIGHT: f32 = 29.0;
 /// The smallest heights, in points, to which unfolded lanes are squeezed to avoid scrolling: `[node lane, client lane]`.
-const COMPACT_LANE_HEIGHTS: [f32; 2] = [14.0, 17.0];
+const COMPACT_HEIGHT_BY_LANE_KIND: [f32; 2] = [14.0, 17.0];
 /// The minimum height, in points, of a lane that is folded into a thin line. If they would have to be thinner, lanes scroll
 /// instead of folding.
-const MIN_FOLDED_LANE_HEIGHT: f32 = 2.5;
+const MIN_COLLAPSED_LANE_HEIGHT: f32 = 2.5;
 
 /// The preferred total height of the lanes, in points.
 pub fn preferred_height_of_lanes(timeline: &TimelineData) -> f32 {
@@ -45,7 +45,7 @@ pub fn preferred_height_of_lanes(timeline: &TimelineData) -> f32 {
         .iter()
         .map(|lane| {
             if lane.actor.is_client() {
-                PREFERRED_NODE_LANE_HEIGHT * CLIENT_LANE_HEIGHT_RATIO
+                PREFERRED_NODE_LANE_HEIGHT * CLIENT_TO_NODE_HEIGHT_RATIO
             } else {
                 PREFERRED_NODE_LANE_HEIGHT
             }
@@ -67,15 +67,15 @@ impl LaneLayout {
     pub fn new(timeline: &TimelineData, available_height: f32) -> Self {
         let clients = timeline.lanes.iter().filter(|lane| lane.actor.is_client()).count() as f32;
         let nodes = timeline.lanes.len() as f32 - clients;
-        let parts = nodes + clients * CLIENT_LANE_HEIGHT_RATIO;
+        let parts = nodes + clients * CLIENT_TO_NODE_HEIGHT_RATIO;
         let step = if parts > 0.0 { available_height / parts } else { NODE_LANE_HEIGHT_RANGE[1] };
         // If clients are at their minimum height, nodes share the remaining space.
         let rest = (available_height - clients * MIN_CLIENT_LANE_HEIGHT) / nodes.max(1.0);
-        let step = if step * CLIENT_LANE_HEIGHT_RATIO < MIN_CLIENT_LANE_HEIGHT { rest } else { step }
+        let step = if step * CLIENT_TO_NODE_HEIGHT_RATIO < MIN_CLIENT_LANE_HEIGHT { rest } else { step }
             .within(NODE_LANE_HEIGHT_RANGE[0], NODE_LANE_HEIGHT_RANGE[1]);
         Self::with_lane_heights(
             timeline,
-            [step, (step * CLIENT_LANE_HEIGHT_RATIO).max(MIN_CLIENT_LANE_HEIGHT), step],
+            [step, (step * CLIENT_TO_NODE_HEIGHT_RATIO).max(MIN_CLIENT_LANE_HEIGHT), step],
             &[],
         )
     }
@@ -87,15 +87,18 @@ impl LaneLayout {
         available_height: f32,
         foldable: &[ActorId],
     ) -> Self {
-        let tight: f32 =
-            timeline.lanes.iter().map(|lane| COMPACT_LANE_HEIGHTS[usize::from(lane.actor.is_client())]).sum();
+        let tight: f32 = timeline
+            .lanes
+            .iter()
+            .map(|lane| COMPACT_HEIGHT_BY_LANE_KIND[usize::from(lane.actor.is_client())])
+            .sum();
         if available_height >= min_height_of_lanes(timeline) {
             return Self::new(timeline, available_height);
         }
         let share = ((available_height - tight) / (min_height_of_lanes(timeline) - tight).max(1.0)).max(0.0);
-        let [node, client] = COMPACT_LANE_HEIGHTS;
+        let [node, client] = COMPACT_HEIGHT_BY_LANE_KIND;
         let thin = node - (tight - available_height) / foldable.len().max(1) as f32;
-        let folded = if (MIN_FOLDED_LANE_HEIGHT..node).contains(&thin) { foldable } else { &[] };
+        let folded = if (MIN_COLLAPSED_LANE_HEIGHT..node).contains(&thin) { foldable } else { &[] };
         let heights = [
             node + (NODE_LANE_HEIGHT_RANGE[0] - node) * share,
             client + (MIN_CLIENT_LANE_HEIGHT - client) * share,
@@ -109,11 +112,11 @@ impl LaneLayout {
         [node_height, client_height, folded_height]: [f32; 3],
         folded: &[ActorId],
     ) -> Self {
-        let client_lanes_lack_label_space = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
+        let is_client_label_space_insufficient = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
         let mut rows = Self {
             step: node_height,
-            client_lanes_lack_label_space,
-            folded_nodes: folded.to_vec(),
+            is_client_label_space_insufficient,
+            nodes_with_collapsed_lanes: folded.to_vec(),
             ..Self::default()
         };
         let mut y = 0.0;
@@ -128,8 +131,11 @@ impl LaneLayout {
             // A client's line is below the middle of its lane, because its labels go above.
             let line =
                 y + if lane.actor.is_client() { (height * 0.62).min(height - 8.0) } else { height * 0.5 };
-            let places =
-                if lane.actor.is_client() { &mut rows.client_line_ys } else { &mut rows.node_line_ys };
+            let places = if lane.actor.is_client() {
+                &mut rows.client_lifeline_ys
+            } else {
+                &mut rows.node_lifeline_ys
+            };
             let number = usize::from(lane.actor.number());
             if places.len() <= number {
                 places.resize(number + 1, f32::NAN);
@@ -165,7 +171,7 @@ impl LaneLayout {
 
     /// The y offset of an actor's line, or `None` if it has no lane.
     pub fn lane_y(&self, actor: ActorId) -> Option<f32> {
-        let places = if actor.is_client() { &self.client_line_ys } else { &self.node_line_ys };
+        let places = if actor.is_client() { &self.client_lifeline_ys } else { &self.node_lifeline_ys };
         places.get(usize::from(actor.number())).copied().filter(|y| y.is_finite())
     }
 
@@ -189,7 +195,7 @@ mod tests {
         let room = min_height_of_lanes(&story) - 25.0;
         assert!(LaneLayout::with_lanes_squeezed_to_fit(&story, room, &[]).height <= room + 0.5);
         let folded = LaneLayout::with_lanes_squeezed_to_fit(&story, 70.0, &[n(2), n(3), n(4), n(5)]);
-        assert!(folded.height <= 70.5 && folded.folded_nodes.len() == 4, "{folded:?}");
+        assert!(folded.height <= 70.5 && folded.nodes_with_collapsed_lanes.len() == 4, "{folded:?}");
         let rows = LaneLayout::with_lanes_squeezed_to_fit(&story, 50.0, &[]);
         for (actor, y) in &rows.lanes {
             for scroll in [0.0, rows.height - 50.0] {

@@ -10,7 +10,7 @@ use super::viewport::TimelineViewport;
 use crate::within::Within;
 
 /// The width, in points, of each interval of the time axis over which the message rate is averaged.
-const RATE_BUCKET_WIDTH: f32 = 7.0;
+const RATE_BUCKET_SCREEN_WIDTH: f32 = 7.0;
 
 /// The message rate across the visible range, from left to right.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -31,7 +31,7 @@ impl MessageRateChart {
     ) -> Self {
         let last = if viewport.future { timeline.end } else { timeline.end.min(viewport.shown) };
         let sent_until = |at: Time| timeline.arrows.partition_point(|arrow| arrow.sent < at);
-        let steps = (x_range.span() / RATE_BUCKET_WIDTH).within(1.0, 4_000.0) as usize;
+        let steps = (x_range.span() / RATE_BUCKET_SCREEN_WIDTH).within(1.0, 4_000.0) as usize;
         let mut points = Vec::with_capacity(steps + 1);
         let mut from = viewport.axis.x_to_time(x_range.min);
         let mut before = sent_until(from);
@@ -51,12 +51,15 @@ impl MessageRateChart {
     }
 
     /// Returns the area chart, standing on the bottom edge of `area`. It is pale to the right of the x coordinate `playhead_x`.
-    pub fn area_shape(&self, area: Rect, playhead_x: f32, colour: Color32) -> Shape {
+    pub fn to_area_chart_shape(&self, area: Rect, playhead_x: f32, colour: Color32) -> Shape {
         let mut mesh = Mesh::default();
         let Some(first) = self.points.first() else { return Shape::Noop };
         let last = self.points.last().unwrap_or(first);
         let height = |rate: f64| area.height() * (rate / self.most.max(1e-9)) as f32;
-        let ends = [(first.0 - RATE_BUCKET_WIDTH / 2.0, first.1), (last.0 + RATE_BUCKET_WIDTH / 2.0, last.1)];
+        let ends = [
+            (first.0 - RATE_BUCKET_SCREEN_WIDTH / 2.0, first.1),
+            (last.0 + RATE_BUCKET_SCREEN_WIDTH / 2.0, last.1),
+        ];
         let points = [ends[0]].into_iter().chain(self.points.iter().copied()).chain([ends[1]]);
         for (x, rate) in points {
             let at = pos2(x.within(area.left(), area.right()), area.bottom());
@@ -89,7 +92,7 @@ mod tests {
         let story = sample::busy(9, 50_000, Time::millis(10_000));
         let rows = LaneLayout::new(&story, 200.0);
         let across = Rangef::new(0.0, 640.0);
-        for spacing in [AxisSpacing::ByTime, AxisSpacing::ByEvent] {
+        for spacing in [AxisSpacing::ByTime, AxisSpacing::ByMessageCount] {
             let span = if spacing == AxisSpacing::ByTime { 20.0 } else { 100_000.0 };
             let window = VisibleRange { from: 0.0, span };
             let axis = TimeAxis { across, window, spacing, arrows: &story.arrows };
@@ -113,6 +116,9 @@ mod tests {
             let known = MessageRateChart::from_timeline_data(&sight, &story, across);
             assert!(known.points.last().unwrap().0 < 165.0, "{spacing:?}: half of it is known");
         }
-        assert_eq!(MessageRateChart::default().area_shape(Rect::ZERO, 0.0, Color32::WHITE), Shape::Noop);
+        assert_eq!(
+            MessageRateChart::default().to_area_chart_shape(Rect::ZERO, 0.0, Color32::WHITE),
+            Shape::Noop
+        );
     }
 }

@@ -18,9 +18,9 @@ use crate::causal_filter::CausalVisibility;
 use crate::theme::{FontWeight, TextSize};
 
 /// The most milestones of one kind that are marked at once. If more of that kind are in view, none of them is marked.
-const MAX_MARKERS_PER_FACT_KIND: usize = 6;
+const MAX_VISIBLE_MILESTONES_PER_KIND: usize = 6;
 /// The number of occurrences in a run at which a kind of fact counts as routine and no longer gets milestone markers.
-const ROUTINE_FACT_THRESHOLD: usize = 2_000;
+const MAX_INDEXED_MILESTONES_PER_KIND: usize = 2_000;
 /// The distance, in points, from the centre of a milestone's diamond-shaped marker to its corners.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
 
@@ -30,7 +30,7 @@ struct Milestone {
     event: EventId,
     actor: ActorId,
     /// The index of the milestone's fact in the trace.
-    fact_index: usize,
+    trace_fact_index: usize,
 }
 
 /// A run's milestones, grouped by kind of fact. A milestone is an important fact, such as a rebalance, that is marked on its
@@ -39,41 +39,42 @@ struct Milestone {
 pub(super) struct MilestoneIndex {
     milestones_by_kind: Vec<(&'static str, Vec<Milestone>)>,
     /// The number of the trace's facts that have been scanned for milestones.
-    scanned_fact_count: usize,
+    scanned_trace_fact_count: usize,
     /// The trace's version and the time of its last fact, as of the last scan. If they no longer match the trace, the index is
     /// rebuilt.
-    scanned_trace_identity: (u64, Option<Time>),
+    trace_fingerprint_at_last_scan: (u64, Option<Time>),
 }
 
 impl MilestoneIndex {
     /// Adds milestones for the facts recorded in the trace since the last call. Starts over if the trace has been replaced or
     /// edited.
-    pub(super) fn scan_new_facts(&mut self, playback: &Playback) {
+    pub(super) fn update_from_trace(&mut self, playback: &Playback) {
         let facts = &playback.trace().facts;
         let source =
             |read: usize| (playback.trace_version(), facts.get(read.wrapping_sub(1)).map(|fact| fact.at));
-        if self.scanned_trace_identity != source(self.scanned_fact_count) {
+        if self.trace_fingerprint_at_last_scan != source(self.scanned_trace_fact_count) {
             *self = Self::default();
         }
-        while let Some((fact_index, fact)) = facts
-            .next_significant_fact_index(self.scanned_fact_count)
+        while let Some((trace_fact_index, fact)) = facts
+            .next_significant_fact_index(self.scanned_trace_fact_count)
             .and_then(|at| Some((at, facts.get(at)?)))
         {
-            self.scanned_fact_count = fact_index + 1;
+            self.scanned_trace_fact_count = trace_fact_index + 1;
             let bands = playback.timeline().lane(fact.actor).map_or(&[][..], |lane| &lane.bands);
             let band = bands.get(bands.partition_point(|band| band.event < fact.event));
             if fact.actor.is_client() || band.is_some_and(|band| band.event == fact.event) {
                 continue;
             }
             let milestone =
-                Milestone { occurred_at: fact.at, event: fact.event, actor: fact.actor, fact_index };
+                Milestone { occurred_at: fact.at, event: fact.event, actor: fact.actor, trace_fact_index };
             match self.milestones_by_kind.iter_mut().find(|(name, _)| *name == fact.name) {
-                Some((_, all)) if all.len() < ROUTINE_FACT_THRESHOLD => all.push(milestone),
+                Some((_, all)) if all.len() < MAX_INDEXED_MILESTONES_PER_KIND => all.push(milestone),
                 Some(_) => {}
                 None => self.milestones_by_kind.push((fact.name, vec![milestone])),
             }
         }
-        (self.scanned_fact_count, self.scanned_trace_identity) = (facts.len(), source(facts.len()));
+        (self.scanned_trace_fact_count, self.trace_fingerprint_at_last_scan) =
+            (facts.len(), source(facts.len()));
     }
 
     /// Returns the milestones from `first` to `last` that should get a marker, grouped by kind of fact, with the rarest kind
@@ -81,11 +82,11 @@ impl MilestoneIndex {
     fn milestones_to_mark_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
-            self.milestones_by_kind.iter().filter(|(_, all)| all.len() < ROUTINE_FACT_THRESHOLD)
+            self.milestones_by_kind.iter().filter(|(_, all)| all.len() < MAX_INDEXED_MILESTONES_PER_KIND)
         {
             let all = &all[..all.partition_point(|milestone| milestone.occurred_at <= last)];
             let seen = &all[all.partition_point(|milestone| milestone.occurred_at < first)..];
-            if seen.len() <= MAX_MARKERS_PER_FACT_KIND {
+            if seen.len() <= MAX_VISIBLE_MILESTONES_PER_KIND {
                 rare.insert(rare.partition_point(|other| other.1.len() <= seen.len()), (name, seen));
             }
         }
@@ -111,9 +112,13 @@ impl MilestoneIndex {
                     continue;
                 };
                 let at = pos2(painter.sight.axis.time_to_x(milestone.occurred_at), painter.sight.top + y);
-                if painter.room.contains(at) && !painter.sight.rows.folded_nodes.contains(&milestone.actor) {
-                    let colour = painter
-                        .dimmed_colour(painter.faded_if_future(palette.text, milestone.occurred_at), light);
+                if painter.room.contains(at)
+                    && !painter.sight.rows.nodes_with_collapsed_lanes.contains(&milestone.actor)
+                {
+                    let colour = painter.dim_for_causal_visibility(
+                        painter.faded_if_future(palette.text, milestone.occurred_at),
+                        light,
+                    );
                     let corners = [vec2(-1.0, 0.0), vec2(0.0, -1.0), vec2(1.0, 0.0), vec2(0.0, 1.0)];
                     let corners = corners.map(|corner| at + corner * MILESTONE_DIAMOND_RADIUS).to_vec();
                     diamonds.push(Shape::convex_polygon(corners, colour, Stroke::new(1.0, palette.canvas)));
@@ -123,7 +128,7 @@ impl MilestoneIndex {
                             2.0 * MILESTONE_DIAMOND_RADIUS,
                             2.0 * MILESTONE_DIAMOND_RADIUS,
                         ),
-                        milestone.fact_index,
+                        milestone.trace_fact_index,
                         name,
                         colour,
                     ));
@@ -151,7 +156,7 @@ impl MilestoneIndex {
                 titled = name;
                 let ground = rect.expand2(vec2(2.0, -1.0));
                 painter.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
-                painter.paint_text_if_clear(
+                painter.paint_text_unless_overlapping(
                     PaintedElementKind::EventLabel,
                     (rect.center(), Align2::CENTER_CENTER),
                     style,
@@ -178,7 +183,7 @@ pub(super) fn add_milestone_buttons(
         let text = || {
             format!(
                 "{} at {}",
-                capitalized(&playback.actor_roles().prefix_ids_with_kinds(&fact.sentence.to_string())),
+                capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&fact.sentence.to_string())),
                 fact.at
             )
         };
@@ -205,14 +210,14 @@ mod tests {
         let (mut milestones, end) = (MilestoneIndex::default(), Time::millis(8_000));
         for moment in [Time::millis(100), end] {
             playback.jump_to(RunPosition::end_of(moment));
-            milestones.scan_new_facts(&playback);
+            milestones.update_from_trace(&playback);
         }
         let marked = milestones.milestones_to_mark_between(Time::ZERO, end);
         let count = |id| marked.iter().find(|(name, _)| *name == id).map_or(0, |(_, seen)| seen.len());
         assert!(count("generation") > 0 && count("answered") == 0);
 
         playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
-        milestones.scan_new_facts(&playback);
+        milestones.update_from_trace(&playback);
         assert!(
             milestones.milestones_to_mark_between(Time::ZERO, end).is_empty(),
             "another run starts from scratch"

@@ -133,13 +133,13 @@ pub struct Timeline {
     has_user_zoomed_or_panned: bool,
     /// The visible range in the previous frame, and the time up to which the run had been simulated then. If that time decreases,
     /// the run has been replaced.
-    previous_view: Option<(VisibleRange, Time)>,
+    previous_frame_view: Option<(VisibleRange, Time)>,
     lane_scroll_offset: f32,
     drag_mode: DragMode,
     label_cache: LabelCache,
     lane_layout: LaneLayout,
     lane_layout_cache_key: (usize, f32),
-    cached_foldable_nodes: Vec<ActorId>,
+    foldable_nodes_at_last_layout: Vec<ActorId>,
     arrow_detail_level: ArrowDetailLevel,
     painted_elements: Vec<PaintedElement>,
     causal_chain: Vec<MessageId>,
@@ -147,7 +147,7 @@ pub struct Timeline {
     previous_playhead: Time,
     /// The time to which the user last clicked or dragged the playhead, if that was in view. The timeline does not scroll while
     /// the playhead stays there.
-    dropped_playhead_time: Option<Time>,
+    user_placed_playhead_time: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
     lab_names: DisplayNames,
@@ -161,10 +161,10 @@ pub struct Timeline {
     /// Whether the visible range was fitted to `last_auto_fit_range` and has not gone back to following the playhead since.
     is_range_auto_fitted: bool,
     /// A time range requested by an opened URL that has not been shown yet.
-    requested_range: Option<(Time, Time)>,
+    pending_range_from_url: Option<(Time, Time)>,
     /// The actors whose lanes were last scrolled into view, and the height available to the lanes at the time. The lanes scroll
     /// automatically again only when either changes.
-    last_scroll_into_view: (Vec<ActorId>, f32),
+    last_auto_scroll_inputs: (Vec<ActorId>, f32),
 }
 
 /// What a drag is doing: moving the playhead or, on a touch screen, scrolling lanes that overflow.
@@ -172,7 +172,7 @@ pub struct Timeline {
 enum DragMode {
     /// There is no drag, or its direction is not yet clear.
     #[default]
-    IdleOrDirectionUnknown,
+    Undetermined,
     Seeking,
     Scrolling,
 }
@@ -182,11 +182,11 @@ const DRAG_DIRECTION_THRESHOLD: f32 = 6.0;
 /// The height, in points, of the header above the first lane, which holds the title, the time labels and the command flags.
 const HEADER_HEIGHT: f32 = 48.0;
 /// The distance, in points, from the top of the timeline to the centre of the row of command labels.
-const COMMAND_FLAG_ROW_Y: f32 = 33.0;
+const COMMAND_MARKER_ROW_Y: f32 = 33.0;
 /// The height of the scrubber, including its padding.
 const FOOTER_HEIGHT: f32 = 26.0;
 /// How close to an arrow the pointer must be to hit it, in points: `[mouse, touch]`.
-const ARROW_HIT_RADII: [f32; 2] = [5.0, 14.0];
+const MOUSE_TOUCH_HIT_RADII: [f32; 2] = [5.0, 14.0];
 /// The maximum number of messages highlighted as the causal chain of the selected message, including that message.
 const MAX_CAUSAL_CHAIN_LENGTH: usize = 24;
 
@@ -235,12 +235,12 @@ impl Timeline {
 
     /// Discards the current zoom and pan, and returns to the default range, which scrolls to keep the playhead in view.
     pub fn follow_playhead(&mut self) {
-        (self.has_user_zoomed_or_panned, self.previous_view, self.is_range_auto_fitted) =
+        (self.has_user_zoomed_or_panned, self.previous_frame_view, self.is_range_auto_fitted) =
             (false, None, false);
     }
 
     fn set_user_chosen_range(&mut self, window: VisibleRange, inputs: &TimelineInputs<'_>) {
-        (self.has_user_zoomed_or_panned, self.previous_view) = (true, Some((window, inputs.story.end)));
+        (self.has_user_zoomed_or_panned, self.previous_frame_view) = (true, Some((window, inputs.story.end)));
         self.previous_playhead = inputs.moment.at;
     }
 
@@ -349,8 +349,12 @@ impl Timeline {
         let touch = usize::from(theme::is_touch_mode(ui));
         let hovered = hover.filter(|_| response.contains_pointer()).and_then(|at| {
             hits.target_at(at).or_else(|| {
-                let found =
-                    brush.sight.nearest_message(inputs.story, &hits.arrow_filter, at, ARROW_HIT_RADII[touch]);
+                let found = brush.sight.nearest_message(
+                    inputs.story,
+                    &hits.arrow_filter,
+                    at,
+                    MOUSE_TOUCH_HIT_RADII[touch],
+                );
                 found.map(HoverTarget::Message).or_else(|| state_band_at(&brush, inputs.story, at))
             })
         });
@@ -382,16 +386,16 @@ impl Timeline {
     }
 
     fn update_lane_layout(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
-        let (story, foldable) = (inputs.story, self.foldable_nodes(inputs));
+        let (story, foldable) = (inputs.story, self.nodes_with_collapsible_lanes(inputs));
         if self.lane_layout_cache_key != (story.lanes.len(), available_height)
-            || self.cached_foldable_nodes != foldable
+            || self.foldable_nodes_at_last_layout != foldable
         {
             self.lane_layout = if self.actor_kind_per_lane.is_empty() {
                 LaneLayout::new(story, available_height)
             } else {
                 LaneLayout::with_lanes_squeezed_to_fit(story, available_height, &foldable)
             };
-            (self.lane_layout_cache_key, self.cached_foldable_nodes) =
+            (self.lane_layout_cache_key, self.foldable_nodes_at_last_layout) =
                 ((story.lanes.len(), available_height), foldable);
         }
     }
@@ -459,7 +463,7 @@ fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
 
 /// The time up to which the run's history is drawn: the end of what has been simulated, but no later than the current moment if
 /// future events are hidden.
-fn drawn_until_time(inputs: &TimelineInputs<'_>) -> Time {
+fn latest_time_to_draw(inputs: &TimelineInputs<'_>) -> Time {
     if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
 }
 

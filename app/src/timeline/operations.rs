@@ -21,10 +21,10 @@ const MIN_OPERATION_BOX_WIDTH: f32 = 7.0;
 const OPERATION_BAR_MERGE_GAP: f32 = 2.5;
 /// The average width per visible operation, in points, needed to label every operation box. With less, only boxes that are wide,
 /// selected, in the counterexample or of unknown outcome are labelled.
-const MIN_WIDTH_PER_OPERATION: f32 = 9.0;
+const MIN_WIDTH_TO_LABEL_ALL: f32 = 9.0;
 /// The most operations that may be in view for labels to be placed beside their boxes when there is no space above. With so few,
 /// a label is unlikely to cover another box.
-const MAX_OPERATIONS_FOR_OUTSIDE_LABELS: usize = 8;
+const MAX_OPERATIONS_FOR_SIDE_LABELS: usize = 8;
 /// The maximum number of client operations that get a label in one frame.
 const MAX_OPERATION_LABELS: usize = 160;
 
@@ -73,7 +73,7 @@ impl TimelinePainter<'_> {
         for (rect, operation) in &seen {
             let plain =
                 operation.outcome == OperationOutcome::Ok && !in_proof(operation) && !is_selected(operation);
-            if !plain || rect.width() >= MIN_OPERATION_BOX_WIDTH || self.is_result_hidden(operation) {
+            if !plain || rect.width() >= MIN_OPERATION_BOX_WIDTH || self.is_result_not_yet_known(operation) {
                 boxes.push((*rect, *operation));
                 continue;
             }
@@ -91,7 +91,7 @@ impl TimelinePainter<'_> {
             self.paint_operation_box(*rect, operation, in_proof(operation), is_selected(operation));
         }
         // Label the counterexample and the selection first, then unanswered operations, then the rest if space remains.
-        let few = seen.len() as f32 * MIN_WIDTH_PER_OPERATION < self.room.width();
+        let few = seen.len() as f32 * MIN_WIDTH_TO_LABEL_ALL < self.room.width();
         let rank = |operation: &OperationRecord| match operation.outcome {
             _ if in_proof(operation) || is_selected(operation) => 0,
             OperationOutcome::Unknown => 1,
@@ -120,7 +120,7 @@ impl TimelinePainter<'_> {
                     rect,
                     operation,
                     in_proof(operation),
-                    seen.len() <= MAX_OPERATIONS_FOR_OUTSIDE_LABELS,
+                    seen.len() <= MAX_OPERATIONS_FOR_SIDE_LABELS,
                 );
             }
         }
@@ -152,14 +152,19 @@ impl TimelinePainter<'_> {
         selected: bool,
     ) {
         let palette = self.palette();
-        let colour =
-            if in_counterexample { palette.broken } else { self.faded_if_future(palette.soft, operation.invoked) };
-        let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
-        let stroke =
-            Stroke::new(if in_counterexample { spacing::LINE_WIDTH + 0.3 } else { spacing::LINE_WIDTH }, colour);
+        let colour = if in_counterexample {
+            palette.broken
+        } else {
+            self.faded_if_future(palette.soft, operation.invoked)
+        };
+        let colour = self.dim_for_causal_visibility(colour, self.operation_visibility(operation));
+        let stroke = Stroke::new(
+            if in_counterexample { spacing::LINE_WIDTH + 0.3 } else { spacing::LINE_WIDTH },
+            colour,
+        );
         let round = CornerRadius::same(4);
         let open = matches!(operation.outcome, OperationOutcome::Pending | OperationOutcome::Unknown)
-            || self.is_result_hidden(operation);
+            || self.is_result_not_yet_known(operation);
         let ground = if in_counterexample { palette.broken_ground } else { palette.canvas };
         if !open {
             self.shapes.push(RectShape::new(rect, round, ground, stroke, StrokeKind::Inside).into());
@@ -196,8 +201,8 @@ impl TimelinePainter<'_> {
 
     /// Whether an operation's result must be hidden, either because it completes after the current moment while future events are
     /// hidden, or because the actor whose knowledge is shown has not learned of it.
-    fn is_result_hidden(&self, operation: &OperationRecord) -> bool {
-        let begun = self.operation_visibility(operation) == CausalVisibility::StartedButOutcomeUnseen;
+    fn is_result_not_yet_known(&self, operation: &OperationRecord) -> bool {
+        let begun = self.operation_visibility(operation) == CausalVisibility::OnlyStartKnownToObserver;
         begun || !self.sight.future && operation.completed.is_some_and(|at| at > self.sight.shown)
     }
 
@@ -212,23 +217,26 @@ impl TimelinePainter<'_> {
         has_few_operations: bool,
     ) {
         let palette = self.palette();
-        let text = if self.is_result_hidden(operation) {
+        let text = if self.is_result_not_yet_known(operation) {
             operation.label.to_string()
         } else {
             operation.result_label()
         };
         let style = LabelStyle::monospace(TextSize::Small);
         let size = self.labels.cached_galley(self.painter, style, &text).size();
-        let colour =
-            if in_counterexample { palette.broken } else { self.faded_if_future(palette.text, operation.invoked) };
-        let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
+        let colour = if in_counterexample {
+            palette.broken
+        } else {
+            self.faded_if_future(palette.text, operation.invoked)
+        };
+        let colour = self.dim_for_causal_visibility(colour, self.operation_visibility(operation));
         let visible = rect.intersect(self.room);
         if visible.width() >= size.x + 12.0 {
             let at = visible.left_center() + vec2(6.0, 0.0);
             // A crown may cover the box's left end.
             let indent = (visible.width() - size.x - 12.0).min(28.0);
             let _ = [at, at + vec2(indent, 0.0)].into_iter().any(|at| {
-                self.paint_text_if_clear(
+                self.paint_text_unless_overlapping(
                     PaintedElementKind::OperationLabel,
                     (at, Align2::LEFT_CENTER),
                     style,
@@ -238,7 +246,7 @@ impl TimelinePainter<'_> {
             });
             return;
         }
-        if self.sight.rows.client_lanes_lack_label_space {
+        if self.sight.rows.is_client_label_space_insufficient {
             // Above the box is another lane, so the label goes beside it, if the operation is worth one.
             let beside = [
                 (rect.right_center() + vec2(4.0, 0.0), Align2::LEFT_CENTER),
@@ -248,7 +256,13 @@ impl TimelinePainter<'_> {
                 let ground = place.1.anchor_size(place.0, size);
                 if self.room.contains_rect(ground) && self.is_area_free(ground) {
                     self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
-                    self.paint_text_if_clear(PaintedElementKind::OperationLabel, place, style, &text, colour);
+                    self.paint_text_unless_overlapping(
+                        PaintedElementKind::OperationLabel,
+                        place,
+                        style,
+                        &text,
+                        colour,
+                    );
                     break;
                 }
             }
@@ -275,7 +289,7 @@ impl TimelinePainter<'_> {
         if self.is_area_free(ground) {
             self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
         }
-        self.paint_text_if_clear(PaintedElementKind::OperationLabel, place, style, &text, colour);
+        self.paint_text_unless_overlapping(PaintedElementKind::OperationLabel, place, style, &text, colour);
     }
 }
 

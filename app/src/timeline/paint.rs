@@ -5,10 +5,10 @@ use eframe::egui::{
     vec2,
 };
 use sim::names::DisplayNames;
-use sim::timeline_data::{ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineLane, TimelineState};
+use sim::timeline_data::{ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineActorState, TimelineLane};
 use sim::{Time, TimelineData};
 
-use super::arrows::DIMMED_ARROW_FADE_AMOUNT;
+use super::arrows::CAUSAL_FILTER_FADE_OF_255;
 use super::viewport::TimelineViewport;
 use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
@@ -26,10 +26,10 @@ const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
 /// The minimum horizontal distance, in points, between two of the crown icons that mark where a node became leader.
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
-const LABEL_GAP: f32 = 5.0;
+const MIN_GAP_BETWEEN_LABELS: f32 = 5.0;
 /// The minimum distance, in points, between the vertical lines of command flags that have no space for a label. A line that would
 /// be closer is not drawn.
-const MIN_COMMAND_FLAG_SPACING: f32 = 5.0;
+const MIN_COMMAND_MARKER_SPACING: f32 = 5.0;
 
 /// The painting context for one frame of the timeline. It paints everything except message arrows.
 pub struct TimelinePainter<'a> {
@@ -111,14 +111,13 @@ impl<'a> TimelinePainter<'a> {
 
     /// Whether `rect` is clear of all labels and markers placed so far.
     pub fn is_area_free(&self, rect: Rect) -> bool {
-        !self
-            .things
-            .iter()
-            .any(|thing| thing.outline.overlap_depth_with_rect(rect.expand2(vec2(LABEL_GAP, 0.0))) > 0.0)
+        !self.things.iter().any(|thing| {
+            thing.outline.overlap_depth_with_rect(rect.expand2(vec2(MIN_GAP_BETWEEN_LABELS, 0.0))) > 0.0
+        })
     }
 
     /// Paints `text` unless it would overlap something. Returns whether it was painted.
-    pub fn paint_text_if_clear(
+    pub fn paint_text_unless_overlapping(
         &mut self,
         kind: PaintedElementKind,
         (at, anchor): (Pos2, Align2),
@@ -162,7 +161,7 @@ impl<'a> TimelinePainter<'a> {
             );
             let x = x.min(self.room.right() + 8.0);
             let place = (pos2(x, y), Align2::CENTER_CENTER);
-            self.paint_text_if_clear(
+            self.paint_text_unless_overlapping(
                 PaintedElementKind::AxisLabel,
                 place,
                 LabelStyle::monospace(TextSize::Small),
@@ -218,9 +217,12 @@ impl<'a> TimelinePainter<'a> {
                 Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline),
             ));
         }
-        let thickness =
-            if self.sight.rows.folded_nodes.contains(&lane.actor) { 2.5 } else { STATE_BAND_THICKNESS };
-        let bands = self.state_periods_known_to_observer(lane);
+        let thickness = if self.sight.rows.nodes_with_collapsed_lanes.contains(&lane.actor) {
+            2.5
+        } else {
+            STATE_BAND_THICKNESS
+        };
+        let bands = self.state_periods_to_draw(lane);
         let (first, last) = self.sight.axis.visible_time_range();
         let start = bands.partition_point(|band| band.from <= first).saturating_sub(1);
         let mut crown_after = f32::MIN;
@@ -232,14 +234,18 @@ impl<'a> TimelinePainter<'a> {
             let until = bands.get(index + 1).map_or(end, |next| next.from.min(end));
             let left = self.sight.axis.time_to_x(band.from).max(self.room.left());
             let right = self.sight.axis.time_to_x(until).min(self.room.right());
-            if !lane.actor.is_client() || !matches!(band.state, TimelineState::Up | TimelineState::Role(_)) {
+            if !lane.actor.is_client()
+                || !matches!(band.state, TimelineActorState::Up | TimelineActorState::Role(_))
+            {
                 self.paint_state_band(band, (y, thickness), left, right);
             }
-            let leads = matches!(band.state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
+            let leads =
+                matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
             if leads && band.from >= first && left > crown_after {
                 let veiled = self.sight.lens.is_some_and(|lens| lens.is_dimmed_at(lane.actor, band.from));
                 let highlight = if veiled { CausalVisibility::Dimmed } else { CausalVisibility::Normal };
-                let colour = self.dimmed_colour(self.faded_if_future(palette.leader, band.from), highlight);
+                let colour = self
+                    .dim_for_causal_visibility(self.faded_if_future(palette.leader, band.from), highlight);
                 let at = pos2(left + 5.0, y - STATE_BAND_THICKNESS / 2.0 - 6.5);
                 let room = primitives::centred_rect(at, 13.0, 10.0);
                 if self.is_area_free(room) {
@@ -260,7 +266,7 @@ impl<'a> TimelinePainter<'a> {
 
     /// Returns the state periods of `lane` that should be drawn. When the causal filter shows only what one actor knows, these
     /// end with the last state known to that actor, which is assumed to continue. Otherwise all periods are returned.
-    fn state_periods_known_to_observer<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
+    fn state_periods_to_draw<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
         match self.sight.lens {
             Some(lens) if lens.dimmed_lane_interval(lane.actor).is_some() => {
                 let known = lane
@@ -275,23 +281,23 @@ impl<'a> TimelinePainter<'a> {
 
     /// Returns `colour` faded towards the background as far as the causal filter's `visibility` requires.
     /// [`CausalVisibility::Normal`] leaves it unchanged.
-    pub(super) fn dimmed_colour(&self, colour: Color32, visibility: CausalVisibility) -> Color32 {
+    pub(super) fn dim_for_causal_visibility(&self, colour: Color32, visibility: CausalVisibility) -> Color32 {
         match visibility {
             CausalVisibility::Normal => colour,
-            CausalVisibility::StartedButOutcomeUnseen => {
-                blend_colours(colour, self.palette().canvas, DIMMED_ARROW_FADE_AMOUNT / 2)
+            CausalVisibility::OnlyStartKnownToObserver => {
+                blend_colours(colour, self.palette().canvas, CAUSAL_FILTER_FADE_OF_255 / 2)
             }
             CausalVisibility::Dimmed | CausalVisibility::Hidden => {
-                blend_colours(colour, self.palette().canvas, DIMMED_ARROW_FADE_AMOUNT)
+                blend_colours(colour, self.palette().canvas, CAUSAL_FILTER_FADE_OF_255)
             }
         }
     }
 
     /// Dims the parts of the lanes that the causal filter treats as concurrent or unknown, and draws a ring around the event that
     /// the filter is focused on, if any. Does nothing without a filter.
-    pub fn paint_causal_filter_dimming(&mut self, timeline_data: &TimelineData) {
+    pub fn dim_causally_filtered_lanes(&mut self, timeline_data: &TimelineData) {
         let Some(lens) = self.sight.lens else { return };
-        let veil = self.palette().canvas.gamma_multiply(f32::from(DIMMED_ARROW_FADE_AMOUNT) / 255.0);
+        let veil = self.palette().canvas.gamma_multiply(f32::from(CAUSAL_FILTER_FADE_OF_255) / 255.0);
         for lane in &timeline_data.lanes {
             let (Some(y), Some((until, from))) =
                 (self.sight.rows.lane_y(lane.actor), lens.dimmed_lane_interval(lane.actor))
@@ -343,7 +349,7 @@ impl<'a> TimelinePainter<'a> {
             let shade = |colour| if pale { blend_colours(colour, palette.canvas, 170) } else { colour };
             let thin = |width| Stroke::new(width, shade(palette.follower));
             match band.state {
-                TimelineState::Role(role) => match role.rank {
+                TimelineActorState::Role(role) => match role.rank {
                     RoleCategory::Leader | RoleCategory::Candidate => {
                         let rect = Rect::from_min_max(
                             pos2(from, y - thickness / 2.0),
@@ -361,11 +367,11 @@ impl<'a> TimelinePainter<'a> {
                         self.shapes.push(Shape::hline(from..=to, y, thin(spacing::LINE_WIDTH)));
                     }
                 },
-                TimelineState::Up => {
+                TimelineActorState::Up => {
                     self.shapes.push(Shape::hline(from..=to, y, thin(spacing::HAIRLINE_WIDTH)))
                 }
-                TimelineState::Down => self.paint_crash_mark(y, from, to, left, shade(palette.down)),
-                TimelineState::Paused => self.paint_paused_band(y, from, to, shade(palette.down)),
+                TimelineActorState::Down => self.paint_crash_mark(y, from, to, left, shade(palette.down)),
+                TimelineActorState::Paused => self.paint_paused_band(y, from, to, shade(palette.down)),
             }
         }
     }
@@ -408,7 +414,7 @@ impl<'a> TimelinePainter<'a> {
 
     /// Paints a flag (a label on a dashed pole) for each visible command in `marks`, except client requests. The labels are
     /// centred at `y` and the poles end at `bottom`. Returns each flag's rectangle and command, for hit testing.
-    pub fn paint_command_flags<'m>(
+    pub fn paint_command_markers<'m>(
         &mut self,
         marks: &'m [ExecutedCommand],
         y: f32,
@@ -431,9 +437,9 @@ impl<'a> TimelinePainter<'a> {
             let x = self.sight.axis.time_to_x(mark.at);
             let quiet = mark.by_chaos || mark.nothing_to_do;
             let line = self.faded_if_future(if quiet { palette.faint } else { palette.soft }, mark.at);
-            let line = self.dimmed_colour(line, highlight);
+            let line = self.dim_for_causal_visibility(line, highlight);
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
-            let word = self.lab_names.display_command_word(&mark.word);
+            let word = self.lab_names.command_display_name(&mark.word);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
             let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
@@ -446,7 +452,7 @@ impl<'a> TimelinePainter<'a> {
                 flags.push((primitives::centred_rect(pos2(x, y), 6.0, 12.0), mark));
                 continue;
             }
-            pole_after = x + MIN_COMMAND_FLAG_SPACING;
+            pole_after = x + MIN_COMMAND_MARKER_SPACING;
             let pole = [pos2(x, y + size.y / 2.0), pos2(x, bottom)];
             Shape::dashed_line_many(
                 &pole,
@@ -464,7 +470,7 @@ impl<'a> TimelinePainter<'a> {
                 RectShape::new(rect, CornerRadius::same(4), palette.canvas, outline, StrokeKind::Inside);
             self.shapes.push(flag.into());
             let colour = self.faded_if_future(if quiet { palette.soft } else { palette.text }, mark.at);
-            let colour = self.dimmed_colour(colour, highlight);
+            let colour = self.dim_for_causal_visibility(colour, highlight);
             self.paint_text(rect.center(), Align2::CENTER_CENTER, style, word, colour);
             self.things.push(PaintedElement::from_rect(PaintedElementKind::CommandFlag, rect));
             flags.push((rect, mark));
@@ -474,7 +480,7 @@ impl<'a> TimelinePainter<'a> {
 
     /// Reserves space for the playhead's handle and the violation icon, so that labels avoid them. Returns the icon's
     /// position, if it is visible.
-    pub fn reserve_playhead_and_violation_space(
+    pub fn reserve_header_marker_space(
         &mut self,
         top: f32,
         playhead: Option<Time>,

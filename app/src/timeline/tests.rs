@@ -176,7 +176,7 @@ fn spacing_is_chosen_from_the_menu() {
     h.run();
     h.get_by_label("Space events evenly").click();
     h.run();
-    assert_eq!(h.state().timeline.axis_spacing(), AxisSpacing::ByEvent);
+    assert_eq!(h.state().timeline.axis_spacing(), AxisSpacing::ByMessageCount);
     assert!(h.query_by_label("Space events evenly").is_none());
 }
 

@@ -12,7 +12,7 @@ use crate::theme::Palette;
 use crate::within::Within;
 
 /// How far short of the receiver's line a lost message's arrow stops, as a fraction of the height of a node's lane.
-const LOST_ARROW_GAP_RATIO: f32 = 0.45;
+const LOST_ARROW_GAP_LANE_FRACTION: f32 = 0.45;
 /// The flight time that is assumed when the real one is unknown, in nanoseconds.
 const ASSUMED_MESSAGE_LATENCY_NANOS: u64 = 60_000_000;
 
@@ -44,11 +44,11 @@ impl TimelineViewport<'_> {
         let from = self.top + self.rows.lane_y(arrow.from)?;
         let to = self.top + self.rows.lane_y(arrow.to)?;
         // A lost message ends between two lanes, near its receiver. On a line, it would seem to have reached that actor.
-        let short = self.rows.step * LOST_ARROW_GAP_RATIO * (to - from).signum();
+        let short = self.rows.step * LOST_ARROW_GAP_LANE_FRACTION * (to - from).signum();
         let (until, y) = match self.arrow_visibility(arrow) {
             CausalVisibility::Hidden => return None,
             // The observer does not know whether the message arrived.
-            CausalVisibility::StartedButOutcomeUnseen => {
+            CausalVisibility::OnlyStartKnownToObserver => {
                 let usual = Time(arrow.sent.0.saturating_add(ASSUMED_MESSAGE_LATENCY_NANOS));
                 (arrow.ended.min(usual), to - short)
             }

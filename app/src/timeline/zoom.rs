@@ -26,15 +26,13 @@ impl Timeline {
         }
         self.drag_mode = match response.total_drag_delta() {
             Some(way) if max_scroll > 0.0 && theme::is_touch_mode(ui) => match self.drag_mode {
-                DragMode::IdleOrDirectionUnknown if way.length() < DRAG_DIRECTION_THRESHOLD => {
-                    DragMode::IdleOrDirectionUnknown
-                }
-                DragMode::IdleOrDirectionUnknown if way.y.abs() > way.x.abs() => DragMode::Scrolling,
-                DragMode::IdleOrDirectionUnknown => DragMode::Seeking,
+                DragMode::Undetermined if way.length() < DRAG_DIRECTION_THRESHOLD => DragMode::Undetermined,
+                DragMode::Undetermined if way.y.abs() > way.x.abs() => DragMode::Scrolling,
+                DragMode::Undetermined => DragMode::Seeking,
                 decided => decided,
             },
             Some(_) => DragMode::Seeking,
-            None => DragMode::IdleOrDirectionUnknown,
+            None => DragMode::Undetermined,
         };
         if self.drag_mode == DragMode::Scrolling {
             self.lane_scroll_offset -= response.drag_delta().y;
@@ -56,12 +54,12 @@ impl Timeline {
         let unit_axis = self.time_axis(lanes, inputs, VisibleRange { from: 0.0, span: 1.0 });
         let run_end = unit_axis.time_to_axis_position(axis_end_time(inputs));
         let mut window =
-            self.next_visible_range(inputs, unit_axis, ui.input(|input| input.pointer.any_down()));
+            self.range_before_user_input(inputs, unit_axis, ui.input(|input| input.pointer.any_down()));
         if self.previous_playhead != inputs.moment.at
-            && self.dropped_playhead_time != Some(inputs.moment.at)
+            && self.user_placed_playhead_time != Some(inputs.moment.at)
             && inputs.going_to.is_none()
         {
-            self.dropped_playhead_time = None;
+            self.user_placed_playhead_time = None;
         }
         self.previous_playhead = inputs.moment.at;
         let at = ui.input(|input| input.pointer.hover_pos()).filter(|_| response.contains_pointer());
@@ -84,14 +82,14 @@ impl Timeline {
                 (self.has_user_zoomed_or_panned, window) = (true, changed);
             }
         }
-        self.previous_view = Some((window, inputs.story.end));
+        self.previous_frame_view = Some((window, inputs.story.end));
         window
     }
 
     /// Chooses this frame's visible range, before the user's zooming and panning are applied. `unit_axis` is used only to convert
     /// times to axis positions. While a pointer button is down (`is_pointer_down`), the range does not jump to a requested range or to
     /// `auto_fit_target`.
-    fn next_visible_range(
+    fn range_before_user_input(
         &mut self,
         inputs: &TimelineInputs<'_>,
         unit_axis: TimeAxis<'_>,
@@ -105,14 +103,14 @@ impl Timeline {
         let usual = VisibleRange::auto_fit(unit_axis, inputs.moment.at, inputs.story.end);
         // A story that has become shorter is a new one, so only a range that the user chose is kept.
         let previous_range = self
-            .previous_view
+            .previous_frame_view
             .filter(|(_, end)| self.has_user_zoomed_or_panned || *end <= inputs.story.end)
             .map(|previous_range| previous_range.0);
-        if previous_range.is_none() && self.previous_view.is_some() {
+        if previous_range.is_none() && self.previous_frame_view.is_some() {
             (self.last_auto_fit_range, self.is_range_auto_fitted) = (None, false);
         }
         if inputs.going_to.is_none() && !is_pointer_down {
-            if let Some((from, to)) = self.requested_range.take() {
+            if let Some((from, to)) = self.pending_range_from_url.take() {
                 self.has_user_zoomed_or_panned = true;
                 let from = unit_axis.time_to_axis_position(from);
                 let mut window =
@@ -130,8 +128,8 @@ impl Timeline {
         }
         // Keep the window still during a drag, and while the playhead stays where it was dropped.
         let stays_still = self.previous_playhead == inputs.moment.at
-            || self.dropped_playhead_time == Some(inputs.moment.at)
-            || self.dropped_playhead_time.is_some() && is_pointer_down;
+            || self.user_placed_playhead_time == Some(inputs.moment.at)
+            || self.user_placed_playhead_time.is_some() && is_pointer_down;
         match previous_range {
             None => usual,
             Some(window) if stays_still => window,

@@ -12,7 +12,7 @@ use crate::within::Within;
 /// The width reserved for the vertical axis's tick labels.
 const Y_AXIS_LABEL_WIDTH: f32 = 40.0;
 /// The length, in points, of the short line that shows a series' colour and style in the legend.
-const LEGEND_SAMPLE_LENGTH: f32 = 14.0;
+const LEGEND_SWATCH_LENGTH: f32 = 14.0;
 
 pub(super) const CHART_SIZE_HINT: DiagramSizeHint =
     DiagramSizeHint { min_size: vec2(270.0, 150.0), preferred_width: 460.0 };
@@ -106,7 +106,7 @@ fn draw_legend<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, chart: &'a Char
     at.x += pen.painter.text_width(diagram_painter::small_font(), chart.y_axis.label) + 14.0;
     for series in chart.series.iter().filter(|series| !series.label.text.is_empty()) {
         let width =
-            (LEGEND_SAMPLE_LENGTH + 5.0 + pen.item_width(diagram_painter::label_font(), &series.label))
+            (LEGEND_SWATCH_LENGTH + 5.0 + pen.item_width(diagram_painter::label_font(), &series.label))
                 .min(rect.width());
         if at.x + width > rect.right() {
             at = pos2(rect.left(), at.y + LABEL_LINE_HEIGHT);
@@ -114,18 +114,18 @@ fn draw_legend<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, chart: &'a Char
         let sample = if series.style == SeriesStyle::Dots {
             vec![at + vec2(7.0, 0.0)]
         } else {
-            vec![at, at + vec2(LEGEND_SAMPLE_LENGTH, 0.0)]
+            vec![at, at + vec2(LEGEND_SWATCH_LENGTH, 0.0)]
         };
         draw_curve(pen, series, sample);
         let (start, ink) =
-            (at + vec2(LEGEND_SAMPLE_LENGTH + 5.0, 0.0), pen.text_colour_in_box(series.label.style));
+            (at + vec2(LEGEND_SWATCH_LENGTH + 5.0, 0.0), pen.text_colour_in_box(series.label.style));
         pen.draw_text(
             start,
             Align2::LEFT_CENTER,
             diagram_painter::label_font(),
             &series.label.text,
             ink,
-            width - LEGEND_SAMPLE_LENGTH - 4.0,
+            width - LEGEND_SWATCH_LENGTH - 4.0,
         );
         pen.interactive_item_rects.push((
             Rect::from_min_size(at - vec2(0.0, LABEL_LINE_HEIGHT / 2.0), vec2(width, LABEL_LINE_HEIGHT)),

@@ -133,7 +133,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
 
     /// Draws an item's label, which has one or two lines, inside `rect`. The second line is omitted if `rect` is too short for
     /// it.
-    fn draw_item_lines(
+    fn draw_item_label(
         &mut self,
         rect: Rect,
         anchor: Align2,
@@ -155,7 +155,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
 
     /// Draws a row's heading at the left of a rectangle.
     pub fn draw_row_heading(&mut self, rect: Rect, item: &'a DiagramItem) {
-        self.draw_item_lines(
+        self.draw_item_label(
             rect.with_max_x(rect.right() - 6.0),
             Align2::LEFT_CENTER,
             heading_font(),
@@ -190,7 +190,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
     pub fn draw_labelled_box(&mut self, rect: Rect, item: &'a DiagramItem) {
         self.draw_box(rect, item.style);
         let inside = rect.shrink2(vec2(2.0, 0.0));
-        self.draw_item_lines(
+        self.draw_item_label(
             inside,
             Align2::CENTER_CENTER,
             label_font(),

@@ -13,7 +13,7 @@ use crate::within::Within;
 const CARD_WIDTH_RANGE: [f32; 2] = [44.0, 230.0];
 /// The horizontal and vertical padding between a card's border and its text, in points.
 const CARD_PADDING: Vec2 = vec2(7.0, 4.0);
-/// The minimum number of columns shown by a graph with the [`GraphLayout::GridKeepRightmost`] layout, if it has that many.
+/// The minimum number of columns shown by a graph with the [`GraphLayout::GridClippedOnLeft`] layout, if it has that many.
 const MIN_VISIBLE_COLUMNS: u16 = 3;
 
 /// Returns the size of a card that fits the content of any card in the graph, and the gap that arrows and their labels need
@@ -51,7 +51,7 @@ fn card_height(card: &GraphCard) -> f32 {
 }
 
 /// Returns the size of the smallest grid that holds all of the graph's cards, as (columns, rows).
-fn grid_dimensions(graph: &Graph) -> (u16, u16) {
+fn occupied_grid_size(graph: &Graph) -> (u16, u16) {
     graph.cards.iter().fold((1, 1), |(columns, rows), card| {
         (columns.max(card.column.saturating_add(1)), rows.max(card.row.saturating_add(1)))
     })
@@ -66,14 +66,14 @@ fn cards_fitting_in_width(width: f32, card_size: Vec2, gap: Vec2) -> u16 {
 pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, graph: &Graph, width: f32) -> DiagramSizeHint {
     let (card, gap) = card_size_and_gap(pen, graph);
     let size = |columns: u16, rows: u16| vec2(columns.into(), rows.into()) * (card + gap) - gap;
-    let (card_count, (columns, rows)) = (graph.cards.len().max(1) as u16, grid_dimensions(graph));
+    let (card_count, (columns, rows)) = (graph.cards.len().max(1) as u16, occupied_grid_size(graph));
     let (min_size, wanted) = match graph.layout {
         GraphLayout::WrappingFlow => {
             let columns = cards_fitting_in_width(width, card, gap).min(card_count);
             (size(columns, card_count.div_ceil(columns)), columns)
         }
         GraphLayout::FixedGrid => (size(columns, rows), columns),
-        GraphLayout::GridKeepRightmost => (size(columns.min(MIN_VISIBLE_COLUMNS), rows), columns.max(8)),
+        GraphLayout::GridClippedOnLeft => (size(columns.min(MIN_VISIBLE_COLUMNS), rows), columns.max(8)),
         GraphLayout::Ring => {
             let (columns, rows) = ring_grid_dimensions(card_count);
             (vec2(columns.into(), rows.into()) * (card + vec2(18.0, 16.0)), columns)
@@ -118,7 +118,7 @@ fn ring_card_centres(card_count: usize, area: Rect, card_size: Vec2) -> Vec<Pos2
 }
 
 /// Lays out the graph's cards within `rect` and returns their rectangles, in the order of `graph.cards`. An entry is `None` if
-/// [`GraphLayout::GridKeepRightmost`] leaves out that card's column for lack of width.
+/// [`GraphLayout::GridClippedOnLeft`] leaves out that card's column for lack of width.
 fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Option<Rect>> {
     let sized =
         |middle: Pos2, card: &GraphCard| Rect::from_center_size(middle, vec2(card_size.x, card_height(card)));
@@ -138,8 +138,8 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
         (graph.cards.len().max(1) as u16, cards_fitting_in_width(rect.width(), card_size, gap));
     let flows = graph.layout == GraphLayout::WrappingFlow;
     let (columns, rows) =
-        if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { grid_dimensions(graph) };
-    let hidden = if graph.layout == GraphLayout::GridKeepRightmost { columns.saturating_sub(fit) } else { 0 };
+        if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { occupied_grid_size(graph) };
+    let hidden = if graph.layout == GraphLayout::GridClippedOnLeft { columns.saturating_sub(fit) } else { 0 };
     let between = vec2((columns - hidden - 1).max(1).into(), (rows - 1).max(1).into());
     let step =
         ((rect.size() - card_size) / between).min(card_size + gap + vec2(36.0, 26.0)).max(card_size + gap);

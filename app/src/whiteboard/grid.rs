@@ -23,11 +23,11 @@ struct GridDimensions {
     /// The height of the area above the first row, which holds the column headings and the labels of the vertical marker lines.
     column_header_height: f32,
     /// The height taken by column pointers (labelled triangles below a row that each mark a column), summed over all rows.
-    total_pointers_height: f32,
+    total_pointer_labels_height: f32,
 }
 
 /// The height of the pointers (labelled triangles that mark a column) below a row.
-fn column_pointers_height(row: &GridRow) -> f32 {
+fn column_pointer_labels_height(row: &GridRow) -> f32 {
     row.column_pointers.len().min(3) as f32 * LABEL_LINE_HEIGHT
 }
 
@@ -50,7 +50,7 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
         column_width: (widest + 9.0).ceil().within(COLUMN_WIDTH_RANGE[0], COLUMN_WIDTH_RANGE[1]),
         min_row_height: if two_lines { 32.0 } else { 19.0 },
         column_header_height: (1 + grid.column_markers.len().min(2)) as f32 * LABEL_LINE_HEIGHT + 2.0,
-        total_pointers_height: grid.rows.iter().map(column_pointers_height).sum(),
+        total_pointer_labels_height: grid.rows.iter().map(column_pointer_labels_height).sum(),
     }
 }
 
@@ -61,7 +61,7 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f3
     let least =
         if grid.focused_column.is_some() { columns.min(MIN_VISIBLE_COLUMNS).min(fit) } else { columns };
     let height = metrics.column_header_height
-        + metrics.total_pointers_height
+        + metrics.total_pointer_labels_height
         + grid.rows.len() as f32 * metrics.min_row_height;
     let width_of = |columns: usize| metrics.row_heading_width + columns as f32 * metrics.column_width + 2.0;
     let wanted = if grid.focused_column.is_some() { columns.max(8) } else { columns };
@@ -83,7 +83,7 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
         column_width,
         min_row_height,
         column_header_height,
-        total_pointers_height,
+        total_pointer_labels_height,
     } = measure_grid(pen, grid, rect.width());
     let area = Rect::from_min_max(
         rect.min + vec2(row_heading_width, column_header_height),
@@ -92,7 +92,7 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
     let visible_range = visible_columns(grid, (((area.width() + 0.5) / column_width) as usize).max(1));
     let column_width =
         (area.width() / visible_range.len().max(1) as f32).min(column_width.max(56.0) * 1.25).floor();
-    let row_height = ((area.height() - total_pointers_height) / grid.rows.len().max(1) as f32)
+    let row_height = ((area.height() - total_pointer_labels_height) / grid.rows.len().max(1) as f32)
         .within(min_row_height, min_row_height + 14.0)
         .floor();
     let column_left_x = |index: usize| {
@@ -137,7 +137,7 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
             }
         }
         y += row_height;
-        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointers_height(row));
+        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointer_labels_height(row));
         draw_column_pointers(pen, row, below, &column_left_x, &visible_range);
         y = below.bottom();
     }

@@ -18,7 +18,7 @@ const AXIS_HEIGHT: f32 = 16.0;
 
 /// Returns the bars of `lane` that are in view, each with its stacking level (0 is the top). Overlapping bars go on different
 /// levels while any are free, and earlier bars in the list take the upper ones.
-fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &Swimlanes) -> Vec<(&'a IntervalBar, usize)> {
+fn stack_visible_bars<'a>(lane: &'a Lane, lanes: &Swimlanes) -> Vec<(&'a IntervalBar, usize)> {
     let mut placed: Vec<(&IntervalBar, usize)> = Vec::new();
     for bar in lane.bars.iter().filter(|bar| bar.to >= lanes.start_time && bar.from <= lanes.end_time) {
         let is_free = |level: &usize| {
@@ -29,7 +29,7 @@ fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &Swimlanes) -> Vec<(&'a I
     placed
 }
 
-fn bar_stack_depth(bars: &[(&IntervalBar, usize)]) -> f32 {
+fn stacked_bar_row_count(bars: &[(&IntervalBar, usize)]) -> f32 {
     bars.iter().map(|(_, level)| level + 1).max().unwrap_or(0) as f32
 }
 
@@ -37,8 +37,9 @@ fn bar_stack_depth(bars: &[(&IntervalBar, usize)]) -> f32 {
 /// points in time.
 fn lane_height(lane: &Lane, bars: &[(&IntervalBar, usize)]) -> f32 {
     let heading = if lane.heading.text.contains('\n') { 30.0 } else { BAR_HEIGHT + 3.0 };
-    (bar_stack_depth(bars) * BAR_HEIGHT + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
-        .max(heading)
+    (stacked_bar_row_count(bars) * BAR_HEIGHT
+        + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
+    .max(heading)
 }
 
 fn time_marker_labels_height(lanes: &Swimlanes) -> f32 {
@@ -47,7 +48,7 @@ fn time_marker_labels_height(lanes: &Swimlanes) -> f32 {
 
 pub(super) fn size_hint(lanes: &Swimlanes) -> DiagramSizeHint {
     let height: f32 =
-        lanes.lanes.iter().map(|lane| lane_height(lane, &visible_bars_with_levels(lane, lanes))).sum();
+        lanes.lanes.iter().map(|lane| lane_height(lane, &stack_visible_bars(lane, lanes))).sum();
     DiagramSizeHint {
         min_size: vec2(320.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
         preferred_width: 640.0,
@@ -70,7 +71,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     let mut labels: Vec<(Vec<(Pos2, Align2)>, &DiagramItem)> = Vec::new();
     let mut anchors = Vec::new();
     for lane in &lanes.lanes {
-        let bars = visible_bars_with_levels(lane, lanes);
+        let bars = stack_visible_bars(lane, lanes);
         let band = Rect::from_x_y_ranges(rect.x_range(), y..=y + lane_height(lane, &bars) + spare);
         let first = y + spare / 2.0 + 1.0;
         pen.painter.shapes.push(Shape::hline(rect.x_range(), y, (1.0, pen.painter.palette.hairline)));
@@ -86,7 +87,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         let line = if bars.is_empty() {
             band.center().y
         } else {
-            first + bar_stack_depth(&bars) * BAR_HEIGHT + LABEL_LINE_HEIGHT / 2.0
+            first + stacked_bar_row_count(&bars) * BAR_HEIGHT + LABEL_LINE_HEIGHT / 2.0
         };
         for (time, item) in lane.points.iter().filter(|(time, _)| in_view(time)) {
             labels.push((draw_instant_marker(pen, pos2(x(*time), line), item), item));

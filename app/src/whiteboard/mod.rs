@@ -66,9 +66,9 @@ pub struct OverviewTab {
     whiteboard_size: Vec2,
     /// What the cached panels were laid out for: the cache key, the run position with its trace hash, and the UI time of the
     /// layout in seconds. `None` before the first layout.
-    last_layout: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
+    last_layout_stamp: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
     /// The run position shown in the previous frame and the trace hash at that position, used to detect that playback is moving.
-    last_playback_state: Option<(RunPosition, u64)>,
+    previous_frame_run_position: Option<(RunPosition, u64)>,
     /// The font atlas's fill ratio in the last frame. If it drops, the atlas was rebuilt and cached text shapes are invalid.
     font_atlas_fill_ratio: f32,
 }
@@ -135,17 +135,17 @@ impl OverviewTab {
                 .count(),
         };
         let (shown, now) = ((playback.shown_moment(), playback.trace_digest()), ui.input(|input| input.time));
-        let is_moving = self.last_playback_state.replace(shown) != Some(shown);
+        let is_moving = self.previous_frame_run_position.replace(shown) != Some(shown);
         let fill = ui.fonts(|fonts| fonts.font_atlas_fill_ratio());
         let is_atlas_new = fill < std::mem::replace(&mut self.font_atlas_fill_ratio, fill);
-        match self.last_layout.as_ref().filter(|(before, ..)| *before == cache_key && !is_atlas_new) {
+        match self.last_layout_stamp.as_ref().filter(|(before, ..)| *before == cache_key && !is_atlas_new) {
             Some((_, moment, _)) if *moment == shown => {}
             Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => ui.ctx().request_repaint(),
             _ => {
                 let compose =
                     |picture| panel_layout::lay_out_panels(ui, &mut self.label_cache, picture, view_size);
                 (self.panels, self.whiteboard_size) = playback.whiteboard().map(compose).unwrap_or_default();
-                self.last_layout = Some((cache_key, shown, now));
+                self.last_layout_stamp = Some((cache_key, shown, now));
             }
         }
     }

@@ -158,7 +158,9 @@ fn lay_out_panel<'a>(
     let end =
         drawn.map(|rect| rect.bottom() + 6.0).reduce(f32::max).unwrap_or(diagram_size.y).min(diagram_size.y);
     let mut caption_layer = CachedShapeLayer::default();
-    for (list, mut y) in [(above, panel_rect.top()), (below, diagram_viewport.top() + end + PANEL_CAPTION_GAP)] {
+    for (list, mut y) in
+        [(above, panel_rect.top()), (below, diagram_viewport.top() + end + PANEL_CAPTION_GAP)]
+    {
         for (galley, style) in list {
             let at = pos2(panel_rect.left(), y.round());
             caption_layer.text_rects.push(Rect::from_min_size(at, galley.size()));

@@ -53,7 +53,8 @@ impl WhiteboardInteraction {
         playback: &Playback,
         actions: &mut Vec<UiAction>,
     ) {
-        let item_rects = || item_rects.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
+        let item_rects =
+            || item_rects.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
         let is_button = |item: &DiagramItem| {
             matches!(item.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_))
         };

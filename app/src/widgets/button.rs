@@ -169,7 +169,7 @@ pub fn shortcut_button(ui: &mut Ui, label: &str, shortcut: &str, tooltip: &str) 
 
 /// Shows a link in the accent colour, elided to one line.
 pub fn text_link(ui: &mut Ui, label: &str) -> Response {
-    link_from_galley(
+    show_laid_out_link(
         ui,
         label,
         layout_single_line(ui, label, label_font(), theme::palette(ui).act, ui.available_width()),
@@ -184,10 +184,10 @@ pub(crate) fn link_width(ui: &Ui, label: &str) -> f32 {
 /// Like [`text_link`], but wraps instead of eliding. Use it for links that differ only in their last words.
 pub fn wrapped_link(ui: &mut Ui, label: &str) -> Response {
     let (colour, width) = (theme::palette(ui).act, ui.available_width());
-    link_from_galley(ui, label, ui.painter().layout(label.to_owned(), label_font(), colour, width))
+    show_laid_out_link(ui, label, ui.painter().layout(label.to_owned(), label_font(), colour, width))
 }
 
-fn link_from_galley(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response {
+fn show_laid_out_link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response {
     let palette = theme::palette(ui);
     let min_height =
         if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { spacing::ROW_HEIGHT };

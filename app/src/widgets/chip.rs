@@ -75,19 +75,19 @@ pub const fn verdict_icon(verdict: Verdict) -> Icon {
 }
 
 /// The width of a badge without its label: the icon and the padding.
-const BADGE_BASE_WIDTH: f32 = 6.0 + spacing::ICON_SIZE + 7.0 + 14.0;
+const BADGE_WIDTH_WITHOUT_LABEL: f32 = 6.0 + spacing::ICON_SIZE + 7.0 + 14.0;
 /// A badge with less space than this for its label shows only its icon.
 const MIN_BADGE_LABEL_WIDTH: f32 = 40.0;
 
 /// The width of a verdict badge with this label.
 pub fn verdict_badge_width(ui: &Ui, text: &str) -> f32 {
     layout_single_line(ui, text, label_font(), theme::palette(ui).text, f32::INFINITY).size().x
-        + BADGE_BASE_WIDTH
+        + BADGE_WIDTH_WITHOUT_LABEL
 }
 
 /// Shows a verdict as a clickable coloured badge, as in the top bar.
 pub fn verdict_badge(ui: &mut Ui, verdict: Verdict, text: &str) -> Response {
-    let max_width = ui.available_width().max(BADGE_BASE_WIDTH + MIN_BADGE_LABEL_WIDTH);
+    let max_width = ui.available_width().max(BADGE_WIDTH_WITHOUT_LABEL + MIN_BADGE_LABEL_WIDTH);
     width_limited_verdict_badge(ui, verdict, text, max_width)
 }
 
@@ -95,12 +95,13 @@ pub fn verdict_badge(ui: &mut Ui, verdict: Verdict, text: &str) -> Response {
 pub fn width_limited_verdict_badge(ui: &mut Ui, verdict: Verdict, text: &str, max_width: f32) -> Response {
     let palette = theme::palette(ui);
     let colour = palette.verdict_colour(verdict);
-    let words = max_width - BADGE_BASE_WIDTH;
+    let words = max_width - BADGE_WIDTH_WITHOUT_LABEL;
     let galley =
         (words >= MIN_BADGE_LABEL_WIDTH).then(|| layout_single_line(ui, text, label_font(), colour, words));
     let height = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { spacing::ROW_HEIGHT };
-    let width =
-        galley.as_ref().map_or(12.0 + spacing::ICON_SIZE, |galley| galley.size().x + BADGE_BASE_WIDTH);
+    let width = galley
+        .as_ref()
+        .map_or(12.0 + spacing::ICON_SIZE, |galley| galley.size().x + BADGE_WIDTH_WITHOUT_LABEL);
     let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::click());
     set_accessible_name(ui, &response, Role::Button, text);
     if ui.is_rect_visible(rect) {

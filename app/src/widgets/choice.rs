@@ -144,11 +144,7 @@ const SEGMENT_PADDING: f32 = 20.0;
 
 /// Shows the options as a [`segmented_control`] if that fits, or else as one [`radio_row`] each. Returns the index of the option
 /// that was clicked, if any.
-pub(crate) fn segmented_control_or_radio_rows(
-    ui: &mut Ui,
-    labels: &[&str],
-    selected_index: usize,
-) -> Option<usize> {
+pub(crate) fn responsive_option_picker(ui: &mut Ui, labels: &[&str], selected_index: usize) -> Option<usize> {
     let (font, colour) = (theme::text_font(TextSize::Secondary, FontWeight::Medium), theme::palette(ui).text);
     let width = |name: &&str| {
         layout_single_line(ui, name, font.clone(), colour, f32::INFINITY).size().x + SEGMENT_PADDING

@@ -85,7 +85,7 @@ impl<'a> CodeEditor<'a> {
             if !rows.intersects(outer.y_range()) {
                 continue;
             }
-            let mark = self.marked_line_colours(line, palette);
+            let mark = self.error_or_highlight_colours(line, palette);
             if let Some((ink, ground)) = mark {
                 let band = Rect::from_x_y_ranges(outer.x_range(), rows);
                 shapes.push(Shape::rect_filled(band, 0, ground));
@@ -116,7 +116,7 @@ impl<'a> CodeEditor<'a> {
 
     /// Returns the foreground and background colours for `line` if it is the error line or a highlighted line, and `None`
     /// otherwise.
-    fn marked_line_colours(&self, line: u32, palette: &Palette) -> Option<(Color32, Color32)> {
+    fn error_or_highlight_colours(&self, line: u32, palette: &Palette) -> Option<(Color32, Color32)> {
         if self.error_line == Some(line) {
             return Some((palette.broken, palette.broken_ground));
         }

@@ -23,14 +23,14 @@ pub use chip::{
     width_limited_verdict_badge,
 };
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
-pub(crate) use choice::{max_tab_width_to_fit, segmented_control_or_radio_rows};
+pub(crate) use choice::{max_tab_width_to_fit, responsive_option_picker};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight_rhai, token_format};
 pub use field::{slider, text_field};
 pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label};
 pub use row::{
-    full_width_separator, guarantee_status_row, heading_with_note, key_value_row, numbered_step_row,
-    shortcut_keycap, timed_event_row, verdict_heading, waiting_hint_row,
+    full_width_separator, guarantee_status_row, heading_with_note, key_value_row, lesson_waiting_hint_row,
+    numbered_step_row, shortcut_keycap, timed_event_row, verdict_heading,
 };
 pub use search_result::{SearchResultRow, search_result_row};
 

@@ -197,7 +197,7 @@ pub fn verdict_heading(ui: &mut Ui, verdict: Verdict, text: &str) -> Response {
         colour,
         (ui.available_width() - 24.0).max(24.0),
     );
-    verdict_heading_from_galley(ui, verdict, text, galley)
+    show_laid_out_verdict_heading(ui, verdict, text, galley)
 }
 
 /// Like [`verdict_heading`], but elided to one line, with the full text on hover.
@@ -210,10 +210,10 @@ pub(crate) fn elided_verdict_heading(ui: &mut Ui, verdict: Verdict, text: &str) 
         colour,
         (ui.available_width() - 24.0).max(24.0),
     );
-    verdict_heading_from_galley(ui, verdict, text, galley)
+    show_laid_out_verdict_heading(ui, verdict, text, galley)
 }
 
-fn verdict_heading_from_galley(ui: &mut Ui, verdict: Verdict, text: &str, galley: Arc<Galley>) -> Response {
+fn show_laid_out_verdict_heading(ui: &mut Ui, verdict: Verdict, text: &str, galley: Arc<Galley>) -> Response {
     let palette = theme::palette(ui);
     let (colour, elided) = (palette.verdict_colour(verdict), galley.elided);
     let size = vec2(galley.size().x + 24.0, galley.size().y.max(spacing::ROW_HEIGHT));
@@ -265,7 +265,7 @@ pub fn guarantee_status_row(ui: &mut Ui, verdict: Verdict, text: &str) -> Respon
 }
 
 /// Shows what a lesson is waiting for, as an arrow and muted text.
-pub fn waiting_hint_row(ui: &mut Ui, text: &str) -> Response {
+pub fn lesson_waiting_hint_row(ui: &mut Ui, text: &str) -> Response {
     let palette = theme::palette(ui);
     let galley = layout_wrapped(
         ui,

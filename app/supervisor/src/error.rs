@@ -3,24 +3,24 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-const RUN_IN_REAL_TIME_HINT: &str = "run the program in real time with `potholes node`";
+const REAL_TIME_FALLBACK_HINT: &str = "run the program in real time with `potholes node`";
 
 /// Why a program could not be started or had to be killed. Each message names the cause and says what to do.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    #[error("Virtual time needs Linux on x86-64. Use a Linux virtual machine, or {RUN_IN_REAL_TIME_HINT}.")]
+    #[error("Virtual time needs Linux on x86-64. Use a Linux virtual machine, or {REAL_TIME_FALLBACK_HINT}.")]
     UnsupportedPlatform,
     #[error(
         "Virtual time needs {facility}, which this system does not allow ({reason}). Start a container with \
-         `--cap-add=SYS_PTRACE --security-opt seccomp=unconfined`, or {RUN_IN_REAL_TIME_HINT}."
+         `--cap-add=SYS_PTRACE --security-opt seccomp=unconfined`, or {REAL_TIME_FALLBACK_HINT}."
     )]
     RequiredSystemFacilityDenied { facility: &'static str, reason: String },
     #[error("Cannot start {}: {reason}.", program.display())]
     CannotStart { program: PathBuf, reason: String },
     #[error(
         "A thread is spinning: it used {limit:?} of CPU time without waiting for anything. Virtual time advances only while \
-         every thread waits, so make the loop sleep or block on a channel or lock, or {RUN_IN_REAL_TIME_HINT}."
+         every thread waits, so make the loop sleep or block on a channel or lock, or {REAL_TIME_FALLBACK_HINT}."
     )]
     ThreadSpinning { limit: Duration },
     #[error(
@@ -30,7 +30,7 @@ pub enum Error {
     BusyWaiting,
     #[error(
         "The program is spinning: it made {limit} system calls without a moment in which every thread was waiting. Look for \
-         a loop that never sleeps, or {RUN_IN_REAL_TIME_HINT}."
+         a loop that never sleeps, or {REAL_TIME_FALLBACK_HINT}."
     )]
     TooManySyscalls { limit: u64 },
     #[error(
@@ -54,14 +54,16 @@ pub enum Error {
     TooMuchMemory { limit: u64 },
     #[error(
         "The program uses {feature} (the system call `{syscall}`), which virtual time does not support. Remove that use, or \
-         {RUN_IN_REAL_TIME_HINT}."
+         {REAL_TIME_FALLBACK_HINT}."
     )]
     UnsupportedSyscall { syscall: &'static str, feature: &'static str },
     #[error(
         "A thread is blocked on something that virtual time does not control, such as a named pipe or a device. \
-         Use only standard input and output, or {RUN_IN_REAL_TIME_HINT}."
+         Use only standard input and output, or {REAL_TIME_FALLBACK_HINT}."
     )]
-    BlockedOutsideVirtualTime,
-    #[error("The supervisor lost control of the program ({reason}). Try again, or {RUN_IN_REAL_TIME_HINT}.")]
+    BlockedOnUnsimulatedResource,
+    #[error(
+        "The supervisor lost control of the program ({reason}). Try again, or {REAL_TIME_FALLBACK_HINT}."
+    )]
     TracingFailed { reason: String },
 }

@@ -42,9 +42,9 @@ pub struct ProcessLimits {
     /// The maximum number of intercepted system calls in one step.
     pub max_syscalls_per_step: u64,
     /// The maximum number of bytes that the program may write in one step, to standard output and standard error combined.
-    pub max_bytes_per_step: usize,
+    pub max_output_bytes_per_step: usize,
     /// The maximum number of lines that the program may write in one step, to standard output and standard error combined.
-    pub max_lines_per_step: usize,
+    pub max_output_lines_per_step: usize,
     /// The maximum number of live threads, summed over all of the program's processes.
     pub max_threads: usize,
     /// The maximum resident memory of each process. It is sampled only during long steps, to stop a runaway loop.
@@ -56,8 +56,8 @@ impl Default for ProcessLimits {
         Self {
             max_spin_time: Duration::from_secs(3),
             max_syscalls_per_step: 500_000,
-            max_bytes_per_step: 16 << 20,
-            max_lines_per_step: 50_000,
+            max_output_bytes_per_step: 16 << 20,
+            max_output_lines_per_step: 50_000,
             max_threads: 2_000,
             max_memory_bytes: 2 << 30,
         }

@@ -20,7 +20,7 @@ pub struct StepOutput {
     pub stderr: String,
     /// The time at which the program needs its next step even if it gets no input, on the same clock as
     /// [`ClockReadings::monotonic_ns`]. It is always later than this step, and it replaces the value from the previous step.
-    pub next_alarm_ns: Option<u64>,
+    pub next_wakeup_ns: Option<u64>,
     /// How the program ended, or `None` while it is still running.
     pub exit: Option<ProcessExit>,
 }

@@ -86,8 +86,8 @@ pub fn run(launch: &LaunchConfig, nodes: usize, seconds: u64) -> Run {
         };
         let step = processes[node].step(clocks(time), input.as_deref()).unwrap();
         assert_eq!(step.exit, None, "{step:?}");
-        assert!(step.next_alarm_ns.is_none_or(|alarm| alarm > time));
-        alarms[node] = step.next_alarm_ns;
+        assert!(step.next_wakeup_ns.is_none_or(|alarm| alarm > time));
+        alarms[node] = step.next_wakeup_ns;
         run.transcript.push(format!("{time} n{node} {step:?}"));
         for line in step.stdout_lines {
             let message: Value = serde_json::from_str(&line).unwrap();

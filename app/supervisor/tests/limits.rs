@@ -19,8 +19,8 @@ fn each_limit_names_its_cause() {
     let limits = ProcessLimits {
         max_spin_time: Duration::from_millis(200),
         max_syscalls_per_step: 5_000,
-        max_bytes_per_step: 100_000,
-        max_lines_per_step: 100,
+        max_output_bytes_per_step: 100_000,
+        max_output_lines_per_step: 100,
         max_threads: 10,
         ..ProcessLimits::default()
     };

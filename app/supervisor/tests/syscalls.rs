@@ -14,8 +14,8 @@ pub fn probe(name: &str, seed: u64) -> LaunchConfig {
 /// Gives the program `input`, follows its alarms until it has none, and returns all of its output as one step.
 pub fn run(launch: &LaunchConfig, mut input: Option<&str>) -> Result<StepOutput, Error> {
     let mut process = Process::spawn(launch)?;
-    let mut total = StepOutput { next_alarm_ns: Some(0), ..StepOutput::default() };
-    while let Some(time) = total.next_alarm_ns {
+    let mut total = StepOutput { next_wakeup_ns: Some(0), ..StepOutput::default() };
+    while let Some(time) = total.next_wakeup_ns {
         let step = process.step(clocks(time), input.take())?;
         total = StepOutput {
             stdout_lines: [total.stdout_lines, step.stdout_lines].concat(),

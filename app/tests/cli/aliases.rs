@@ -9,7 +9,7 @@ fn aliases_give_the_same_trace_hash_and_link_as_ids() {
     let folder = Folder::new();
     let script = folder.file("script");
     let id = "read_without_asking=on";
-    let alias = catalog::lab("raft").unwrap().names().assignment_with_aliases(id);
+    let alias = catalog::lab("raft").unwrap().names().format_setting_with_aliases(id);
     let run = |set: &str, at: &str, scripted: &str| {
         std::fs::write(&script, scripted).unwrap();
         let (_, run) =

@@ -63,7 +63,7 @@ fn submissions_are_graded() {
     let link = json(&words).1["link"].as_str().unwrap().to_owned();
     let asks = |goal: &str, faults: u32| {
         words_of(
-            &lessons::Assignment::from_task_and_goal("Stop the second node", goal, Some(faults), None)
+            &lessons::Assignment::from_legacy_link_fields("Stop the second node", goal, Some(faults), None)
                 .unwrap(),
         )
     };

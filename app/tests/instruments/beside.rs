@@ -4,7 +4,7 @@ use super::{DESK, PHONE, harness, lab, snapshot, until};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{ComparedRunDifference, ComparisonAction, SidePanelTab, UiAction};
+use potholes::action::{ComparisonAction, ComparisonVariation, SidePanelTab, UiAction};
 use potholes::state::State;
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};
@@ -75,7 +75,7 @@ fn compared() -> State {
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
     state.apply_action(UiAction::Do(sim::command::parse_command("cut @leader").expect("a command")));
     state.apply_action(UiAction::ShowTab(SidePanelTab::Comparison));
-    state.apply_action(UiAction::Beside(ComparisonAction::Compare(ComparedRunDifference::Setting(
+    state.apply_action(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(
         "read_without_asking=off".to_owned(),
     ))));
     state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(6_000))));

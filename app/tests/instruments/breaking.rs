@@ -27,7 +27,7 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
     window.run();
     let state = window.state().state();
     let (found, broken, _) =
-        state.search.latest_search().and_then(ViolationSearch::best_failure).expect("it is found");
+        state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).expect("it is found");
     assert_eq!(state.playback.run(), found);
     assert_eq!(state.playback.shown_moment(), RunPosition::end_of(broken.at));
     // The headline names the most serious problem. The read missed a write because that write was lost.

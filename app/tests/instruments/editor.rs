@@ -38,7 +38,7 @@ fn running(size: Vec2, program: &str, millis: u64) -> Window {
     let mut state = lab("yours", 600, &["load=off"]);
     state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
     state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
-    state.finish_background_work();
+    state.run_frames_until_idle();
     state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
     let mut window = harness(size, state);
     window.run_steps(3);
@@ -48,7 +48,7 @@ fn running(size: Vec2, program: &str, millis: u64) -> Window {
 fn challenge(size: Vec2) -> Window {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.apply_action(UiAction::Lesson(LessonAction::Begin("tell-everybody~mend".to_owned())));
-    state.finish_background_work();
+    state.run_frames_until_idle();
     state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
     let mut window = harness(size, state);
     window.run_steps(3);
@@ -57,7 +57,7 @@ fn challenge(size: Vec2) -> Window {
 
 fn apply(window: &mut Window, action: UiAction) {
     window.state_mut().state_mut().apply_action(action);
-    window.state_mut().state_mut().finish_background_work();
+    window.state_mut().state_mut().run_frames_until_idle();
     window.run_steps(3);
 }
 

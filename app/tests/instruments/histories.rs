@@ -58,14 +58,14 @@ fn a_dropped_history_is_judged_and_scrubbed_like_a_run() {
     window.get_by_role_and_label(Role::Button, "Not linearizable");
     let history = window.state().state().history.as_ref().expect("it is open");
     assert_eq!(history.selected_guarantee(), Some(Guarantee::Linearizable));
-    assert_eq!(history.current_moment().at, history.timeline_data().end);
+    assert_eq!(history.playhead_position().at, history.timeline_data().end);
     window.key_press(Key::Home);
     window.run();
     window.get_by_role_and_label(Role::Button, "No violation before 0.700 s");
     window.key_press(Key::ArrowRight);
     window.run();
     let history = window.state().state().history.as_ref().expect("it is open");
-    assert_eq!(history.current_moment(), RunPosition::end_of(Time::millis(200)));
+    assert_eq!(history.playhead_position(), RunPosition::end_of(Time::millis(200)));
     window.get_by_label("Back to the run").click();
     window.run();
     assert!(window.state().state().history.is_none());

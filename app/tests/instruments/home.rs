@@ -203,7 +203,7 @@ fn a_newcomer_sees_the_first_screen_and_home_leads_back_to_it() {
     window.run_steps(2);
     let state = window.state().state();
     assert!(state.is_welcome_screen() && state.home.is_none() && state.pace.is_playing());
-    assert!(home::labs_by_problem().len() > 4);
+    assert!(home::labs_by_problem_topic().len() > 4);
 }
 
 #[test]

@@ -199,7 +199,7 @@ fn window(_: &Path) {
     assert_eq!(state.playback.run().lab_id(), "backup");
     state.apply_action(UiAction::Do(sim::command::parse_command("cut n1 | n2").unwrap()));
     state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(2_000))));
-    state.finish_background_work();
+    state.run_frames_until_idle();
     assert!(state.playback.has_violation());
     let tabs = [
         SidePanelTab::Inspector,
@@ -212,9 +212,8 @@ fn window(_: &Path) {
     ];
     let strips = state.view_tab_ids().into_iter().map(|strip| UiAction::ShowStrip(strip.to_owned()));
     let actors = [ActorId::node(1), ActorId::client(1)].map(|id| UiAction::Select(Selection::Actor(id)));
-    let pages =
-        [AppPage::ViolationsCausedByLearner, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
-            .map(|page| UiAction::Open(Some(page)));
+    let pages = [AppPage::UserViolationList, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
+        .map(|page| UiAction::Open(Some(page)));
     for action in actors.into_iter().chain(tabs.map(UiAction::ShowTab)).chain(strips).chain(pages) {
         window.state_mut().state_mut().apply_action(action);
         window.run_steps(2);

@@ -3,7 +3,7 @@
 use eframe::egui::Theme;
 use run::export::{ExportFormat, ExportSelection, ExportSource};
 use sim::timeline_data::RoleCategory;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 
 use super::*;
 use crate::instruments::snapshot;
@@ -25,7 +25,7 @@ fn broken(millis: u64, commands: &[&str]) -> State {
 fn election(state: &State) -> (ActorId, sim::EventId) {
     let lanes = state.playback.timeline().lanes.iter();
     let bands = lanes.flat_map(|lane| lane.bands.iter().map(move |band| (lane.actor, band)));
-    let leads = |state: TimelineState| matches!(state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
+    let leads = |state: TimelineActorState| matches!(state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
     let last = bands.filter(|(_, band)| leads(band.state)).max_by_key(|(_, band)| band.event);
     last.map(|(actor, band)| (actor, band.event)).expect("somebody leads")
 }
@@ -183,7 +183,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
     window.run();
     window.get_by_label("Find the point of no return");
-    window.state_mut().state_mut().apply_action(UiAction::Futures(AlternativeRunsAction::Begin(15)));
+    window.state_mut().state_mut().apply_action(UiAction::Futures(WhatIfAnalysisAction::Begin(15)));
     for _ in 0..6_000 {
         pass(&mut window, 1);
         if window.state().state().failure_forecast().is_some_and(|futures| !futures.is_running()) {
@@ -194,24 +194,21 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     window.run(); // fails while anything still asks to be repainted
     let state = window.state().state();
     let fate = state.failure_forecast().expect("it was asked for").estimator();
-    assert!(fate.is_done() && fate.finished_future_count() == fate.plan().future_count());
+    assert!(fate.is_done() && fate.finished_continuation_count() == fate.plan().continuation_count());
     assert!(fate.plan().first_violation_time() == broken && fate.plan().fork_points().len() > 10);
     assert!(state.forecast_matches_current_run());
     window.get_by_label_contains("of replays that fail");
     // A replay that avoids the failure opens as a playable branch.
     let escaped = fate.estimates().iter().rposition(|point| point.escapes.is_some()).expect("some escape");
     let at = fate.plan().fork_points()[escaped].at;
-    let ask = AlternativeRunsAction::Open { step: escaped, breaks: false };
+    let ask = WhatIfAnalysisAction::Open { step: escaped, breaks: false };
     window.state_mut().state_mut().apply_action(UiAction::Futures(ask));
     window.run();
     let state = window.state().state();
     assert_eq!(state.playback.shown_moment(), at);
     assert!(state.playback.branches().iter().any(|branch| branch.name.contains("no violation")));
     assert!(!state.forecast_matches_current_run());
-    window
-        .state_mut()
-        .state_mut()
-        .apply_action(UiAction::Futures(AlternativeRunsAction::ReturnToOriginalRun));
+    window.state_mut().state_mut().apply_action(UiAction::Futures(WhatIfAnalysisAction::ReturnToOriginalRun));
     window.run();
     assert!(window.state().state().forecast_matches_current_run());
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
@@ -236,7 +233,7 @@ fn branches_are_named_compared_and_thrown_away() {
     let difference = difference.expect("they differ");
     assert_eq!(name, "first");
     assert!(difference.at >= Time::millis(1_500) && difference.at < Time::millis(1_700), "{difference:?}");
-    assert_eq!(state.timeline_markers().len(), 1);
+    assert_eq!(state.analysis_timeline_markers().len(), 1);
     window.get_by_label("This branch: the leader crashes");
     window.get_by_label_contains("Other branch: ");
     // Rename the first of the two branches.
@@ -271,7 +268,7 @@ fn the_exported_svg_renders() {
         &["800ms cut n2 | n1 n3 n4 n5", "1200ms crash @leader", "1700ms pause n4 for 200ms", "2s heal"],
     );
     let playback = &state.playback;
-    let title = potholes::export::export_title(playback.run());
+    let title = potholes::export::title_for_export(playback.run());
     let source = ExportSource::new(playback.trace(), &title);
     let mut options = resvg::usvg::Options::default();
     let fonts =

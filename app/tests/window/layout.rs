@@ -13,7 +13,7 @@ fn visit(size: Vec2, run: &str, words: &str) -> Harness<'static, App> {
     let opened = Run::parse(run, catalog::LABS).unwrap();
     let mut state = State::restore(SavedState::default());
     state.open_startup_link(&format!("#{}{words}", opened.run.to_link(opened.shown, None)), false);
-    state.finish_background_work();
+    state.run_frames_until_idle();
     let mut window = harness(size, state);
     pass(&mut window, 4);
     window

@@ -29,7 +29,7 @@ use super::programs::StarterAndSolutionBlocks;
 use super::{Assignment, AssignmentStartingRun, ReferenceSolution, resolve_id_or_alias};
 use crate::condition::{Condition, validation};
 use crate::file::{LessonFileError, MAX_FILE_BYTES};
-use crate::header::{ASSIGNMENT_HEADER_KEYS, LabHeaderLine, display_file_name};
+use crate::header::{ASSIGNMENT_HEADER_KEYS, LabRunSpec, display_file_name};
 use crate::prose::Paragraph;
 use crate::unknown_word_message;
 use run::Run;
@@ -43,13 +43,13 @@ use std::ops::Range;
 const REPEATABLE_HEADER_KEYS: [&str; 2] = ["at", "solution"];
 /// The categories that an assignment's `change:` header can allow students to change. The header also accepts the names of
 /// individual settings and potholes.
-const STUDENT_CHANGEABLE_CATEGORIES: &[&str] = &["seed", "settings", "mistakes", "program"];
+const STUDENT_EDITABLE_RUN_PARTS: &[&str] = &["seed", "settings", "mistakes", "program"];
 /// The simulator's built-in commands that do not count as faults in an assignment. The exception is a `set` that enables a
 /// pothole, which does count.
 const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
 /// The maximum number of runs that an assignment's `survives:` header may require. It is limited because each run is simulated
 /// for every student.
-const MAX_FAULT_SEARCH_RUNS: u64 = 1_000;
+const MAX_REQUIRED_SURVIVAL_RUNS: u64 = 1_000;
 
 impl Assignment {
     /// Parses an assignment. `source_name` is the file name used in error messages.
@@ -150,7 +150,7 @@ impl Assignment {
                 "the header has no “lab:” line. Add one, such as “lab: raft seed=7”".to_owned(),
             ));
         };
-        let mut run = LabHeaderLine::parse(value)
+        let mut run = LabRunSpec::parse(value)
             .and_then(|lab_spec| lab_spec.to_run())
             .map_err(|reason| (*line, reason))?;
         if code.is_some() && run.lab().code(&run.parameters).is_none() {
@@ -208,7 +208,7 @@ impl Assignment {
             "change" => {
                 let settings = run.lab().parameters().iter().map(|parameter| parameter.id);
                 let known: Vec<&'static str> =
-                    STUDENT_CHANGEABLE_CATEGORIES.iter().copied().chain(settings).collect();
+                    STUDENT_EDITABLE_RUN_PARTS.iter().copied().chain(settings).collect();
                 for word in value.split(is_list_separator).filter(|word| !word.is_empty()) {
                     let shown = |id| {
                         if id == "mistakes" {
@@ -259,7 +259,7 @@ impl Assignment {
                 }
             }
             "breaks" | "keeps" => {
-                let promises = validation::checked_guarantee_ids(run);
+                let promises = validation::guarantee_ids_usable_in_conditions(run);
                 let found = listed().map(|name| {
                     resolve_id_or_alias("guarantee", name, &promises, |id| {
                         lab_names.alias_or_id(NameKind::Guarantee, id)
@@ -275,12 +275,14 @@ impl Assignment {
             }
             "survives" => {
                 let wrong = || {
-                    format!("“survives: {value}” must be a number of runs from 1 to {MAX_FAULT_SEARCH_RUNS}")
+                    format!(
+                        "“survives: {value}” must be a number of runs from 1 to {MAX_REQUIRED_SURVIVAL_RUNS}"
+                    )
                 };
                 self.survives = value
                     .parse()
                     .ok()
-                    .filter(|runs| (1..=MAX_FAULT_SEARCH_RUNS).contains(runs))
+                    .filter(|runs| (1..=MAX_REQUIRED_SURVIVAL_RUNS).contains(runs))
                     .ok_or_else(wrong)?;
                 if run.lab().code(&run.parameters).is_none() {
                     return Err(format!(
@@ -382,7 +384,7 @@ pub(super) fn generate_assignment_text(run: &Run, task: &str, goal: &str, max_fa
     let (about, names) = (run.lab().about(), run.lab().names());
     let mut lab_spec = format!("{} {} seed={}", about.id, about.revision, run.seed);
     for set in run.parameters.non_default_assignments() {
-        lab_spec.push_str(&format!(" {}", names.assignment_with_aliases(&set)));
+        lab_spec.push_str(&format!(" {}", names.format_setting_with_aliases(&set)));
     }
     let mut text =
         format!("---\ntitle: {}\nlab: {lab_spec}\nfor: {}\n", line(task), RunPosition::at(run.end));

@@ -1,7 +1,7 @@
 //! Grades a run against an assignment. The work is done in slices, so that the UI or a batch grader stays responsive.
 
 use super::{Assignment, ReferenceSolution};
-use crate::condition::EventsVisibleToCondition;
+use crate::condition::ConditionEventWindow;
 use run::failure_search::{CandidateRunGenerator, ExecutionUntilViolation, SearchGoal};
 use run::guarantee_status::GuaranteeOfferStatus;
 use run::{Playback, PlaybackProgress, Run};
@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 
 /// How many extra calls to `Playback::advance_pending_work` the consistency checkers get once playback has reached the position
 /// to be graded. A guarantee that they have not checked by then counts as undecided.
-const MAX_CHECKER_ROUNDS: u32 = 200;
+const MAX_EXTRA_CHECKER_CALLS: u32 = 200;
 /// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
 /// replaying the run without it.
 const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
@@ -40,7 +40,7 @@ pub struct Grader {
     run: Run,
     submitted_at: RunPosition,
     pending_checks: VecDeque<GradingCheck>,
-    running_check: Option<RunningGradingCheck>,
+    running_check: Option<GradingCheckInProgress>,
     grade: Grade,
 }
 
@@ -54,24 +54,24 @@ enum GradingCheck {
     SubmittedRunHasNoViolation,
     /// Check that the student's program violates no guarantee in one of the runs that the failure search generates. The number
     /// selects the run.
-    SurvivesGeneratedRun(u64),
+    GeneratedRunHasNoViolation(u64),
 }
 
-enum RunningGradingCheck {
-    CheckingGoalRequirements(Box<RequirementsReplay>),
+enum GradingCheckInProgress {
+    CheckingGoalRequirements(Box<RequirementCheckingReplay>),
     CheckingSubmittedRunForViolations(Box<ExecutionUntilViolation>),
     CheckingGeneratedRun(Box<ExecutionUntilViolation>),
 }
 
 /// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
 /// run, and then on to the end if the goal is not yet met or there are guarantees to check.
-struct RequirementsReplay {
+struct RequirementCheckingReplay {
     grading_check: GradingCheck,
     playback: Playback,
     /// Whether the assignment's goal held at the position in the run where the student submitted it. `None` until playback has
     /// reached that position.
     was_goal_met_at_submission: Option<bool>,
-    checker_rounds_used: u32,
+    extra_checker_calls: u32,
 }
 
 /// The result of checking one run against an assignment: a message for each requirement that is unmet, and for each that could
@@ -86,7 +86,7 @@ impl Grader {
     pub fn new(assignment: &Assignment, submitted: &Run, submitted_at: RunPosition) -> Self {
         let checked = assignment.check_submission_rules(submitted);
         let (faults, commands, remarks) =
-            (checked.fault_count, checked.student_command_indices.len(), checked.ignored_input_notes);
+            (checked.fault_count, checked.student_command_indices.len(), checked.ignored_change_notes);
         let mut grade = Grade { done: None, why: checked.broken_rules, faults, commands, remarks };
         let mut pending_checks = VecDeque::new();
         let plays =
@@ -108,7 +108,7 @@ impl Grader {
             if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
-            pending_checks.extend((0..assignment.survives).map(GradingCheck::SurvivesGeneratedRun));
+            pending_checks.extend((0..assignment.survives).map(GradingCheck::GeneratedRunHasNoViolation));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {
@@ -124,15 +124,18 @@ impl Grader {
     /// Simulates about `event_budget` more events. Returns true when grading is complete.
     pub fn advance(&mut self, event_budget: u64) -> bool {
         match self.running_check.take() {
-            Some(RunningGradingCheck::CheckingGoalRequirements(mut played)) => {
+            Some(GradingCheckInProgress::CheckingGoalRequirements(mut played)) => {
                 match played.advance_toward_outcome(&self.assignment, self.submitted_at, event_budget) {
                     Some(outcome) => self.record_outcome(played.grading_check, outcome),
-                    None => self.running_check = Some(RunningGradingCheck::CheckingGoalRequirements(played)),
+                    None => {
+                        self.running_check = Some(GradingCheckInProgress::CheckingGoalRequirements(played))
+                    }
                 }
             }
-            Some(RunningGradingCheck::CheckingSubmittedRunForViolations(mut look)) => {
+            Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(RunningGradingCheck::CheckingSubmittedRunForViolations(look));
+                    self.running_check =
+                        Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(look));
                 } else if let Some(found) = look.violation() {
                     self.record_failure_reason(format!(
                         "the submitted run violates a guarantee: {}",
@@ -140,14 +143,14 @@ impl Grader {
                     ));
                 }
             }
-            Some(RunningGradingCheck::CheckingGeneratedRun(mut look)) => {
+            Some(GradingCheckInProgress::CheckingGeneratedRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(RunningGradingCheck::CheckingGeneratedRun(look));
+                    self.running_check = Some(GradingCheckInProgress::CheckingGeneratedRun(look));
                 } else if let Some(found) = look.violation() {
                     let told =
                         format!("another run of the same program violates a guarantee: {}", found.sentence);
                     self.record_failure_reason(told);
-                } else if !look.is_goal_known_to_hold() {
+                } else if !look.has_passed_conclusively() {
                     self.grade.why.push(format!(
                         "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
                     ));
@@ -161,17 +164,17 @@ impl Grader {
         }
         match self.pending_checks.pop_front() {
             Some(GradingCheck::SubmittedRunHasNoViolation) => {
-                self.running_check = Some(RunningGradingCheck::CheckingSubmittedRunForViolations(Box::new(
-                    ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation),
-                )));
+                self.running_check = Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(
+                    Box::new(ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation)),
+                ));
                 false
             }
-            Some(GradingCheck::SurvivesGeneratedRun(number)) => {
+            Some(GradingCheck::GeneratedRunHasNoViolation(number)) => {
                 let mut base = self.run.clone();
                 base.commands.clear();
                 let candidate =
                     CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number);
-                self.running_check = Some(RunningGradingCheck::CheckingGeneratedRun(Box::new(
+                self.running_check = Some(GradingCheckInProgress::CheckingGeneratedRun(Box::new(
                     ExecutionUntilViolation::new(candidate, SearchGoal::AnyViolation),
                 )));
                 false
@@ -184,13 +187,14 @@ impl Grader {
                 let mut playback = Playback::new(run);
                 playback.set_max_events(MAX_EVENTS_PER_RUN);
                 playback.seek(self.submitted_at);
-                self.running_check =
-                    Some(RunningGradingCheck::CheckingGoalRequirements(Box::new(RequirementsReplay {
+                self.running_check = Some(GradingCheckInProgress::CheckingGoalRequirements(Box::new(
+                    RequirementCheckingReplay {
                         grading_check: check,
                         playback,
                         was_goal_met_at_submission: None,
-                        checker_rounds_used: 0,
-                    })));
+                        extra_checker_calls: 0,
+                    },
+                )));
                 false
             }
             None => {
@@ -253,7 +257,7 @@ impl Grader {
 /// The prefix that marks an entry of [`Grade::why`] as a requirement that could not be decided, as opposed to one that failed.
 const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
-impl RequirementsReplay {
+impl RequirementCheckingReplay {
     /// Simulates about `event_budget` more events, first up to `submitted_at` and then, if necessary, to the end of the run.
     /// Returns the unmet and undecided requirements once it has finished, and `None` until then.
     fn advance_toward_outcome(
@@ -263,15 +267,15 @@ impl RequirementsReplay {
         event_budget: u64,
     ) -> Option<GradingCheckOutcome> {
         let working = self.playback.advance_pending_work(event_budget) != PlaybackProgress::Done;
-        self.checker_rounds_used += u32::from(working && self.playback.seek_target().is_none());
-        if working && self.checker_rounds_used < MAX_CHECKER_ROUNDS {
+        self.extra_checker_calls += u32::from(working && self.playback.seek_target().is_none());
+        if working && self.extra_checker_calls < MAX_EXTRA_CHECKER_CALLS {
             return None;
         }
         let holds = || {
             assignment
                 .goal
                 .as_ref()
-                .is_none_or(|goal| goal.holds(&self.playback, EventsVisibleToCondition::default()))
+                .is_none_or(|goal| goal.holds(&self.playback, ConditionEventWindow::default()))
         };
         let end = RunPosition::end_of(self.playback.run().end);
         let Some(held_at_submission) = self.was_goal_met_at_submission else {
@@ -280,7 +284,7 @@ impl RequirementsReplay {
             let goes_on =
                 !held_at_submission || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
             if goes_on && submitted_at < end {
-                self.checker_rounds_used = 0;
+                self.extra_checker_calls = 0;
                 self.playback.seek(end);
                 return None;
             }
@@ -336,7 +340,7 @@ impl RequirementsReplay {
         let promise = self.playback.guarantee_statuses().iter().find(|promise| promise.guarantee == name);
         if let Some(promise) = promise {
             return match (&promise.promised, promise.holds) {
-                (GuaranteeOfferStatus::OfferedAfterHealing, None) => {
+                (GuaranteeOfferStatus::OfferedOnceFaultsHeal, None) => {
                     Err("a fault is still active at the end of the run".to_owned())
                 }
                 (_, holds) => Ok(holds),
@@ -355,14 +359,12 @@ impl RequirementsReplay {
 impl Assignment {
     /// A cheap pre-check for grading: whether the run appears to meet the requirements and rules at the playback's current
     /// position. It uses only results that are already computed, so a full grading can still fail.
-    pub fn is_run_worth_grading(&self, playback: &Playback) -> bool {
+    pub fn appears_to_meet_requirements(&self, playback: &Playback) -> bool {
         let broken = |name: &&str| playback.violation_time_and_event(name).is_some();
-        self.goal
-            .as_ref()
-            .is_none_or(|goal| goal.holds(playback, EventsVisibleToCondition { since: EventId(0) }))
+        self.goal.as_ref().is_none_or(|goal| goal.holds(playback, ConditionEventWindow { since: EventId(0) }))
             && self.breaks.iter().all(&broken)
             && !self.keeps.iter().any(broken)
-            && playback.other_runs_without_violation_count() >= self.survives.min(1)
+            && playback.violation_free_search_run_count() >= self.survives.min(1)
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
@@ -397,7 +399,7 @@ impl Assignment {
         let goal = self.goal.as_ref()?;
         let mut playback = Playback::new(run.clone());
         let is_met = playback.run_until(
-            &|now| goal.holds(now, EventsVisibleToCondition::default()),
+            &|now| goal.holds(now, ConditionEventWindow::default()),
             run.end,
             MAX_EVENTS_PER_RUN,
         );

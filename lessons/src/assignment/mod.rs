@@ -9,7 +9,7 @@ mod programs;
 mod rules;
 pub mod similarity;
 
-pub use crate::header::REQUIREMENT_KEYS;
+pub use crate::header::ASSIGNMENT_REQUIREMENT_KEYS;
 pub use grading::{Grade, Grader};
 pub use rules::fault_count;
 
@@ -22,9 +22,9 @@ use sim::kit::pluralize;
 use sim::names::NameKind;
 
 /// The maximum length of a task embedded in a link, in characters.
-const MAX_TASK_CHARS: usize = 300;
+const MAX_TASK_TITLE_CHARS: usize = 300;
 /// The maximum length of a goal embedded in a link, in characters.
-const MAX_GOAL_CHARS: usize = 500;
+const MAX_GOAL_CONDITION_CHARS: usize = 500;
 
 /// A task for students, with its requirements and rules.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -87,21 +87,26 @@ impl Assignment {
     ///
     /// # Errors
     /// Returns a message if the goal cannot be parsed or is not a meaningful condition.
-    pub fn from_task_and_goal(
+    pub fn from_legacy_link_fields(
         task: &str,
         goal: &str,
         max_faults: Option<u32>,
         run: Option<&Run>,
     ) -> Result<Self, String> {
-        let goal: String = goal.trim().chars().take(MAX_GOAL_CHARS).collect();
+        let goal: String = goal.trim().chars().take(MAX_GOAL_CONDITION_CHARS).collect();
         let condition = Condition::parse(&goal).map_err(|e| e.to_string())?;
         condition.validate_as_boolean(run)?;
-        let title = task.trim().chars().take(MAX_TASK_CHARS).collect();
+        let title = task.trim().chars().take(MAX_TASK_TITLE_CHARS).collect();
         Ok(Self { title, goal: Some(condition), faults: max_faults, ..Self::default() })
     }
 
     /// Generates the text of an assignment that starts from `run`.
-    pub fn generate_file_text(run: &Run, task: &str, goal: &str, max_faults: Option<u32>) -> String {
+    pub fn generate_assignment_file_text(
+        run: &Run,
+        task: &str,
+        goal: &str,
+        max_faults: Option<u32>,
+    ) -> String {
         file::generate_assignment_text(run, task, goal, max_faults)
     }
 
@@ -147,7 +152,10 @@ impl Assignment {
                 "mistakes" => "the potholes (planted bugs)".to_owned(),
                 id => format!("“{}”", names.title(NameKind::Setting, id)),
             };
-            asks.push(format!("You may change {}", sim::kit::join_and(given.change.iter().map(title))));
+            asks.push(format!(
+                "You may change {}",
+                sim::kit::join_as_prose_list(given.change.iter().map(title))
+            ));
         }
         asks
     }

@@ -19,12 +19,12 @@ fn count_faults<'a>(
     allowed_changes: &[String],
 ) -> u32 {
     let is_fault = |timed: &&TimedCommand| is_fault(run, &timed.command, allowed_changes);
-    commands.filter(is_fault).map(|timed| fault_weight(run, timed)).sum()
+    commands.filter(is_fault).map(|timed| equivalent_fault_count(run, timed)).sum()
 }
 
 /// The number of faults that one fault command counts as. A command that targets a site, such as `crash west`, counts once for
 /// each node at that site. Any other, including a partition, counts once.
-fn fault_weight(run: &Run, fault: &TimedCommand) -> u32 {
+fn equivalent_fault_count(run: &Run, fault: &TimedCommand) -> u32 {
     let (Command::Crash { who, .. }
     | Command::Pause { who, .. }
     | Command::Slow { who, .. }
@@ -79,14 +79,14 @@ pub(super) struct SubmissionRuleReport {
     pub fault_count: u32,
     pub broken_rules: Vec<String>,
     /// Notes on what was ignored, one sentence each.
-    pub ignored_input_notes: Vec<String>,
+    pub ignored_change_notes: Vec<String>,
 }
 
 impl Assignment {
     /// Returns the run from which to search for failures in the learner's program, or `None` if the assignment has no `survives:`
     /// requirement or `learner_run` is from another lab. It is `learner_run` if that follows the rules, and otherwise the
     /// assignment's starting run with the learner's program. Either way, its commands are removed.
-    pub fn base_run_for_survival_search(&self, learner_run: &Run) -> Option<Run> {
+    pub fn base_run_for_grading_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
         if checked.broken_rules.is_empty() {
@@ -127,12 +127,12 @@ impl Assignment {
             student_command_indices,
             fault_count: 0,
             broken_rules: Vec::new(),
-            ignored_input_notes: Vec::new(),
+            ignored_change_notes: Vec::new(),
             normalized_run,
         };
         let allowed_changes = match &self.given {
             Some(given) => {
-                checked.check_against_starting_run(given);
+                checked.record_deviations_from_starting_run(given);
                 given.change.as_slice()
             }
             None => &[],
@@ -174,12 +174,12 @@ impl Assignment {
 
 impl SubmissionRuleReport {
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
-    fn check_against_starting_run(&mut self, starting: &AssignmentStartingRun) {
+    fn record_deviations_from_starting_run(&mut self, starting: &AssignmentStartingRun) {
         let SubmissionRuleReport {
             normalized_run,
             student_command_indices,
             broken_rules,
-            ignored_input_notes,
+            ignored_change_notes,
             ..
         } = self;
         if normalized_run.lab_id() != starting.run.lab_id() {
@@ -197,15 +197,19 @@ impl SubmissionRuleReport {
         let late = before - normalized_run.commands.len();
         if late > 0 {
             let (late_commands, end) = (pluralize(late as u64, "command"), Span(starting.run.end.0));
-            ignored_input_notes.push(format!("ignored {late_commands} issued after the time limit of {end}"));
+            ignored_change_notes
+                .push(format!("ignored {late_commands} issued after the time limit of {end}"));
         }
         let may = |word: &str| starting.change.iter().any(|allowed| allowed == word);
         if normalized_run.seed != starting.run.seed && !may("seed") {
-            broken_rules.push(format!("the seed is {} instead of {}", normalized_run.seed, starting.run.seed));
+            broken_rules
+                .push(format!("the seed is {} instead of {}", normalized_run.seed, starting.run.seed));
         }
         if normalized_run.chaos != starting.run.chaos {
-            broken_rules
-                .push(format!("the chaos level is {} instead of {}", normalized_run.chaos, starting.run.chaos));
+            broken_rules.push(format!(
+                "the chaos level is {} instead of {}",
+                normalized_run.chaos, starting.run.chaos
+            ));
         }
         if normalized_run.parameters.code() != starting.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
@@ -230,7 +234,7 @@ impl SubmissionRuleReport {
             {
                 broken_rules.push(format!(
                     "the run sets {}, which is not allowed",
-                    names.assignment_with_aliases(&format!("{parameter}={value}"))
+                    names.format_setting_with_aliases(&format!("{parameter}={value}"))
                 ));
             }
         }

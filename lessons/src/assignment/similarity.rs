@@ -15,7 +15,7 @@ use sim::{ActorId, Span, Time, TimedCommand};
 const COMMAND_TIME_TOLERANCE: Span = Span::millis(10);
 /// How many time offsets are tried, at most, to detect a copy whose commands were all shifted in time. Each offset lines up one
 /// submission's first command with one of the other submission's first commands.
-const MAX_TIME_SHIFTS_TRIED: usize = 8;
+const MAX_COMMAND_ALIGNMENTS_TRIED: usize = 8;
 /// The number of bits deducted from the similarity score when two submissions' commands match only after a constant time shift,
 /// because two students may simply work at the same pace.
 const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
@@ -23,10 +23,10 @@ const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
 const MAX_COMPARED_COMMANDS: usize = 300;
 /// The number of bits by which a similarity score must exceed log2 of the number of pairs of submissions. With 4 bits, about one
 /// class in 16 has a pair that is reported by chance.
-const FALSE_MATCH_MARGIN_BITS: u32 = 4;
+const CHANCE_MATCH_SAFETY_MARGIN_BITS: u32 = 4;
 /// The lowest similarity score, in bits, at which matching commands are reported. A larger class needs a higher score, because it
 /// has more pairs that could match by chance.
-const MIN_REPORTED_SIMILARITY_BITS: u32 = 7;
+const MIN_REPORTED_COPYING_EVIDENCE_BITS: u32 = 7;
 /// Programs are compared as sets of n-grams of this many tokens.
 const TOKENS_PER_NGRAM: usize = 5;
 /// The minimum number of token n-grams, not counting those in the starter program, that each of two programs needs before their
@@ -73,7 +73,7 @@ pub struct SubmissionSimilarity {
     pub same: bool,
     /// The evidence that the commands were copied, in bits: a score of `n` means that they would match by chance with a
     /// probability of roughly 2^-n.
-    command_score_bits: u32,
+    copied_commands_evidence_bits: u32,
     /// A note for the teacher, such as "3 commands in common, at identical times". For identical runs it is empty, or says that
     /// the match may be a coincidence.
     pub how: String,
@@ -108,22 +108,23 @@ impl SubmissionFingerprint {
     /// and any similarity could be chance.
     pub fn similarity_to(&self, earlier: &Self, submission_count: usize) -> Option<SubmissionSimilarity> {
         let pairs = submission_count * submission_count.saturating_sub(1) / 2;
-        let needed = (pairs.max(1).ilog2() + FALSE_MATCH_MARGIN_BITS).max(MIN_REPORTED_SIMILARITY_BITS);
+        let needed =
+            (pairs.max(1).ilog2() + CHANCE_MATCH_SAFETY_MARGIN_BITS).max(MIN_REPORTED_COPYING_EVIDENCE_BITS);
         if self.commands.is_empty() && self.program_ngrams.is_empty() {
             // An empty submission cannot be a copy.
             return None;
         }
-        let CommandSequenceMatch { matched_count, score_bits, max_time_difference, time_shift_ns } =
+        let CommandSequenceMatch { matched_count, copying_evidence_bits, max_time_difference, time_shift_ns } =
             self.best_command_match(earlier);
         let own = self.program_ngrams.len().min(earlier.program_ngrams.len());
         let share = self.program_ngrams.intersection(&earlier.program_ngrams).count() * 100 / own.max(1);
         let is_copied = own >= MIN_NGRAMS_TO_COMPARE && share >= MIN_NGRAM_OVERLAP_PERCENT;
-        let is_chance = score_bits < needed && !is_copied;
+        let is_chance = copying_evidence_bits < needed && !is_copied;
         if self.canonical_run_text == earlier.canonical_run_text {
             let how = if is_chance { "the run is so simple that this may be a coincidence" } else { "" };
             return Some(SubmissionSimilarity {
                 same: true,
-                command_score_bits: score_bits,
+                copied_commands_evidence_bits: copying_evidence_bits,
                 how: how.to_owned(),
             });
         }
@@ -146,15 +147,18 @@ impl SubmissionFingerprint {
                 }
             }
         };
-        Some(SubmissionSimilarity { same: false, command_score_bits: score_bits, how })
+        Some(SubmissionSimilarity { same: false, copied_commands_evidence_bits: copying_evidence_bits, how })
     }
 
     /// Finds the best match between the two command lists, with or without a constant time shift.
     fn best_command_match(&self, other: &Self) -> CommandSequenceMatch {
         let as_it_is = self.match_commands(&other.commands);
         let Some(first) = self.commands.first() else { return as_it_is };
-        let firsts =
-            other.commands.iter().take(MAX_TIME_SHIFTS_TRIED).filter(|theirs| first.is_same_action(theirs));
+        let firsts = other
+            .commands
+            .iter()
+            .take(MAX_COMMAND_ALIGNMENTS_TRIED)
+            .filter(|theirs| first.is_same_action(theirs));
         let moves = firsts
             .map(|theirs| first.issued_at.0.cast_signed().wrapping_sub(theirs.issued_at.0.cast_signed()));
         let moved = moves.filter(|by| by.unsigned_abs() > COMMAND_TIME_TOLERANCE.0).map(|by| {
@@ -165,16 +169,20 @@ impl SubmissionFingerprint {
             let theirs: Vec<CommandFingerprint> = other.commands.iter().map(later).collect();
             let common = self.match_commands(&theirs);
             CommandSequenceMatch {
-                score_bits: common.score_bits.saturating_sub(TIME_SHIFTED_MATCH_PENALTY_BITS),
+                copying_evidence_bits: common
+                    .copying_evidence_bits
+                    .saturating_sub(TIME_SHIFTED_MATCH_PENALTY_BITS),
                 time_shift_ns: by,
                 ..common
             }
         });
-        moved.fold(as_it_is, |best, moved| if moved.score_bits > best.score_bits { moved } else { best })
+        moved.fold(as_it_is, |best, moved| {
+            if moved.copying_evidence_bits > best.copying_evidence_bits { moved } else { best }
+        })
     }
 
     fn match_commands(&self, theirs: &[CommandFingerprint]) -> CommandSequenceMatch {
-        let (mut matched_count, mut score_bits, mut max_difference) = (0, 0, Span::ZERO);
+        let (mut matched_count, mut copying_evidence_bits, mut max_difference) = (0, 0, Span::ZERO);
         let mut taken = vec![false; theirs.len()];
         for ours in &self.commands {
             let apart = |theirs: &CommandFingerprint| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
@@ -187,12 +195,12 @@ impl SubmissionFingerprint {
             let Some((at, theirs)) = alike.min_by_key(|(_, theirs)| apart(theirs)) else { continue };
             taken[at] = true;
             matched_count += 1;
-            score_bits += command_match_score_bits(ours.issued_at, apart(theirs));
+            copying_evidence_bits += copying_evidence_bits_for_pair(ours.issued_at, apart(theirs));
             max_difference = max_difference.max(apart(theirs));
         }
         CommandSequenceMatch {
             matched_count,
-            score_bits,
+            copying_evidence_bits,
             max_time_difference: max_difference,
             time_shift_ns: 0,
         }
@@ -204,7 +212,7 @@ struct CommandSequenceMatch {
     matched_count: usize,
     /// The evidence of copying, in bits: a score of `n` means that the commands would match by chance with a probability of
     /// roughly 2^-n.
-    score_bits: u32,
+    copying_evidence_bits: u32,
     /// The largest time difference between two matched commands.
     max_time_difference: Span,
     /// The offset that was added to the other submission's command times to line them up with this one's, in nanoseconds.
@@ -215,7 +223,7 @@ struct CommandSequenceMatch {
 /// Scores one pair of matching commands, one issued at `at` and the other `time_difference` away from it. A score of `n` bits
 /// means that independent students would match this closely with a probability of roughly 2^-n. The score includes one bit for
 /// choosing the same command.
-fn command_match_score_bits(at: Time, time_difference: Span) -> u32 {
+fn copying_evidence_bits_for_pair(at: Time, time_difference: Span) -> u32 {
     match time_difference.0 {
         // People type round times, and the app picks the roundest time before the next event.
         0 if at.0.is_multiple_of(100_000_000) => 3,

@@ -11,7 +11,7 @@ use std::fmt;
 /// Limits which past events a condition considers, such as only those since a lesson step began. The default includes the whole
 /// run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct EventsVisibleToCondition {
+pub struct ConditionEventWindow {
     /// Events before this one are ignored.
     pub since: EventId,
 }
@@ -88,7 +88,7 @@ fn write_duration(span: Span, f: &mut fmt::Formatter<'_>) -> fmt::Result {
 pub(super) fn evaluate_expression(
     node: &Expression,
     playback: &Playback,
-    scope: EventsVisibleToCondition,
+    scope: ConditionEventWindow,
 ) -> ConditionValue {
     let of = |node: &Expression| evaluate_expression(node, playback, scope);
     match node {
@@ -99,7 +99,7 @@ pub(super) fn evaluate_expression(
             let (left, right) = (of(a), of(b));
             let is_respelled = |expression, value: &ConditionValue, other: &Expression| match (value, other) {
                 (ConditionValue::Text(value), Expression::BareWords(words)) => {
-                    spelling::is_alternative_spelling_of_value(
+                    spelling::is_alias_of_expression_value(
                         playback.lab().names(),
                         expression,
                         value,
@@ -123,16 +123,16 @@ pub(super) fn evaluate_expression(
         }
         Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
         Expression::Call(name, evaluated_arguments) => {
-            let lab_names = playback.lab().names();
+            let lab_display_names = playback.lab().names();
             let resolved = |(position, argument)| {
                 let words = evaluate_argument_as_strings(argument, playback, scope);
-                match spelling::argument_name_kind(name, position) {
-                    Some(kind) => vec![lab_names.id_for_alias(kind, &words.join(" ")).to_owned()],
+                match spelling::expected_id_kind_for_argument(name, position) {
+                    Some(kind) => vec![lab_display_names.id_for_alias(kind, &words.join(" ")).to_owned()],
                     None => words,
                 }
             };
             let evaluated_arguments = evaluated_arguments.iter().enumerate().map(resolved).collect();
-            FunctionCall { playback, lab_names, scope, evaluated_arguments }.evaluate(name)
+            FunctionCall { playback, lab_display_names, scope, evaluated_arguments }.evaluate(name)
         }
     }
 }
@@ -260,7 +260,7 @@ pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<Str
 fn evaluate_argument_as_strings(
     argument: &Expression,
     playback: &Playback,
-    scope: EventsVisibleToCondition,
+    scope: ConditionEventWindow,
 ) -> Vec<String> {
     match argument {
         Expression::BareWords(words) => words.clone(),
@@ -273,8 +273,8 @@ fn evaluate_argument_as_strings(
 /// A function call that is being evaluated.
 struct FunctionCall<'a> {
     playback: &'a Playback,
-    lab_names: DisplayNames,
-    scope: EventsVisibleToCondition,
+    lab_display_names: DisplayNames,
+    scope: ConditionEventWindow,
     /// The evaluated arguments. They are computed once, because functions read them repeatedly and calls can be nested.
     evaluated_arguments: Vec<Vec<String>>,
 }
@@ -290,15 +290,16 @@ impl FunctionCall<'_> {
             "paused" => self.any_named_actor_satisfies(|a| a.status == ActorStatus::Paused),
             "leads" => self
                 .any_named_actor_satisfies(|a| a.role.is_some_and(|role| role.rank == RoleCategory::Leader)),
-            "role" => {
-                self.map_first_named_actor(|a| a.role.map(|role| ConditionValue::Text(role.label.to_owned())))
-            }
+            "role" => self
+                .read_from_actor_argument(|a| a.role.map(|role| ConditionValue::Text(role.label.to_owned()))),
             "version" => {
-                self.map_first_named_actor(|a| a.role.map(|role| saturating_value_from_u64(role.version)))
+                self.read_from_actor_argument(|a| a.role.map(|role| saturating_number_value(role.version)))
             }
-            "reaches" => self.map_first_named_actor(|a| Some(ConditionValue::Number(i64::from(a.reaches)))),
+            "reaches" => {
+                self.read_from_actor_argument(|a| Some(ConditionValue::Number(i64::from(a.reaches))))
+            }
             "cut" => ConditionValue::Bool(self.is_partitioned()),
-            "field" => self.map_first_named_actor(|a| {
+            "field" => self.read_from_actor_argument(|a| {
                 let id = self.argument_text(1);
                 let field = a.fields.iter().find(|field| field.id == id)?;
                 Some(
@@ -308,26 +309,26 @@ impl FunctionCall<'_> {
                         .map_or_else(|_| ConditionValue::Text(field.value.clone()), ConditionValue::Number),
                 )
             }),
-            "entry" => self.table_cell_value(),
-            "in_log" => ConditionValue::Bool(self.has_log_entry(|_| true)),
+            "entry" => self.actor_state_cell_value(),
+            "in_log" => ConditionValue::Bool(self.has_actor_logged_text(|_| true)),
             "committed" => {
                 let known = |state| {
                     matches!(state, LogCellState::Committed | LogCellState::Applied | LogCellState::Snapshot)
                 };
-                ConditionValue::Bool(self.has_log_entry(known))
+                ConditionValue::Bool(self.has_actor_logged_text(known))
             }
             "param" => parameter_value(self.playback, &self.argument_text(0)),
             "holds" => ConditionValue::Bool(self.violation_time_and_event(&self.argument_text(0)).is_none()),
             "broken" => ConditionValue::Happened(
                 self.violation_time_and_event(&self.argument_text(0)).map(|(at, _)| at),
             ),
-            "count" => ConditionValue::Number(self.times_of_matching_facts().count() as i64),
-            "fact" => ConditionValue::Happened(self.times_of_matching_facts().last()),
+            "count" => ConditionValue::Number(self.matching_trace_fact_times().count() as i64),
+            "fact" => ConditionValue::Happened(self.matching_trace_fact_times().last()),
             "did" => self.last_matching_command_time(),
-            "survived" => saturating_value_from_u64(self.playback.other_runs_without_violation_count()),
+            "survived" => saturating_number_value(self.playback.violation_free_search_run_count()),
             "messages_per_request" => self.messages_per_request(),
             "sent" | "received" | "lost" => self.last_matching_message_time(function_name),
-            _ => self.last_matching_operation_time(function_name),
+            _ => self.evaluate_client_operation_function(function_name),
         }
     }
 
@@ -342,8 +343,8 @@ impl FunctionCall<'_> {
 
     /// The text of the argument at `index`, followed by its equivalents in other releases if the lab has reworded it. Matching
     /// any of them keeps older conditions working.
-    fn argument_wordings(&self, index: usize) -> Vec<String> {
-        self.lab_names.wordings_across_releases(&self.argument_text(index))
+    fn argument_text_with_aliases(&self, index: usize) -> Vec<String> {
+        self.lab_display_names.all_known_wordings(&self.argument_text(index))
     }
 
     /// The nodes and clients that the argument at `index` refers to. `*` stands for all of them, and `@leader` for the current
@@ -372,7 +373,7 @@ impl FunctionCall<'_> {
         )
     }
 
-    fn map_first_named_actor(
+    fn read_from_actor_argument(
         &self,
         extract: impl Fn(&ActorView) -> Option<ConditionValue>,
     ) -> ConditionValue {
@@ -402,7 +403,7 @@ impl FunctionCall<'_> {
         cuts.into_iter().any(|chip| lies_between(&chip.sides))
     }
 
-    fn table_cell_value(&self) -> ConditionValue {
+    fn actor_state_cell_value(&self) -> ConditionValue {
         let view = self.playback.view();
         let (actors, column) = (self.actors_named_by_argument(0), self.argument_text(1).parse::<u64>().ok());
         let mut rows = view.strips.iter().flat_map(|strip| strip.rows());
@@ -413,12 +414,12 @@ impl FunctionCall<'_> {
         }
         let in_column =
             |name: &String| view.strips.iter().find_map(|strip| strip.table_entry(*actors.first()?, name));
-        let entry = self.argument_wordings(1).iter().find_map(in_column);
+        let entry = self.argument_text_with_aliases(1).iter().find_map(in_column);
         entry.map_or(ConditionValue::Missing, |entry| ConditionValue::Text(entry.text.to_string()))
     }
 
-    fn has_log_entry(&self, is_wanted_state: impl Fn(LogCellState) -> bool) -> bool {
-        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_wordings(1));
+    fn has_actor_logged_text(&self, is_wanted_state: impl Fn(LogCellState) -> bool) -> bool {
+        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_text_with_aliases(1));
         let view = self.playback.view();
         let rows =
             view.strips.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
@@ -434,19 +435,19 @@ impl FunctionCall<'_> {
         self.playback.violation_time_and_event(guarantee_id)
     }
 
-    fn is_in_scope(&self, event: EventId) -> bool {
+    fn is_event_visible_to_condition(&self, event: EventId) -> bool {
         event >= self.scope.since && event < self.playback.shown_event_count()
     }
 
-    fn times_of_matching_facts(&self) -> impl Iterator<Item = Time> {
+    fn matching_trace_fact_times(&self) -> impl Iterator<Item = Time> {
         let (name, anybody) =
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = self.actors_named_by_argument(1);
         let wanted: Vec<Vec<String>> =
-            (2..self.evaluated_arguments.len()).map(|at| self.argument_wordings(at)).collect();
+            (2..self.evaluated_arguments.len()).map(|at| self.argument_text_with_aliases(at)).collect();
         self.playback.trace().facts.iter().filter_map(move |fact| {
             let fits = fact.name == name
-                && self.is_in_scope(fact.event)
+                && self.is_event_visible_to_condition(fact.event)
                 && (anybody || actors.contains(&fact.actor))
                 && wanted.iter().enumerate().all(|(at, wordings)| {
                     wordings[0] == "*"
@@ -458,9 +459,16 @@ impl FunctionCall<'_> {
 
     fn last_matching_command_time(&self) -> ConditionValue {
         let words = self.evaluated_arguments.iter().flatten().enumerate();
-        let words: Vec<_> =
-            words.map(|(at, word)| spelling::command_word_spellings(self.lab_names, at, word)).collect();
-        let marks = self.playback.timeline().marks.iter().rev().filter(|mark| self.is_in_scope(mark.event));
+        let words: Vec<_> = words
+            .map(|(at, word)| spelling::command_word_spellings(self.lab_display_names, at, word))
+            .collect();
+        let marks = self
+            .playback
+            .timeline()
+            .marks
+            .iter()
+            .rev()
+            .filter(|mark| self.is_event_visible_to_condition(mark.event));
         let mut fitting = marks.filter(|mark| {
             let said: Vec<&str> = mark.text.split(' ').collect();
             !mark.nothing_to_do
@@ -486,11 +494,16 @@ impl FunctionCall<'_> {
                 continue;
             }
             let at = match function_name {
-                "sent" if self.is_in_scope(arrow.sent_by) => Some(arrow.sent),
-                "received" if arrow.end == MessageOutcome::Delivered && self.is_in_scope(arrow.end_event) => {
+                "sent" if self.is_event_visible_to_condition(arrow.sent_by) => Some(arrow.sent),
+                "received"
+                    if arrow.end == MessageOutcome::Delivered
+                        && self.is_event_visible_to_condition(arrow.end_event) =>
+                {
                     Some(arrow.ended)
                 }
-                "lost" if arrow.end.is_lost() && self.is_in_scope(arrow.end_event) => Some(arrow.ended),
+                "lost" if arrow.end.is_lost() && self.is_event_visible_to_condition(arrow.end_event) => {
+                    Some(arrow.ended)
+                }
                 _ => None,
             };
             last = last.max(at.filter(|at| *at <= now));
@@ -502,38 +515,47 @@ impl FunctionCall<'_> {
     /// request is in scope.
     fn messages_per_request(&self) -> ConditionValue {
         let story = self.playback.timeline();
-        let requests =
-            story.operations.iter().filter(|operation| self.is_in_scope(operation.invoked_by)).count();
+        let requests = story
+            .operations
+            .iter()
+            .filter(|operation| self.is_event_visible_to_condition(operation.invoked_by))
+            .count();
         if requests == 0 {
             return ConditionValue::Missing;
         }
         let between_nodes = story.arrows.iter().filter(|arrow| arrow.from.is_node() && arrow.to.is_node());
-        saturating_value_from_u64(
-            between_nodes.filter(|arrow| self.is_in_scope(arrow.sent_by)).count().div_ceil(requests) as u64,
+        saturating_number_value(
+            between_nodes
+                .filter(|arrow| self.is_event_visible_to_condition(arrow.sent_by))
+                .count()
+                .div_ceil(requests) as u64,
         )
     }
 
     /// Evaluates `asked`, `pending`, `answered`, `failed`, `gave_up` or `answered_by`, and returns the latest time at which that
     /// happened to a matching client operation. The first argument names the client, except that `answered_by` takes the node
     /// first and the client second.
-    fn last_matching_operation_time(&self, function_name: &str) -> ConditionValue {
+    fn evaluate_client_operation_function(&self, function_name: &str) -> ConditionValue {
         let first = usize::from(function_name == "answered_by");
         let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
-        let words: Vec<Vec<String>> =
-            (first + 1..self.evaluated_arguments.len()).map(|at| self.argument_wordings(at)).collect();
+        let words: Vec<Vec<String>> = (first + 1..self.evaluated_arguments.len())
+            .map(|at| self.argument_text_with_aliases(at))
+            .collect();
         let mut last: Option<Time> = None;
         for operation in &self.playback.timeline().operations {
             if !clients.contains(&operation.client)
                 || !words
                     .iter()
-                    .all(|wordings| wordings.iter().any(|word| operation_matches_word(operation, word)))
+                    .all(|wordings| wordings.iter().any(|word| operation_has_field_value(operation, word)))
             {
                 continue;
             }
-            let done =
-                operation.completed_by.filter(|event| self.is_in_scope(*event)).and(operation.completed);
-            let asked = self.is_in_scope(operation.invoked_by).then_some(operation.invoked);
+            let done = operation
+                .completed_by
+                .filter(|event| self.is_event_visible_to_condition(*event))
+                .and(operation.completed);
+            let asked = self.is_event_visible_to_condition(operation.invoked_by).then_some(operation.invoked);
             let in_view = operation.invoked_by < self.playback.view().events;
             let still_open = operation.completed_by.is_none_or(|event| event >= self.playback.view().events);
             let at = match (function_name, operation.outcome) {
@@ -557,7 +579,7 @@ impl FunctionCall<'_> {
 
 /// Whether `word` equals a client operation's function name, key, label, or one of its input or output values. `*` matches any
 /// operation.
-fn operation_matches_word(operation: &OperationRecord, word: &str) -> bool {
+fn operation_has_field_value(operation: &OperationRecord, word: &str) -> bool {
     word == "*"
         || operation.function == word
         || *operation.key == *word
@@ -566,7 +588,7 @@ fn operation_matches_word(operation: &OperationRecord, word: &str) -> bool {
         || operation.input.iter().chain(&operation.output).any(|value| value.to_string().trim_start() == word)
 }
 
-fn saturating_value_from_u64(n: u64) -> ConditionValue {
+fn saturating_number_value(n: u64) -> ConditionValue {
     ConditionValue::Number(i64::try_from(n).unwrap_or(i64::MAX))
 }
 

@@ -27,9 +27,9 @@ mod spelling;
 pub(crate) mod validation;
 pub(crate) mod vocabulary;
 
-pub use eval::{ConditionValue, EventsVisibleToCondition};
+pub use eval::{ConditionEventWindow, ConditionValue};
 pub use parse::ConditionSyntaxError;
-pub use validation::{NamesSeenInSampleRuns, collect_names_from_sample_runs};
+pub use validation::{ObservedProtocolNames, collect_names_from_sample_runs};
 
 use run::{Playback, Run};
 use sim::Span;
@@ -102,12 +102,12 @@ impl Condition {
     }
 
     /// Whether the condition is true at the current time, considering only the events in `scope`.
-    pub fn holds(&self, playback: &Playback, scope: EventsVisibleToCondition) -> bool {
+    pub fn holds(&self, playback: &Playback, scope: ConditionEventWindow) -> bool {
         eval::evaluate_expression(&self.root, playback, scope).is_truthy()
     }
 
     /// Evaluates the expression at the current time, considering only the events in `scope`.
-    pub fn evaluate(&self, playback: &Playback, scope: EventsVisibleToCondition) -> ConditionValue {
+    pub fn evaluate(&self, playback: &Playback, scope: ConditionEventWindow) -> ConditionValue {
         eval::evaluate_expression(&self.root, playback, scope)
     }
 
@@ -123,7 +123,7 @@ impl Condition {
     ///
     /// # Errors
     /// Fails like [`Condition::validate_as_boolean`].
-    pub fn validate_as_any_type(&self, run: Option<&Run>) -> Result<(), String> {
+    pub fn validate_as_value_expression(&self, run: Option<&Run>) -> Result<(), String> {
         validation::ConditionValidator::new(run).validate_value_expression(self)
     }
 

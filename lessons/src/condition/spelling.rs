@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, NameKind};
 use super::Expression;
 
 /// The kind of ID that a function expects as the argument at this position, if it expects one.
-pub(super) fn argument_name_kind(function: &str, position: usize) -> Option<NameKind> {
+pub(super) fn expected_id_kind_for_argument(function: &str, position: usize) -> Option<NameKind> {
     match (function, position) {
         ("param", 0) => Some(NameKind::Setting),
         ("holds" | "broken", 0) => Some(NameKind::Guarantee),
@@ -31,7 +31,7 @@ pub(super) fn setting_name_in_param_call(node: &Expression) -> Option<&str> {
 
 /// Whether `word` is an alias of `value`, or its wording in another release. `expression` is the expression that produced
 /// `value`, and determines which aliases apply: a setting's choices for `param(…)`, and role names for `role(…)`.
-pub(super) fn is_alternative_spelling_of_value(
+pub(super) fn is_alias_of_expression_value(
     names: DisplayNames,
     expression: &Expression,
     value: &str,
@@ -44,7 +44,7 @@ pub(super) fn is_alternative_spelling_of_value(
         (None, Expression::Call(function, _)) if function == "role" => {
             names.id_for_alias(NameKind::Role, word) == value
         }
-        (None, Expression::Call(..)) => names.matches_either_wording(word, value),
+        (None, Expression::Call(..)) => names.are_equal_ignoring_rewording(word, value),
         _ => false,
     }
 }

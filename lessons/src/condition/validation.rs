@@ -5,7 +5,7 @@
 //! such a name is rejected only if it looks like a typo of a known one. [`crate::warnings`] reports the other unknown names.
 
 use super::{Condition, Expression, eval, spelling};
-use crate::suggestions::{check_known_id, closest_match, unknown_word_message};
+use crate::suggestions::{closest_match, unknown_word_message, validate_id_or_alias};
 use run::report::RunExecution;
 use run::{Playback, Run};
 use sim::chaos::ChaosLevel;
@@ -69,11 +69,11 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
 }
 
 /// The error for using `now` as a condition.
-const NOW_USED_AS_CONDITION_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
+const BARE_NOW_KEYWORD_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
 
 /// The names that sample runs of a lab contain, and that conditions can therefore use.
 #[derive(Clone, Debug, Default)]
-pub struct NamesSeenInSampleRuns {
+pub struct ObservedProtocolNames {
     /// The fact names for `fact(…)` and `count(…)`.
     pub facts: SortedSet<&'static str>,
     /// The message types for `sent(n1, n2, …)`, `received` and `lost`.
@@ -88,7 +88,7 @@ pub struct NamesSeenInSampleRuns {
 pub(crate) struct ConditionValidator<'a> {
     run: Option<&'a Run>,
     guarantee_ids: OnceCell<Vec<&'static str>>,
-    sampled_names: OnceCell<NamesSeenInSampleRuns>,
+    sampled_names: OnceCell<ObservedProtocolNames>,
 }
 
 impl<'a> ConditionValidator<'a> {
@@ -101,7 +101,7 @@ impl<'a> ConditionValidator<'a> {
         self.validate_boolean(&condition.root)
     }
 
-    /// Checks the names in an expression of any type. See [`Condition::validate_as_any_type`].
+    /// Checks the names in an expression of any type. See [`Condition::validate_as_value_expression`].
     pub(crate) fn validate_value_expression(&self, expression: &Condition) -> Result<(), String> {
         self.validate_expression(&expression.root)
     }
@@ -120,14 +120,14 @@ impl<'a> ConditionValidator<'a> {
                     FunctionReturnType::BareWord => Err(format!(
                         "“{name}(…)” returns a word, not true or false. Compare it, as in {name}(n1) = leader"
                     )),
-                    _ if name == "now" => Err(NOW_USED_AS_CONDITION_ERROR.to_owned()),
+                    _ if name == "now" => Err(BARE_NOW_KEYWORD_ERROR.to_owned()),
                     _ => Ok(()),
                 }
             }
             Expression::BareWords(words) if words.len() == 2 && words[0] == "param" => {
                 self.validate_expression(node)
             }
-            Expression::BareWords(words) if *words == ["now"] => Err(NOW_USED_AS_CONDITION_ERROR.to_owned()),
+            Expression::BareWords(words) if *words == ["now"] => Err(BARE_NOW_KEYWORD_ERROR.to_owned()),
             Expression::BareWords(words) => {
                 let word = words.join(" ");
                 Err(match closest_match(&word, eval::FUNCTION_NAMES.iter().copied()) {
@@ -263,15 +263,15 @@ impl<'a> ConditionValidator<'a> {
                 words.iter().try_for_each(|actor| validate_actor_name(run, function, actor))
             }
             FunctionArgumentType::Guarantee => {
-                let promises = self.guarantee_ids.get_or_init(|| checked_guarantee_ids(run));
-                check_known_id(run, IdKind::Guarantee, "guarantee", &word, promises)
+                let promises = self.guarantee_ids.get_or_init(|| guarantee_ids_usable_in_conditions(run));
+                validate_id_or_alias(run, IdKind::Guarantee, "guarantee", &word, promises)
             }
             FunctionArgumentType::Setting => self.validate_setting_id(&word),
             FunctionArgumentType::Command => {
                 let names = run.lab().names();
                 let verbs = run.lab().verbs().iter().map(|verb| verb.name);
                 let ids: Vec<&str> = sim::command::KERNEL_COMMAND_IDS.iter().copied().chain(verbs).collect();
-                let shown: Vec<&str> = ids.iter().map(|id| names.display_command_word(id)).collect();
+                let shown: Vec<&str> = ids.iter().map(|id| names.command_display_name(id)).collect();
                 let first = words.first().map_or("", String::as_str).split(' ').next().unwrap_or_default();
                 let is_known = ids.contains(&first) || shown.contains(&first);
                 if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &shown)) }
@@ -291,7 +291,7 @@ impl<'a> ConditionValidator<'a> {
     fn validate_setting_id(&self, id: &str) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
         let known: Vec<&str> = run.lab().parameters().iter().map(|parameter| parameter.id).collect();
-        check_known_id(run, IdKind::Setting, "setting", id, &known)
+        validate_id_or_alias(run, IdKind::Setting, "setting", id, &known)
     }
 
     fn reject_misspelt_name(
@@ -299,7 +299,7 @@ impl<'a> ConditionValidator<'a> {
         kind: IdKind,
         noun: &str,
         word: &str,
-        select_names: fn(&NamesSeenInSampleRuns) -> &SortedSet<&'static str>,
+        select_names: fn(&ObservedProtocolNames) -> &SortedSet<&'static str>,
     ) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
         let known = select_names(self.sampled_names.get_or_init(|| collect_names_from_sample_runs(run)));
@@ -356,7 +356,7 @@ fn validate_actor_name(run: &Run, function: &str, actor: &str) -> Result<(), Str
 
 /// The IDs that a condition can pass to `holds(…)` and `broken(…)`: every guarantee that is checked in `run`, even one that does
 /// not apply to it, and the lab's safety invariants.
-pub(crate) fn checked_guarantee_ids(run: &Run) -> Vec<&'static str> {
+pub(crate) fn guarantee_ids_usable_in_conditions(run: &Run) -> Vec<&'static str> {
     let playback = Playback::new(run.clone());
     let guarantees = playback.guarantee_statuses().iter().map(|promise| promise.guarantee);
     let always = run.lab().invariants().iter().filter(|invariant| invariant.mode == InvariantMode::Always);
@@ -373,13 +373,13 @@ pub(crate) fn checked_guarantee_ids(run: &Run) -> Vec<&'static str> {
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 
 /// Collects the names in two samples of `run`, one with chaos and one without. Rare names may be missing.
-pub fn collect_names_from_sample_runs(run: &Run) -> NamesSeenInSampleRuns {
-    let mut seen = NamesSeenInSampleRuns::default();
+pub fn collect_names_from_sample_runs(run: &Run) -> ObservedProtocolNames {
+    let mut seen = ObservedProtocolNames::default();
     for chaos in [ChaosLevel::None, ChaosLevel::High] {
         let mut sample = run.clone();
         (sample.chaos, sample.end) = (chaos, SAMPLE_RUN_DURATION);
         let mut execution = RunExecution::new(&sample);
-        while !execution.advance_and_check_ended(u64::MAX) {}
+        while !execution.poll_run_ended(u64::MAX) {}
         let trace = execution.trace();
         seen.facts.extend(trace.facts.iter().map(|fact| fact.name));
         seen.messages.extend(trace.story.kinds.iter().copied());

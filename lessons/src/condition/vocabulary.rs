@@ -12,53 +12,53 @@ use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 use sim::trace::Trace;
 
 /// How many sample runs are searched for a name before it is reported as unknown, not counting one extra run for each of the
 /// lab's potholes (planted bugs).
-const MAX_RUNS_SAMPLED_FOR_NAMES: u64 = 24;
+const MAX_NAME_DISCOVERY_RUNS: u64 = 24;
 /// The simulated length of each run that is played to discover which names a lab uses.
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 /// A sample run stops after this many events.
 const MAX_EVENTS_PER_SAMPLE_RUN: u64 = 10_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum VocabularyCategory {
+enum LabNameCategory {
     TraceFact,
     MessageType,
     ActorField,
     Role,
 }
 
-impl VocabularyCategory {
+impl LabNameCategory {
     fn to_name_kind(self) -> NameKind {
         match self {
-            VocabularyCategory::TraceFact => NameKind::Fact,
-            VocabularyCategory::MessageType => NameKind::Message,
-            VocabularyCategory::ActorField => NameKind::Field,
-            VocabularyCategory::Role => NameKind::Role,
+            LabNameCategory::TraceFact => NameKind::Fact,
+            LabNameCategory::MessageType => NameKind::Message,
+            LabNameCategory::ActorField => NameKind::Field,
+            LabNameCategory::Role => NameKind::Role,
         }
     }
 }
 
 /// The fact, message, field and role names seen so far in sample runs of one lab. Used to warn about a condition that mentions a
 /// name that the lab does not seem to have.
-pub(crate) struct LabVocabulary {
+pub(crate) struct KnownLabNames {
     run: Run,
-    known_names: SortedSet<(VocabularyCategory, &'static str)>,
+    known_names: SortedSet<(LabNameCategory, &'static str)>,
     /// The source code of the user programs that the nodes may run. A program defines its own message, field and role names, so
     /// any word in it counts as known for those.
     node_program_source_text: String,
     sample_run_count: u64,
 }
 
-impl LabVocabulary {
+impl KnownLabNames {
     /// An empty vocabulary for the lab and the settings of `run`.
-    pub(crate) fn new(run: &Run) -> LabVocabulary {
+    pub(crate) fn new(run: &Run) -> KnownLabNames {
         let own = run.parameters.code().map(|code| code.text()).or(run.lab().code(&run.parameters));
         let node_program_source_text = own.unwrap_or_default().to_owned();
-        LabVocabulary {
+        KnownLabNames {
             run: run.clone(),
             known_names: SortedSet::new(),
             node_program_source_text,
@@ -74,7 +74,7 @@ impl LabVocabulary {
     /// Simulates `run` for about [`MAX_EVENTS_PER_SAMPLE_RUN`] events and adds the fact, message and role names that occur.
     pub(crate) fn add_names_from_run(&mut self, run: &Run) {
         let mut execution = RunExecution::new(run);
-        execution.advance_and_check_ended(MAX_EVENTS_PER_SAMPLE_RUN);
+        execution.poll_run_ended(MAX_EVENTS_PER_SAMPLE_RUN);
         self.add_names_from_trace(execution.trace());
     }
 
@@ -83,19 +83,17 @@ impl LabVocabulary {
     pub(crate) fn add_names_from_playback(&mut self, playback: &Playback) {
         self.add_names_from_trace(playback.trace());
         for actor in &playback.view().actors {
-            self.known_names
-                .extend(actor.fields.iter().map(|field| (VocabularyCategory::ActorField, field.id)));
-            self.known_names.extend(actor.role.map(|role| (VocabularyCategory::Role, role.label)));
+            self.known_names.extend(actor.fields.iter().map(|field| (LabNameCategory::ActorField, field.id)));
+            self.known_names.extend(actor.role.map(|role| (LabNameCategory::Role, role.label)));
         }
     }
 
     fn add_names_from_trace(&mut self, trace: &Trace) {
-        self.known_names.extend(trace.facts.iter().map(|fact| (VocabularyCategory::TraceFact, fact.name)));
-        self.known_names
-            .extend(trace.story.kinds.iter().map(|kind| (VocabularyCategory::MessageType, *kind)));
+        self.known_names.extend(trace.facts.iter().map(|fact| (LabNameCategory::TraceFact, fact.name)));
+        self.known_names.extend(trace.story.kinds.iter().map(|kind| (LabNameCategory::MessageType, *kind)));
         for band in trace.story.lanes.iter().flat_map(|lane| &lane.bands) {
-            if let TimelineState::Role(role) = band.state {
-                self.known_names.insert((VocabularyCategory::Role, role.label));
+            if let TimelineActorState::Role(role) = band.state {
+                self.known_names.insert((LabNameCategory::Role, role.label));
             }
         }
     }
@@ -112,7 +110,7 @@ impl LabVocabulary {
         if self.sample_run_count > 1 {
             sample.commands.clear();
             sample.parameters = Run::new(sample.lab()).parameters;
-            match self.sample_run_count.checked_sub(MAX_RUNS_SAMPLED_FOR_NAMES) {
+            match self.sample_run_count.checked_sub(MAX_NAME_DISCOVERY_RUNS) {
                 None => sample = randomize::randomized_run(&sample, self.sample_run_count),
                 // The conformance tests check that every pothole's assignment is valid.
                 Some(index) => {
@@ -130,13 +128,13 @@ impl LabVocabulary {
         }
     }
 
-    fn is_known(&self, category: VocabularyCategory, name: &str) -> bool {
+    fn is_known(&self, category: LabNameCategory, name: &str) -> bool {
         let mut words = self.node_program_source_text.split(|c: char| !c.is_alphanumeric() && c != '_');
         let in_program =
             words.any(|word| word == name) || self.node_program_source_text.contains(&format!("\"{name}\""));
         let id = self.run.lab().names().id_for_alias(category.to_name_kind(), name);
         self.known_names.iter().any(|known| known.0 == category && known.1 == id)
-            || category != VocabularyCategory::TraceFact && in_program
+            || category != LabNameCategory::TraceFact && in_program
     }
 
     /// Returns a warning for each fact, message, field or role name in `condition` that the lab does not seem to have. Before it
@@ -145,7 +143,7 @@ impl LabVocabulary {
         let mut names = Vec::new();
         collect_referenced_names(&condition.root, &mut names);
         let mut warnings = Vec::new();
-        let max_samples = MAX_RUNS_SAMPLED_FOR_NAMES + self.run.lab().potholes().len() as u64;
+        let max_samples = MAX_NAME_DISCOVERY_RUNS + self.run.lab().potholes().len() as u64;
         for (category, name) in names {
             while !self.is_known(category, &name) && self.sample_run_count < max_samples {
                 self.add_names_from_sample_run();
@@ -159,12 +157,12 @@ impl LabVocabulary {
         warnings
     }
 
-    fn unknown_name_warning(&self, category: VocabularyCategory, name: &str) -> String {
+    fn unknown_name_warning(&self, category: LabNameCategory, name: &str) -> String {
         let noun = match category {
-            VocabularyCategory::TraceFact => "fact",
-            VocabularyCategory::MessageType => "message",
-            VocabularyCategory::ActorField => "field",
-            VocabularyCategory::Role => "role",
+            LabNameCategory::TraceFact => "fact",
+            LabNameCategory::MessageType => "message",
+            LabNameCategory::ActorField => "field",
+            LabNameCategory::Role => "role",
         };
         let ids = self.known_names.iter().filter(|known| known.0 == category).map(|known| known.1);
         let names = self.run.lab().names();
@@ -174,7 +172,7 @@ impl LabVocabulary {
             None => format!("The sample runs have these {noun}s: {}", known.join(", ")),
         };
         let lab = self.run.lab_id();
-        let invented = category != VocabularyCategory::TraceFact && !self.node_program_source_text.is_empty();
+        let invented = category != LabNameCategory::TraceFact && !self.node_program_source_text.is_empty();
         let exception = if invented {
             "a student's program defines this name"
         } else {
@@ -188,7 +186,7 @@ impl LabVocabulary {
 }
 
 /// Appends to `names` every fact, message, field and role name that the expression `node` mentions, with its category.
-fn collect_referenced_names(node: &Expression, names: &mut Vec<(VocabularyCategory, String)>) {
+fn collect_referenced_names(node: &Expression, names: &mut Vec<(LabNameCategory, String)>) {
     let literal = |node: Option<&Expression>| match node? {
         Expression::BareWords(words) => Some(words.join(" ")),
         Expression::Number(number) => Some(number.to_string()),
@@ -203,19 +201,19 @@ fn collect_referenced_names(node: &Expression, names: &mut Vec<(VocabularyCatego
             for (call, other) in [(a, b), (b, a)] {
                 collect_referenced_names(call, names);
                 if matches!(&**call, Expression::Call(function, _) if function == "role") {
-                    names.extend(literal(Some(other)).map(|role| (VocabularyCategory::Role, role)));
+                    names.extend(literal(Some(other)).map(|role| (LabNameCategory::Role, role)));
                 }
             }
         }
         Expression::Not(inner) => collect_referenced_names(inner, names),
         Expression::Call(function, arguments) => {
             let (category, name) = match function.as_str() {
-                "fact" | "count" => (VocabularyCategory::TraceFact, literal(arguments.first())),
-                "field" => (VocabularyCategory::ActorField, literal(arguments.get(1))),
-                "sent" | "received" | "lost" => (VocabularyCategory::MessageType, literal(arguments.get(2))),
-                _ => (VocabularyCategory::TraceFact, None),
+                "fact" | "count" => (LabNameCategory::TraceFact, literal(arguments.first())),
+                "field" => (LabNameCategory::ActorField, literal(arguments.get(1))),
+                "sent" | "received" | "lost" => (LabNameCategory::MessageType, literal(arguments.get(2))),
+                _ => (LabNameCategory::TraceFact, None),
             };
-            let is_any_message = |name: &String| category == VocabularyCategory::MessageType && name == "*";
+            let is_any_message = |name: &String| category == LabNameCategory::MessageType && name == "*";
             names.extend(name.filter(|name| !is_any_message(name)).map(|name| (category, name)));
             arguments.iter().for_each(|argument| collect_referenced_names(argument, names));
         }

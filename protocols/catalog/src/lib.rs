@@ -44,7 +44,7 @@ static BUILT_IN_LABS: [&dyn Lab; 26] = [
 ];
 
 /// The source files of the built-in labs, with one list for each protocol crate, such as `consensus`.
-static LAB_SOURCES_BY_FAMILY: [&&[LabSource]; 9] = [
+static LAB_SOURCE_FILES_BY_CRATE: [&&[LabSource]; 9] = [
     &clocks::SOURCES,
     &consensus::SOURCES,
     &membership::SOURCES,
@@ -79,7 +79,7 @@ pub fn lab(id: &str) -> Option<&'static dyn Lab> {
 pub fn source_files(id: &str) -> Option<&'static [SourceFile]> {
     LABS.iter().find(|lab| lab.about().id == id)?;
     let source =
-        LAB_SOURCES_BY_FAMILY.iter().flat_map(|family| family.iter()).find(|source| source.lab_id == id);
+        LAB_SOURCE_FILES_BY_CRATE.iter().flat_map(|family| family.iter()).find(|source| source.lab_id == id);
     Some(source.map_or(&[], |source| source.files))
 }
 
@@ -99,7 +99,7 @@ pub fn register_labs(extra: &LabList) -> Result<(), LabRegistrationError> {
         }
         all.push(*lab);
     }
-    ALL_LABS.set(all).map_err(|_| LabRegistrationError::AlreadyRegistered)
+    ALL_LABS.set(all).map_err(|_| LabRegistrationError::RegistrationAlreadyDone)
 }
 
 /// Whether an ID can be written unquoted in a run file, a link, a file name and a command line.
@@ -117,7 +117,7 @@ pub enum LabRegistrationError {
     /// A built-in lab, or an earlier lab in the list, has the same ID.
     DuplicateId(&'static str),
     /// [`register_labs`] has already succeeded in this process.
-    AlreadyRegistered,
+    RegistrationAlreadyDone,
 }
 
 impl fmt::Display for LabRegistrationError {
@@ -131,7 +131,7 @@ impl fmt::Display for LabRegistrationError {
             Self::DuplicateId(id) => {
                 write!(f, "there is already a lab with the ID “{id}”. Choose another ID")
             }
-            Self::AlreadyRegistered => {
+            Self::RegistrationAlreadyDone => {
                 write!(f, "labs can be registered only once. Pass them all in one list")
             }
         }

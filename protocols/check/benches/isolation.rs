@@ -16,9 +16,9 @@ use std::sync::Arc;
 
 use check::check::{HistoryCheck, HistoryCheckOptions};
 use check::isolation::{
-    EventPositionAndTimestamp, HistoryFormatAssumptions, IsolationCheck, IsolationReport, KeyDataType, Model,
-    ModelStatus, ModelsToDecide, TransactionDraft, TransactionHistory, TransactionHistoryBuilder,
-    TransactionStepInput,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, IsolationCheck, IsolationReport, KeyDataType,
+    MicroOpInput, Model, ModelStatus, RequestedModels, TransactionHistory, TransactionHistoryBuilder,
+    TransactionInput,
 };
 use check::read::{HistoryReadOptions, read_history_from_bytes};
 use check::{Outcome, Value};
@@ -52,7 +52,7 @@ impl Store {
         Self { random: Random(seed), lists, keys: (0..16).map(|key| (key, Vec::new())).collect(), value: 0 }
     }
 
-    fn step(&mut self) -> TransactionStepInput {
+    fn step(&mut self) -> MicroOpInput {
         let at = self.random.below(self.keys.len() as u64) as usize;
         let writes = self.random.percent(50);
         let newest = self.keys.iter().map(|(key, _)| *key).max().unwrap_or(0);
@@ -63,7 +63,7 @@ impl Store {
                 true => Value::from(held.clone()),
                 false => held.last().cloned().unwrap_or_default(),
             };
-            return TransactionStepInput::Read { key: name, seen: Some(seen) };
+            return MicroOpInput::Read { key: name, seen: Some(seen) };
         }
         self.value += 1;
         let value = Value::Int(self.value);
@@ -72,8 +72,8 @@ impl Store {
             (*key, *held) = (newest + 1, Vec::new());
         }
         match self.lists {
-            true => TransactionStepInput::Append { key: name, value },
-            false => TransactionStepInput::Write { key: name, value },
+            true => MicroOpInput::Append { key: name, value },
+            false => MicroOpInput::Write { key: name, value },
         }
     }
 }
@@ -98,7 +98,7 @@ fn history(
         };
         let steps = (0..1 + store.random.below(4)).map(|_| store.step()).collect();
         let moment = |at| timed.then(|| EventPositionAndTimestamp::at_position(at));
-        let draft = TransactionDraft {
+        let draft = TransactionInput {
             label: done,
             process,
             began: moment(began),
@@ -114,7 +114,7 @@ fn history(
     Arc::new(history)
 }
 
-fn judged(history: &Arc<TransactionHistory>, goal: ModelsToDecide) -> IsolationReport {
+fn judged(history: &Arc<TransactionHistory>, goal: RequestedModels) -> IsolationReport {
     IsolationCheck::run_to_completion(Arc::clone(history), goal, u64::MAX)
 }
 
@@ -122,7 +122,7 @@ fn judged(history: &Arc<TransactionHistory>, goal: ModelsToDecide) -> IsolationR
 fn list_append_all_levels(bencher: Bencher, count: u64) {
     let history = history(count, true, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
-        let report = judged(&history, ModelsToDecide::All);
+        let report = judged(&history, RequestedModels::All);
         assert_eq!(report.statuses.get(Model::StrictSerializable), ModelStatus::Holds);
     });
 }
@@ -131,7 +131,7 @@ fn list_append_all_levels(bencher: Bencher, count: u64) {
 fn list_append_serializable(bencher: Bencher, count: u64) {
     let history = history(count, true, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
-        let report = judged(&history, ModelsToDecide::One(Model::Serializable));
+        let report = judged(&history, RequestedModels::One(Model::Serializable));
         assert_eq!(report.statuses.get(Model::Serializable), ModelStatus::Holds);
     });
 }
@@ -140,7 +140,7 @@ fn list_append_serializable(bencher: Bencher, count: u64) {
 fn registers_all_levels(bencher: Bencher, count: u64) {
     let history = history(count, false, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
-        let report = judged(&history, ModelsToDecide::All);
+        let report = judged(&history, RequestedModels::All);
         assert_eq!(report.statuses.get(Model::StrictSerializable), ModelStatus::Holds);
     });
 }
@@ -151,7 +151,7 @@ fn registers_without_times_100_000(bencher: Bencher, level: &str) {
     let history = history(100_000, false, HistoryFormatAssumptions::dbcop(), false);
     let model = Model::from_guarantee_name(level, history.conventions()).unwrap();
     bencher.counter(ItemsCount::new(100_000_u64)).bench_local(|| {
-        assert_eq!(judged(&history, ModelsToDecide::One(model)).statuses.get(model), ModelStatus::Holds);
+        assert_eq!(judged(&history, RequestedModels::One(model)).statuses.get(model), ModelStatus::Holds);
     });
 }
 

@@ -29,10 +29,10 @@ use crate::linearizability_monitor::linearize_without_search;
 use crate::value::Value;
 
 /// The maximum number of ways to match one key's repeated appends to the values that were read. A key with more is not rewritten.
-const MAX_FRAGMENT_ASSIGNMENTS: usize = 256;
+const MAX_WRITE_READ_MATCHINGS: usize = 256;
 /// Limits the work of rewriting one key's appends. The key is not rewritten if the number of ways to match its appends to the
 /// values read, multiplied by its number of operations, exceeds this.
-const MAX_REWRITE_WORK: usize = 20_000_000;
+const MAX_OPERATION_REWRITES_PER_KEY: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
 #[derive(Clone, Debug)]
@@ -59,7 +59,8 @@ pub fn rewrite_appends_as_cas(history: &History) -> Result<Option<RewrittenAppen
         let operations: Vec<&Operation> =
             op_indexes.iter().map(|op_index| &history.operations()[*op_index as usize]).collect();
         let Some(unfolding) = PerKeyAppendRewriter::from_operations(&operations) else { continue };
-        let Some((rewritten, is_ambiguous)) = unfolding.rewrite_with_best_assignment(&operations) else {
+        let Some((rewritten, is_ambiguous)) = unfolding.rewrite_preferring_linearizable_matching(&operations)
+        else {
             continue;
         };
         if is_ambiguous {
@@ -92,7 +93,7 @@ struct AppendedFragment {
     writing_ops: Vec<u32>,
     is_full_overwrite: bool,
     /// The trie nodes that end in this fragment, in order of discovery.
-    trie_nodes_ending_here: Vec<u32>,
+    nodes_ending_with_fragment: Vec<u32>,
 }
 
 /// Rewrites one key's appends as compare-and-sets. It holds the fragments that were appended or written to the key, and a trie of
@@ -193,7 +194,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
                         None => fragments.push(AppendedFragment {
                             writing_ops: vec![number as u32],
                             is_full_overwrite,
-                            trie_nodes_ending_here: Vec::new(),
+                            nodes_ending_with_fragment: Vec::new(),
                         }),
                         Some(same) if !is_full_overwrite && !same.is_full_overwrite => {
                             same.writing_ops.push(number as u32)
@@ -214,7 +215,10 @@ impl<'a> PerKeyAppendRewriter<'a> {
     /// Rewrites one key's operations, trying each way of matching repeated appends to the values that were read until one is
     /// linearizable. The returned flag is true if there were several matchings and none was linearizable, in which case the first
     /// is used. Returns `None` if there are too many to try.
-    fn rewrite_with_best_assignment(mut self, operations: &[&Operation]) -> Option<(Vec<Operation>, bool)> {
+    fn rewrite_preferring_linearizable_matching(
+        mut self,
+        operations: &[&Operation],
+    ) -> Option<(Vec<Operation>, bool)> {
         let seen: Vec<Option<u32>> = operations
             .iter()
             .map(|operation| match operation.output.first() {
@@ -222,14 +226,14 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 _ => None,
             })
             .collect();
-        let assignments = self.candidate_trie_node_assignments(operations)?;
-        if assignments.len() * operations.len() > MAX_REWRITE_WORK {
+        let assignments = self.candidate_write_read_matchings(operations)?;
+        if assignments.len() * operations.len() > MAX_OPERATION_REWRITES_PER_KEY {
             return None;
         }
         let only = assignments.len() == 1;
         let mut first = None;
         for targets in assignments {
-            let rewritten = self.rewrite_with_assignment(operations, &seen, &targets);
+            let rewritten = self.rewrite_with_matching(operations, &seen, &targets);
             let is_orderable = |operations| {
                 History::from_operations(operations).is_ok_and(|one| linearize_without_search(&one).is_some())
             };
@@ -258,7 +262,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 None => {
                     let next = self.add_trie_node(at);
                     self.trie_nodes[at as usize].children.insert(piece, next);
-                    self.fragments[piece as usize].trie_nodes_ending_here.push(next);
+                    self.fragments[piece as usize].nodes_ending_with_fragment.push(next);
                     next
                 }
             };
@@ -273,17 +277,17 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 
     /// Lists the ways of matching the writes and appends to the values that were read. Each matching has one entry per operation:
-    /// the trie node of the value that it produced, if any. Returns `None` if there are more than [`MAX_FRAGMENT_ASSIGNMENTS`].
-    fn candidate_trie_node_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
+    /// the trie node of the value that it produced, if any. Returns `None` if there are more than [`MAX_WRITE_READ_MATCHINGS`].
+    fn candidate_write_read_matchings(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
         let mut assignments = vec![vec![None; operations.len()]];
-        for AppendedFragment { writing_ops, trie_nodes_ending_here, .. } in &self.fragments {
+        for AppendedFragment { writing_ops, nodes_ending_with_fragment, .. } in &self.fragments {
             if let [only] = writing_ops.as_slice() {
                 assignments.iter_mut().for_each(|assignment| {
-                    assignment[*only as usize] = trie_nodes_ending_here.first().copied()
+                    assignment[*only as usize] = nodes_ending_with_fragment.first().copied()
                 });
                 continue;
             }
-            for end in trie_nodes_ending_here.iter().take(writing_ops.len()) {
+            for end in nodes_ending_with_fragment.iter().take(writing_ops.len()) {
                 let mut more = Vec::new();
                 for assignment in &assignments {
                     for one in writing_ops.iter().filter(|one| assignment[**one as usize].is_none()) {
@@ -308,7 +312,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
                     // No append can have produced it, so it remains a value that was never written.
                     break;
                 }
-                if more.len() > MAX_FRAGMENT_ASSIGNMENTS {
+                if more.len() > MAX_WRITE_READ_MATCHINGS {
                     return None;
                 }
                 assignments = more;
@@ -328,13 +332,13 @@ impl<'a> PerKeyAppendRewriter<'a> {
     ) -> bool {
         let contradicts = |(early, deep): (u32, u32), (late, shallow): (u32, u32)| {
             operations[early as usize].precedes_in_real_time(operations[late as usize])
-                && self.is_prefix(shallow, deep)
+                && self.is_trie_ancestor_or_self(shallow, deep)
         };
         contradicts(one, other) || contradicts(other, one)
     }
 
     /// Whether the value of `ancestor` is a prefix of the value of `node`.
-    fn is_prefix(&self, ancestor: u32, mut node: u32) -> bool {
+    fn is_trie_ancestor_or_self(&self, ancestor: u32, mut node: u32) -> bool {
         while self.trie_nodes[node as usize].depth > self.trie_nodes[ancestor as usize].depth {
             node = self.trie_nodes[node as usize].parent;
         }
@@ -343,7 +347,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
 
     /// Rewrites one key's operations as reads, writes and compare-and-sets of trie nodes. For each operation, `observed_nodes`
     /// gives the node of the value that it read, and `produced_nodes` that of the value that it produced.
-    fn rewrite_with_assignment(
+    fn rewrite_with_matching(
         &self,
         operations: &[&Operation],
         observed_nodes: &[Option<u32>],

@@ -59,12 +59,12 @@ use crate::consistency::StalenessBound;
 use crate::explanation::{ProofOperation, ViolationExplanation, operation_label};
 use crate::history::{History, Outcome};
 use crate::isolation::HistoryFormatAssumptions;
-use crate::isolation::lattice::{Model, ModelHistoryKind, guarantee_name_in_prose};
+use crate::isolation::lattice::{Model, OperationGranularity, guarantee_name_in_prose};
 use crate::models::ModelError;
 use crate::names::{DataModelName, Guarantee};
-use crate::read::{HistoryContents, ImportedHistory, OperationSourceInfo};
+use crate::read::{HistoryContents, ImportedHistory, OperationFileMetadata};
 
-use model_map::{DirectModelResult, ModelStatus, ModelStatusMap};
+use model_map::{CheckedModelResult, ModelStatus, ModelStatusMap};
 
 /// What to check, and with which limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -87,7 +87,7 @@ pub struct HistoryCheckOptions {
 pub const DEFAULT_MEMORY_LIMIT_BYTES: u64 = 2_000_000_000;
 
 /// How many steps each job may run in its first turn. Jobs take turns, and the turns double in length each round.
-const FIRST_ROUND_STEPS_PER_JOB: u64 = 250_000;
+const INITIAL_STEPS_PER_TIME_SLICE: u64 = 250_000;
 
 /// The default step budget, which amounts to minutes of work.
 pub const DEFAULT_STEP_BUDGET: u64 = 2_000_000_000;
@@ -151,7 +151,7 @@ impl GuaranteeResult {
 
     /// Renumbers the operations to match the file, by dropping the first `synthetic_count` synthetic ones that set initial
     /// values: see [`ImportedHistory::made_up`].
-    pub fn renumbered_without_synthetic_operations(mut self, synthetic_count: u32) -> Self {
+    pub fn renumbered_to_match_file(mut self, synthetic_count: u32) -> Self {
         let synthetic_count = u64::from(synthetic_count);
         if synthetic_count == 0 {
             return self;
@@ -255,11 +255,11 @@ impl CounterexampleOperation {
             operation: u64::from(op_index),
             client: client_name(imported, of),
             label,
-            line: origin.map(OperationSourceInfo::invocation_line).filter(|line| *line > 0),
-            completed_line: answer.and_then(OperationSourceInfo::completion_line),
-            index: origin.and_then(OperationSourceInfo::index_in_file),
-            invoked: origin.and_then(OperationSourceInfo::invoked_nanos),
-            answered: answer.and_then(OperationSourceInfo::completed_nanos),
+            line: origin.map(OperationFileMetadata::invocation_line).filter(|line| *line > 0),
+            completed_line: answer.and_then(OperationFileMetadata::completion_line),
+            index: origin.and_then(OperationFileMetadata::index_in_file),
+            invoked: origin.and_then(OperationFileMetadata::invoked_nanos),
+            answered: answer.and_then(OperationFileMetadata::completed_nanos),
             source: false,
         }
     }
@@ -313,7 +313,11 @@ fn counterexample_from_explanation(
 /// One resumable analysis, which may decide several guarantees.
 trait CheckJob {
     /// Drops the work that the results of the finished jobs have made unnecessary. Returns true if this job still has work to do.
-    fn drop_decided_work(&mut self, _imported: &ImportedHistory, _finished: &[GuaranteeResult]) -> bool {
+    fn skip_already_decided_checks(
+        &mut self,
+        _imported: &ImportedHistory,
+        _finished: &[GuaranteeResult],
+    ) -> bool {
         true
     }
 
@@ -324,7 +328,7 @@ trait CheckJob {
     fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
     /// Returns the job's results for individual consistency models, including models that were not requested.
-    fn model_results(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn model_results(&self, _imported: &ImportedHistory) -> Vec<CheckedModelResult> {
         Vec::new()
     }
 }
@@ -338,19 +342,19 @@ pub struct HistoryCheck {
     /// How many jobs there were at the start.
     initial_job_count: usize,
     /// The steps that the running job has used in its current turn.
-    job_steps_this_turn: u64,
+    steps_used_in_time_slice: u64,
     /// How many steps a job may use before the next job gets a turn.
-    steps_per_job_turn: u64,
+    steps_per_time_slice: u64,
     /// How many turns have ended so far.
-    job_turns_taken: usize,
+    elapsed_time_slice_count: usize,
     /// Whether jobs take turns. Transaction jobs do not, because each builds on the previous one.
     runs_jobs_round_robin: bool,
     /// The finished jobs' results for the requested guarantees.
     finished_results: Vec<GuaranteeResult>,
     /// The results that the finished jobs reported for consistency models, including models that were not requested.
-    finished_model_results: Vec<DirectModelResult>,
+    model_results_of_finished_jobs: Vec<CheckedModelResult>,
     /// Whether the history has no response that could have revealed a violation.
-    responses_cannot_reveal_violation: bool,
+    is_history_vacuous: bool,
     /// Whether no read could have revealed a lost write.
     reads_cannot_reveal_lost_write: bool,
 }
@@ -383,7 +387,7 @@ impl HistoryCheck {
             }
         };
         let runs_jobs_round_robin = matches!(imported_history.subject, HistoryContents::Objects(_));
-        let responses_cannot_reveal_violation = imported_history.model != DataModelName::Kafka
+        let is_history_vacuous = imported_history.model != DataModelName::Kafka
             && !vacuity::responses_could_reveal_violation(&imported_history);
         Ok(Self {
             reads_cannot_reveal_lost_write: vacuity::reads_cannot_reveal_lost_write(&imported_history),
@@ -391,13 +395,13 @@ impl HistoryCheck {
             requested_guarantees,
             initial_job_count: unfinished_jobs.len(),
             unfinished_jobs,
-            job_steps_this_turn: 0,
-            steps_per_job_turn: FIRST_ROUND_STEPS_PER_JOB,
-            job_turns_taken: 0,
+            steps_used_in_time_slice: 0,
+            steps_per_time_slice: INITIAL_STEPS_PER_TIME_SLICE,
+            elapsed_time_slice_count: 0,
             runs_jobs_round_robin,
             finished_results: Vec::new(),
-            finished_model_results: Vec::new(),
-            responses_cannot_reveal_violation,
+            model_results_of_finished_jobs: Vec::new(),
+            is_history_vacuous,
         })
     }
 
@@ -411,14 +415,15 @@ impl HistoryCheck {
         let Some(job) = self.unfinished_jobs.first_mut() else { return true };
         if job.advance(&self.imported_history, steps) {
             self.finished_results.extend(job.guarantee_results(&self.imported_history));
-            self.finished_model_results.extend(job.model_results(&self.imported_history));
+            self.model_results_of_finished_jobs.extend(job.model_results(&self.imported_history));
             self.unfinished_jobs.remove(0);
-            self.unfinished_jobs
-                .retain_mut(|job| job.drop_decided_work(&self.imported_history, &self.finished_results));
-            self.job_steps_this_turn = 0;
+            self.unfinished_jobs.retain_mut(|job| {
+                job.skip_already_decided_checks(&self.imported_history, &self.finished_results)
+            });
+            self.steps_used_in_time_slice = 0;
         } else if self.runs_jobs_round_robin {
-            self.job_steps_this_turn = self.job_steps_this_turn.saturating_add(steps);
-            if self.job_steps_this_turn >= self.steps_per_job_turn {
+            self.steps_used_in_time_slice = self.steps_used_in_time_slice.saturating_add(steps);
+            if self.steps_used_in_time_slice >= self.steps_per_time_slice {
                 self.rotate_to_next_job();
             }
         }
@@ -428,10 +433,10 @@ impl HistoryCheck {
     /// Moves on to the next job, so that a slow job does not starve the fast ones. Turns double in length each round.
     fn rotate_to_next_job(&mut self) {
         self.unfinished_jobs.rotate_left(1);
-        self.job_steps_this_turn = 0;
-        self.job_turns_taken += 1;
-        if self.job_turns_taken.is_multiple_of(self.unfinished_jobs.len()) {
-            self.steps_per_job_turn = self.steps_per_job_turn.saturating_mul(2);
+        self.steps_used_in_time_slice = 0;
+        self.elapsed_time_slice_count += 1;
+        if self.elapsed_time_slice_count.is_multiple_of(self.unfinished_jobs.len()) {
+            self.steps_per_time_slice = self.steps_per_time_slice.saturating_mul(2);
         }
     }
 
@@ -445,19 +450,22 @@ impl HistoryCheck {
         let found = self.job_results_so_far();
         self.requested_guarantees
             .iter()
-            .map(|guarantee| self.downgrade_if_vacuous(infer_guarantee_result(*guarantee, &found), &found))
+            .map(|guarantee| {
+                self.mark_undecided_if_vacuous(infer_guarantee_result(*guarantee, &found), &found)
+            })
             .collect()
     }
 
     /// The results so far of all jobs, finished or not.
     fn job_results_so_far(&self) -> Vec<GuaranteeResult> {
-        let unfinished = self.unfinished_jobs.iter().flat_map(|job| job.guarantee_results(&self.imported_history));
+        let unfinished =
+            self.unfinished_jobs.iter().flat_map(|job| job.guarantee_results(&self.imported_history));
         self.finished_results.iter().cloned().chain(unfinished).collect()
     }
 
     /// Returns `result` unchanged, unless it says that a guarantee holds although the history could not have revealed a violation,
     /// for example because nothing was read. Such a result is changed to undecided.
-    fn downgrade_if_vacuous(
+    fn mark_undecided_if_vacuous(
         &self,
         result: GuaranteeResult,
         known_results: &[GuaranteeResult],
@@ -468,9 +476,9 @@ impl HistoryCheck {
         };
         let why = if result.holds != Some(true) {
             None
-        } else if self.responses_cannot_reveal_violation
+        } else if self.is_history_vacuous
             && !(result.guarantee == Guarantee::CounterWithinBounds
-                && vacuity::has_additions_but_no_reads(&self.imported_history))
+                && vacuity::has_counter_updates_without_reads(&self.imported_history))
         {
             Some(
                 "no response could have revealed a violation, because the history has no reads or no completed \
@@ -516,7 +524,7 @@ impl HistoryCheck {
             let reason = reason.unwrap_or_else(|| {
                 "This model was checked directly, not inferred from another model.".to_owned()
             });
-            Some(DirectModelResult { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
+            Some(CheckedModelResult { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
         };
         let found = self.job_results_so_far();
         let judged = found.iter().map(|claim| claim.guarantee);
@@ -528,10 +536,8 @@ impl HistoryCheck {
         let ruled_out = found.iter().filter(off_map).flat_map(|broken| {
             Guarantee::ALL.iter().copied().filter(|stronger| guarantee_implies(*stronger, broken.guarantee))
         });
-        let mut known = self.finished_model_results.clone();
-        known.retain(|known| {
-            !(self.responses_cannot_reveal_violation && known.standing == ModelStatus::Holds)
-        });
+        let mut known = self.model_results_of_finished_jobs.clone();
+        known.retain(|known| !(self.is_history_vacuous && known.standing == ModelStatus::Holds));
         let is_decided = |guarantee: &Guarantee| {
             found.iter().any(|claim| claim.guarantee == *guarantee && claim.holds.is_some())
         };
@@ -541,11 +547,12 @@ impl HistoryCheck {
             .map(|guarantee| infer_guarantee_result(guarantee, &found));
         let open = found.iter().filter(|claim| claim.holds.is_none()).cloned();
         known.extend(
-            settled.chain(open).map(|claim| self.downgrade_if_vacuous(claim, &found)).filter_map(own),
+            settled.chain(open).map(|claim| self.mark_undecided_if_vacuous(claim, &found)).filter_map(own),
         );
         let mut map = ModelStatusMap::new(known, scope);
         // The map infers it from linearizability, but the history gives no evidence for it.
-        let no_loss = self.downgrade_if_vacuous(GuaranteeResult::satisfied(Guarantee::NoLostWrite), &found);
+        let no_loss =
+            self.mark_undecided_if_vacuous(GuaranteeResult::satisfied(Guarantee::NoLostWrite), &found);
         let node = map.nodes.iter_mut().find(|node| node.model == Model::NoLostWrite);
         if let Some((node, why)) =
             node.filter(|node| node.standing == ModelStatus::Holds).zip(no_loss.undecided)
@@ -560,13 +567,13 @@ impl HistoryCheck {
 /// initial values and session order.
 fn history_kind_and_format_assumptions(
     imported: &ImportedHistory,
-) -> (ModelHistoryKind, HistoryFormatAssumptions) {
+) -> (OperationGranularity, HistoryFormatAssumptions) {
     match &imported.subject {
         HistoryContents::Objects(_) => {
-            (ModelHistoryKind::SingleObjectOperations, HistoryFormatAssumptions::jepsen())
+            (OperationGranularity::SingleObjectOperations, HistoryFormatAssumptions::jepsen())
         }
         HistoryContents::Transactions(history) => {
-            (ModelHistoryKind::Transactions, history.conventions().clone())
+            (OperationGranularity::Transactions, history.conventions().clone())
         }
     }
 }
@@ -575,12 +582,12 @@ fn history_kind_and_format_assumptions(
 /// the whole database, so linearizability maps to strict serializability.
 fn consistency_model_for_guarantee(
     guarantee: Guarantee,
-    scope: ModelHistoryKind,
+    scope: OperationGranularity,
     conventions: &HistoryFormatAssumptions,
 ) -> Option<Model> {
     match (scope, guarantee) {
-        (ModelHistoryKind::Transactions, Guarantee::Linearizable) => Some(Model::StrictSerializable),
-        (ModelHistoryKind::Transactions, Guarantee::Sequential) => Some(Model::StrongSessionSerializable),
+        (OperationGranularity::Transactions, Guarantee::Linearizable) => Some(Model::StrictSerializable),
+        (OperationGranularity::Transactions, Guarantee::Sequential) => Some(Model::StrongSessionSerializable),
         _ => model_map::model_for_guarantee_name(guarantee.name(), scope, conventions),
     }
 }
@@ -720,7 +727,7 @@ fn validate_guarantee_applies(
 /// overdrafts can be linearizable, so nothing implies `no-negative-balance`.
 fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
     use Guarantee as G;
-    let is_above = |scope: ModelHistoryKind| {
+    let is_above = |scope: OperationGranularity| {
         let model = |guarantee: G| {
             model_map::model_for_guarantee_name(guarantee.name(), scope, &HistoryFormatAssumptions::jepsen())
         };
@@ -732,7 +739,10 @@ fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
         (G::Linearizable, G::NoLostOrStaleElement | G::CounterWithinBounds)
         | (G::Linearizable | G::Sequential, G::BalanceConservation)
         | (G::NoLostOrStaleElement, G::NoLostWrite) => true,
-        _ => is_above(ModelHistoryKind::SingleObjectOperations) || is_above(ModelHistoryKind::Transactions),
+        _ => {
+            is_above(OperationGranularity::SingleObjectOperations)
+                || is_above(OperationGranularity::Transactions)
+        }
     }
 }
 

@@ -20,7 +20,7 @@ macro_rules! aliases {
         const OF_TRANSACTIONS: [Guarantee; 10] => TRANSACTION_GUARANTEES;
         use map => model_map;
         impl GuaranteeResult {
-            fn numbered_as_in_file(self, synthetic_count: u32) -> Self => renumbered_without_synthetic_operations;
+            fn numbered_as_in_file(self, synthetic_count: u32) -> Self => renumbered_to_match_file;
         }
         impl HistoryCheck {
             fn imported(&self) -> &ImportedHistory => imported_history;
@@ -30,12 +30,12 @@ macro_rules! aliases {
         }
     } };
     (check::model_map) => { derive::renamed! {
-        struct Known => DirectModelResult;
+        struct Known => CheckedModelResult;
         struct Node => ConsistencyModelWithStatus;
         struct ModelMap => ModelStatusMap;
         use Standing => ModelStatus;
         impl ModelStatusMap {
-            fn of_promises<'a>(guarantees: impl IntoIterator<Item = (&'a str, Option<bool>)>, scope: ModelHistoryKind) -> Self => from_guarantees;
+            fn of_promises<'a>(guarantees: impl IntoIterator<Item = (&'a str, Option<bool>)>, scope: OperationGranularity) -> Self => from_guarantees;
             fn node(&self, model: Model) -> &ConsistencyModelWithStatus => entry;
             fn strongest_held(&self) -> Vec<Model> => strongest_satisfied;
             fn weakest_broken(&self) -> Vec<Model> => weakest_violated;
@@ -70,7 +70,7 @@ macro_rules! aliases {
             fn complete(&mut self, history: &History, op_index: u32) => on_complete;
             fn standing_at(&self, guarantee: Guarantee, position: u64) -> GuaranteeStatus => status_at;
             fn explain(&self, history: &History, guarantee: Guarantee, position: u64) -> Option<CounterexampleSearch> => start_counterexample_search;
-            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_reads;
+            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_read_per_metric;
         }
     } };
     (crate) => { derive::renamed! {
@@ -115,19 +115,19 @@ macro_rules! aliases {
         use Shape => CycleShape;
         use Because => DependencyReason;
         use Cases => VersionOrderCaseAnalysis;
-        use Expected => ReadExpectedWithinTransaction;
+        use Expected => ExpectedInternalRead;
         use Finding => AnomalyFinding;
         use Link => Dependency;
         use Proof => AnomalyProof;
         use Answer => ModelVerdict;
         use Examination => IsolationCheck;
-        use Goal => ModelsToDecide;
+        use Goal => RequestedModels;
         use Reason => UndecidedReason;
         use Report => IsolationReport;
         use Witness => WitnessOrder;
         use Builder => TransactionHistoryBuilder;
         use Conventions => HistoryFormatAssumptions;
-        use Draft => TransactionDraft;
+        use Draft => TransactionInput;
         use Initial => InitialValue;
         use List => ObservedListHandle;
         use Moment => EventPositionAndTimestamp;
@@ -135,7 +135,7 @@ macro_rules! aliases {
         use Objects => KeyDataType;
         use Seen => ReadResult;
         use Sessions => LevelsRequiringSessionOrder;
-        use Step => TransactionStepInput;
+        use Step => MicroOpInput;
         use Transactions => TransactionHistory;
         use TransactionsError => TransactionHistoryError;
         use Models => ModelSet;
@@ -147,7 +147,7 @@ macro_rules! aliases {
     (isolation::evidence) => { derive::renamed! {
         use Because => DependencyReason;
         struct Link => Dependency;
-        use Expected => ReadExpectedWithinTransaction;
+        use Expected => ExpectedInternalRead;
         use Cases => VersionOrderCaseAnalysis;
         use Proof => AnomalyProof;
         struct Finding => AnomalyFinding;
@@ -170,7 +170,7 @@ macro_rules! aliases {
         }
         impl IsolationCheck {
             fn within(self, bytes: u64) -> Self => with_memory_limit;
-            fn run(history: Arc<TransactionHistory>, goal: ModelsToDecide, step_budget: u64) -> IsolationReport => run_to_completion;
+            fn run(history: Arc<TransactionHistory>, goal: RequestedModels, step_budget: u64) -> IsolationReport => run_to_completion;
         }
     } };
     (isolation::history) => { derive::renamed! {
@@ -180,12 +180,12 @@ macro_rules! aliases {
         struct Transactions => TransactionHistory;
         use Builder => TransactionHistoryBuilder;
         use Conventions => HistoryFormatAssumptions;
-        use Draft => TransactionDraft;
+        use Draft => TransactionInput;
         use Initial => InitialValue;
         use Moment => EventPositionAndTimestamp;
         use Objects => KeyDataType;
         use Sessions => LevelsRequiringSessionOrder;
-        use Step => TransactionStepInput;
+        use Step => MicroOpInput;
         use TransactionsError => TransactionHistoryError;
         impl ObservedListHandle { fn spine_length(self) -> Option<u32> => len_if_prefix_of_longest; }
         impl MicroOp { fn writes(self) -> Option<u32> => written_version; }
@@ -233,7 +233,7 @@ macro_rules! aliases {
         use Map => ModelHierarchyDiagram;
         use Placed => PositionedModel;
         use Availability => PartitionAvailability;
-        use Scope => ModelHistoryKind;
+        use Scope => OperationGranularity;
         impl Anomaly {
             fn implies(self) -> Vec<Anomaly> => directly_implied_anomalies;
             fn named(name: &str) -> Option<Anomaly> => from_name;
@@ -276,7 +276,7 @@ macro_rules! aliases {
     } };
     (isolation::lattice::models) => { derive::renamed! {
         use Availability => PartitionAvailability;
-        use Scope => ModelHistoryKind;
+        use Scope => OperationGranularity;
         impl PartitionAvailability {
             Total => TotallyAvailable;
             Sticky => StickyAvailable;
@@ -284,15 +284,15 @@ macro_rules! aliases {
         }
         impl Model {
             fn number(self) -> u32 => index;
-            fn is_of_elle(self) -> bool => is_elle_model;
+            fn is_of_elle(self) -> bool => is_defined_by_elle;
             fn named(name: &str) -> Option<Model> => from_name;
-            fn scope(self) -> ModelHistoryKind => history_kind;
+            fn scope(self) -> OperationGranularity => history_kind;
             fn implies(self) -> &'static [Model] => directly_implied_models;
             fn forbids(self) -> Vec<Anomaly> => anomalies_forbidden_by_elle;
             fn forbids_also(self) -> Vec<Anomaly> => forbidden_anomalies_elle_omits;
             fn availability(self) -> PartitionAvailability => availability_under_partition;
         }
-        impl ModelHistoryKind { Operations => SingleObjectOperations; }
+        impl OperationGranularity { Operations => SingleObjectOperations; }
     } };
     (linearizability_monitor) => { derive::renamed! {
         use Verdict => LinearizabilityVerdict;
@@ -322,7 +322,7 @@ macro_rules! aliases {
             fn invoke(&mut self, call: Option<M::Call>) -> u32 => record_invocation;
             fn complete(&mut self, op_number: u32, position: u64, outcome: Outcome, call: Option<M::Call>) => record_completion;
             fn progress(&self) -> LinearizabilitySearchStatus => status;
-            fn decided_before(&self) -> u64 => linearizable_until_position;
+            fn decided_before(&self) -> u64 => end_of_known_linearizable_prefix;
             fn kept(&self) -> u64 => used_bytes;
             fn work(&mut self, budget: &mut u64) => advance_with_budget;
             fn order(&self) -> Vec<u32> => last_found_linearization;
@@ -356,7 +356,7 @@ macro_rules! aliases {
         }
     } };
     (models) => { derive::renamed! {
-        use Offer => WhatCallEnables;
+        use Offer => CallsMadeLegal;
         use Cell => SingleValueModel;
         use CellCall => RegisterCall;
         use IdCall => GenerateIdCall;
@@ -376,14 +376,14 @@ macro_rules! aliases {
         use Queue => QueueModel;
         use Set => SetModel;
         impl ModelError { fn kind(operation: &Operation, value: &Value, expected: &'static str) -> Self => wrong_type; }
-        impl WhatCallEnables { Nothing => EnablesNoCall; Anything => MayEnableAnyCall; }
+        impl CallsMadeLegal { Nothing => MakesNoCallLegal; Anything => MayMakeAnyCallLegal; }
     } };
     (models::any) => { derive::renamed! {
         impl Any { fn of(name: DataModelName, initial_balances: Option<Value>) -> Option<Self> => from_name; }
     } };
     (models::persistent_seq) => { derive::renamed! {
         impl<T: Clone + Ord + Hash> PersistentSeq<T> {
-            fn size(&self) -> u64 => bytes_per_additional_version;
+            fn size(&self) -> u64 => bytes_per_modified_copy;
             fn with(&self, index: usize, value: T) -> Self => with_inserted;
             fn without(&self, index: usize) -> Self => with_removed;
             fn find(&self, value: &T) -> Result<usize, usize> => binary_search;
@@ -444,7 +444,7 @@ macro_rules! aliases {
         use Mark => NemesisEvent;
         use Message => NetworkMessage;
         use Subject => HistoryContents;
-        use Origin => OperationSourceInfo;
+        use Origin => OperationFileMetadata;
         impl Format {
             Lines => JsonLines;
             Etcd => JepsenTextLog;
@@ -473,7 +473,7 @@ macro_rules! aliases {
         }
     } };
     (read::origin) => { derive::renamed! {
-        impl OperationSourceInfo {
+        impl OperationFileMetadata {
             fn line(&self) -> u64 => invocation_line;
             fn completed_line(&self) -> Option<u64> => completion_line;
             fn index(&self) -> Option<i64> => index_in_file;

@@ -367,7 +367,7 @@ impl History {
 }
 
 /// Returns the events of `operations` in order, each as (position, operation number, whether it is a completion).
-pub(crate) fn ordered_invocations_and_completions<'o>(
+pub(crate) fn events_sorted_by_position<'o>(
     operations: impl IntoIterator<Item = &'o Operation>,
 ) -> Vec<(u64, u32, bool)> {
     let mut events = Vec::new();

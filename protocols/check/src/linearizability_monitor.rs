@@ -14,14 +14,12 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::history::{
-    History, HistoryError, Invocation, Operation, Outcome, ordered_invocations_and_completions,
-};
+use crate::history::{History, HistoryError, Invocation, Operation, Outcome, events_sorted_by_position};
 use crate::intern::InternMap;
 use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
 use crate::linearizable::zones::RegisterZoneChecker;
 use crate::models::{
-    Any, Model, ModelError, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
+    Any, Model, ModelError, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::proof::{Explains, LinearizabilityProofSearch};
@@ -196,7 +194,7 @@ pub(crate) fn new_linearizability_checker<M: Model>(
         partition_and_local_index_by_op,
         unfinished_partitions,
         next_partition_to_advance: 0,
-        earliest_violation: None,
+        earliest_violation_location: None,
         offline_options: offline,
         used_bytes: 0,
     })
@@ -237,7 +235,7 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     unfinished_partitions: BTreeSet<u32>,
     /// The next partition to work on, in round-robin order.
     next_partition_to_advance: u32,
-    earliest_violation: Option<(u64, u32)>,
+    earliest_violation_location: Option<(u64, u32)>,
     /// The options for checking a complete history, or `None` when checking events as they happen. An offline check locates a
     /// violation using every operation's final outcome, which is faster than finding the exact event.
     offline_options: Option<OfflineCheckOptions>,
@@ -252,9 +250,9 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
 
     fn invoke(&mut self, history: &History, index: u32) {
         let operation = &history.operations()[index as usize];
-        let call = model_call_ignoring_outcome(&self.model, operation);
+        let call = to_call_ignoring_outcome(&self.model, operation);
         let cell = call.as_ref().and_then(|call| self.model.as_cell(call));
-        let part = self.get_or_create_key_partition(operation, cell.is_some());
+        let part = self.intern_key_partition(operation, cell.is_some());
         let partition = &mut self.partitions_by_key[part as usize];
         self.partition_and_local_index_by_op.push((part, partition.op_indexes.len() as u32));
         partition.op_indexes.push(index);
@@ -277,7 +275,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     fn complete(&mut self, history: &History, index: u32) {
         let operation = &history.operations()[index as usize];
         let Some(position) = operation.completed else { return };
-        let call = model_call_unless_failed(&self.model, operation);
+        let call = to_call_unless_failed(&self.model, operation);
         let (part, number) = self.partition_and_local_index_by_op[index as usize];
         match &mut self.partitions_by_key[part as usize].algorithm {
             KeyCheckAlgorithm::RegisterZones(zones) => {
@@ -341,14 +339,14 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn verdict_at(&self, position: u64) -> LinearizabilityVerdict {
-        if let Some((at, part)) = self.earliest_violation
+        if let Some((at, part)) = self.earliest_violation_location
             && at <= position
         {
             return LinearizabilityVerdict::Broken { at, key: self.partition_key(part) };
         }
         let is_behind = |part: &u32| match &self.partitions_by_key[*part as usize].algorithm {
             KeyCheckAlgorithm::RegisterZones(_) => false,
-            KeyCheckAlgorithm::GeneralSearch(search) => search.linearizable_until_position() <= position,
+            KeyCheckAlgorithm::GeneralSearch(search) => search.end_of_known_linearizable_prefix() <= position,
         };
         if self.unfinished_partitions.iter().any(is_behind) {
             LinearizabilityVerdict::NotDecided
@@ -382,7 +380,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn explain(&self, history: &History) -> Option<Box<dyn Explains>> {
-        let (position, part) = self.earliest_violation?;
+        let (position, part) = self.earliest_violation_location?;
         // Offline, use the final outcomes: an operation that was pending at the violation and later failed needs no
         // explanation.
         let known = if self.offline_options.is_some() { history.last_event_position()? } else { position };
@@ -415,8 +413,8 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
 
 impl<M: Model> PerKeyLinearizabilityChecker<M> {
     fn record_violation(&mut self, position: u64, partition_index: u32) {
-        if self.earliest_violation.is_none_or(|(earlier, _)| position < earlier) {
-            self.earliest_violation = Some((position, partition_index));
+        if self.earliest_violation_location.is_none_or(|(earlier, _)| position < earlier) {
+            self.earliest_violation_location = Some((position, partition_index));
         }
     }
 
@@ -424,7 +422,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
         self.partitions_by_key.get_index(partition_index as usize)?.0.clone()
     }
 
-    fn get_or_create_key_partition(&mut self, operation: &Operation, is_register: bool) -> u32 {
+    fn intern_key_partition(&mut self, operation: &Operation, is_register: bool) -> u32 {
         let entry = self.partitions_by_key.entry(self.model.part(operation).cloned());
         let number = entry.index() as u32;
         entry.or_insert_with(|| {
@@ -472,7 +470,7 @@ fn replay_into_search<M: Model>(
     } else {
         LinearizabilitySearch::new(model_of)
     };
-    let events = ordered_invocations_and_completions(operations.iter().copied());
+    let events = events_sorted_by_position(operations.iter().copied());
     for (position, number, completes) in
         events.into_iter().take_while(|(position, ..)| *position <= until_position)
     {
@@ -482,10 +480,10 @@ fn replay_into_search<M: Model>(
                 number,
                 position,
                 operation.outcome,
-                model_call_unless_failed(model, operation),
+                to_call_unless_failed(model, operation),
             );
         } else {
-            search.record_invocation(model_call_ignoring_outcome(model, operation));
+            search.record_invocation(to_call_ignoring_outcome(model, operation));
         }
     }
     search
@@ -494,7 +492,7 @@ fn replay_into_search<M: Model>(
 /// Returns a linearization of a key-value history as operation indexes, if one can be found without searching.
 pub(crate) fn linearize_without_search(history: &History) -> Option<Vec<u32>> {
     let mut judge = checker_for_model_name(DataModelName::Kv, None)?;
-    for (_, index, completes) in ordered_invocations_and_completions(history.operations()) {
+    for (_, index, completes) in events_sorted_by_position(history.operations()) {
         if completes {
             judge.complete(history, index);
         } else {

@@ -4,12 +4,10 @@ use std::sync::Arc;
 
 use crate::history::History;
 use crate::isolation::{
-    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, TransactionDraft, TransactionHistory,
-    TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, MicroOpInput, TransactionHistory,
+    TransactionHistoryBuilder, TransactionHistoryError, TransactionInput,
 };
-use crate::models::{
-    MultiRegisterModel, RegisterCall, model_call_ignoring_outcome, model_call_unless_failed,
-};
+use crate::models::{MultiRegisterModel, RegisterCall, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::DataModelName;
 use crate::value::Value;
 
@@ -26,19 +24,19 @@ pub(crate) fn to_transaction_history(
         MultiRegisterModel::default(),
     );
     for operation in history.operations() {
-        let call = model_call_unless_failed(&registers, operation)
-            .or_else(|| model_call_ignoring_outcome(&registers, operation));
+        let call = to_call_unless_failed(&registers, operation)
+            .or_else(|| to_call_ignoring_outcome(&registers, operation));
         let step = |(key, call): &(Arc<str>, RegisterCall)| {
             let key = Value::Text(Arc::clone(key));
             Some(match call {
-                RegisterCall::Read(seen) => TransactionStepInput::Read { key, seen: seen.clone() },
-                RegisterCall::Write(value) => TransactionStepInput::Write { key, value: value.clone() },
-                RegisterCall::Append(value) => TransactionStepInput::Append { key, value: value.clone() },
+                RegisterCall::Read(seen) => MicroOpInput::Read { key, seen: seen.clone() },
+                RegisterCall::Write(value) => MicroOpInput::Write { key, value: value.clone() },
+                RegisterCall::Append(value) => MicroOpInput::Append { key, value: value.clone() },
                 _ => return None,
             })
         };
         let steps = call.iter().flat_map(|call| call.0.iter()).filter_map(step).collect();
-        let draft = TransactionDraft {
+        let draft = TransactionInput {
             label: operation.id,
             process: operation.process,
             began: Some(EventPositionAndTimestamp::at_position(operation.invoked)),

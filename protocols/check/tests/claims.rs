@@ -65,7 +65,7 @@ fn operations_are_numbered_as_in_the_file() {
     let options = HistoryReadOptions { initial: Some(0.into()), ..HistoryReadOptions::default() };
     let found = claims(&text, &options, &[G::Linearizable, G::Sequential]);
     let numbered: Vec<GuaranteeResult> =
-        found.into_iter().map(|claim| claim.renumbered_without_synthetic_operations(1)).collect();
+        found.into_iter().map(|claim| claim.renumbered_to_match_file(1)).collect();
     let evidence = numbered[0].evidence.as_ref().unwrap();
     let numbers: Vec<(u64, Option<u64>)> =
         evidence.operations.iter().map(|shown| (shown.operation, shown.line)).collect();

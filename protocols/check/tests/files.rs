@@ -214,7 +214,7 @@ fn missing_invocations_are_placed_as_early_as_possible() {
     assert_eq!(describe_operations(&imported), ["write [2] [] Ok", "write [1] [] Ok", "read [] [1] Ok"]);
     assert_eq!(spans, [(0, 2), (1, 4), (3, 5)]);
     assert_eq!(
-        imported.origins.iter().map(check::read::OperationSourceInfo::invocation_line).collect::<Vec<_>>(),
+        imported.origins.iter().map(check::read::OperationFileMetadata::invocation_line).collect::<Vec<_>>(),
         [2, 1, 4]
     );
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use check::isolation::{
     Anomaly, AnomalyProof, HistoryFormatAssumptions, IsolationCheck, Model, ModelStatus, ModelVerdict,
-    ModelsToDecide,
+    RequestedModels,
 };
 use isolation::source::{contended, small};
 use isolation::{PlainHistory, Random, audit, oracle};
@@ -18,7 +18,7 @@ use testkit::pick_by_test_depth;
 /// Compares the verdicts for every model that the oracle defines, and audits the witnesses and evidence.
 fn compare(history: &PlainHistory, seed: u64) {
     let built = Arc::new(history.build(HistoryFormatAssumptions::jepsen()));
-    let report = IsolationCheck::run_to_completion(Arc::clone(&built), ModelsToDecide::All, 10_000_000);
+    let report = IsolationCheck::run_to_completion(Arc::clone(&built), RequestedModels::All, 10_000_000);
     for model in Model::ALL {
         let Some(expected) = oracle::satisfies(history, model) else { continue };
         let status = report.statuses.get(model);
@@ -103,8 +103,11 @@ fn unknown_version_orders_are_found_or_refuted() {
                 continue;
             }
             let expected = oracle::satisfies(&history, model);
-            let report =
-                IsolationCheck::run_to_completion(Arc::clone(&built), ModelsToDecide::One(model), 10_000_000);
+            let report = IsolationCheck::run_to_completion(
+                Arc::clone(&built),
+                RequestedModels::One(model),
+                10_000_000,
+            );
             match report.verdict_for(model) {
                 ModelVerdict::Holds(witness) => {
                     held += 1;

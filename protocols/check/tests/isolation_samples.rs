@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use check::isolation::{
     AnomalyFinding, HistoryFormatAssumptions, IsolationCheck, Model, ModelStatus, ModelVerdict,
-    ModelsToDecide, TransactionHistory, UndecidedReason, explain_finding as isolation_story,
+    RequestedModels, TransactionHistory, UndecidedReason, explain_finding as isolation_story,
 };
 use isolation::{audit, history, plain};
 
@@ -32,7 +32,7 @@ const AWDIT: [(&str, u32, &str); 9] = [
     ("two initial states", 0, "1: r x 7, w x 1\n 2: r x 8"),
 ];
 
-fn report(history: &Arc<TransactionHistory>, goal: ModelsToDecide) -> check::isolation::IsolationReport {
+fn report(history: &Arc<TransactionHistory>, goal: RequestedModels) -> check::isolation::IsolationReport {
     IsolationCheck::run_to_completion(Arc::clone(history), goal, 50_000_000)
 }
 
@@ -42,7 +42,7 @@ fn awdit_examples_satisfy_what_they_should() {
         let history = Arc::new(plain(text).build(HistoryFormatAssumptions::for_awdit_format()));
         for (guarantee, needs) in [("read-committed", 1), ("read-atomic", 2), ("causal", 3)] {
             let model = Model::from_guarantee_name(guarantee, history.conventions()).unwrap();
-            for goal in [ModelsToDecide::One(model), ModelsToDecide::All] {
+            for goal in [RequestedModels::One(model), RequestedModels::All] {
                 match report(&history, goal).verdict_for(model) {
                     ModelVerdict::Holds(_) => assert!(levels >= needs, "{name} {guarantee}"),
                     ModelVerdict::Broken(finding) => {
@@ -81,7 +81,7 @@ const PAPER: &str = "
 fn the_elle_papers_example_has_a_g_single_cycle() {
     let text = PAPER.replace("a w 10, ", "");
     let history = Arc::new(history(&text));
-    let report = report(&history, ModelsToDecide::All);
+    let report = report(&history, RequestedModels::All);
     let ModelVerdict::Broken(finding) = report.verdict_for(Model::Serializable) else { panic!() };
     audit::finding(&history, &finding).unwrap();
     assert_eq!(finding.anomaly.name(), "G-single-item");
@@ -104,7 +104,7 @@ fn a_garbage_read_is_detected() {
     let history = Arc::new(history("0 @1-2: w x 2\n 0 @3-4: r x 3\n 0 @5-6: r x 2"));
     for name in ["serializable", "read-committed", "causal"] {
         let model = Model::from_guarantee_name(name, history.conventions()).unwrap();
-        let ModelVerdict::Broken(finding) = report(&history, ModelsToDecide::One(model)).verdict_for(model)
+        let ModelVerdict::Broken(finding) = report(&history, RequestedModels::One(model)).verdict_for(model)
         else {
             panic!("{name}")
         };
@@ -112,7 +112,7 @@ fn a_garbage_read_is_detected() {
         assert!(story.contains("T1 read x=3, but no transaction wrote that value."), "{story}");
     }
     let uncommitted =
-        report(&history, ModelsToDecide::One(Model::ReadUncommitted)).verdict_for(Model::ReadUncommitted);
+        report(&history, RequestedModels::One(Model::ReadUncommitted)).verdict_for(Model::ReadUncommitted);
     assert!(matches!(uncommitted, ModelVerdict::Holds(_)));
 }
 
@@ -122,13 +122,13 @@ fn an_implicit_initial_write_can_be_read() {
     let history = Arc::new(plain(text).build(HistoryFormatAssumptions::for_plume_format()));
     let model = Model::from_guarantee_name("serializable", history.conventions()).unwrap();
     assert!(matches!(
-        report(&history, ModelsToDecide::One(model)).verdict_for(model),
+        report(&history, RequestedModels::One(model)).verdict_for(model),
         ModelVerdict::Holds(_)
     ));
     // Without the implicit initial write, 0 was never written.
     let history = Arc::new(plain(text).build(HistoryFormatAssumptions::dbcop()));
     assert!(matches!(
-        report(&history, ModelsToDecide::One(model)).verdict_for(model),
+        report(&history, RequestedModels::One(model)).verdict_for(model),
         ModelVerdict::Broken(_)
     ));
 }
@@ -137,14 +137,14 @@ fn an_implicit_initial_write_can_be_read() {
 fn ambiguous_or_untimed_histories_stay_undecided() {
     // The read of 1 has two possible writers.
     let history = Arc::new(history("1 @1-2: w x 1\n 2 @3-4: w x 1\n 3 @5-6: r x 1"));
-    let report_all = report(&history, ModelsToDecide::All);
+    let report_all = report(&history, RequestedModels::All);
     assert!(matches!(
         report_all.verdict_for(Model::Serializable),
         ModelVerdict::Undecided(UndecidedReason::Unclear { .. }) | ModelVerdict::Holds(_)
     ));
     // Strict serializability cannot be decided without timing.
     let timeless = Arc::new(isolation::history("1: w x 1\n 2: r x 1"));
-    let report_all = report(&timeless, ModelsToDecide::All);
+    let report_all = report(&timeless, RequestedModels::All);
     assert_eq!(report_all.statuses.get(Model::StrictSerializable), ModelStatus::Undecided);
     assert_eq!(
         report_all.verdict_for(Model::StrictSerializable),
@@ -158,7 +158,7 @@ fn a_case_analysis_is_explained_case_by_case() {
     let text = "1: w x 1, w y 1\n 2: w x 2, w z 2\n 3: r x 1, r z 2\n 4: r x 2, r y 1";
     let history = Arc::new(history(text));
     let ModelVerdict::Broken(finding) =
-        report(&history, ModelsToDecide::One(Model::Serializable)).verdict_for(Model::Serializable)
+        report(&history, RequestedModels::One(Model::Serializable)).verdict_for(Model::Serializable)
     else {
         panic!()
     };

@@ -34,9 +34,9 @@ macro_rules! aliases {
     (board::invariants) => { sim::renamed! {
         impl Invariant {
             Causal => CausalOrderRespected;
-            Lamport => LamportRespectsCausality;
-            Vector => VectorMatchesCausalPast;
-            Hybrid => HybridRespectsCausality;
+            Lamport => LamportClockRespectsCausality;
+            Vector => VectorClockMatchesCausalPast;
+            Hybrid => HybridClockRespectsCausality;
             Bounded => HybridClockLeadIsBounded;
             NeverBack => WallClockMonotonic;
             Interval => TrueTimeBoundsRealTime;
@@ -111,9 +111,9 @@ macro_rules! aliases {
             fn clock(&self) -> &CorrectedWallClock => wall_clock;
             fn shelves(&self) -> &[PostBuffer] => posts_by_origin;
             fn pending(&self) -> impl Iterator<Item = &UnpublishedPost> => unpublished_posts;
-            fn stamped(&self) -> u32 => timestamped_post_count;
+            fn stamped(&self) -> u32 => last_own_post_number;
             fn tenure(&self) -> &LeaseState => lease_state;
-            fn pinned(&self) -> Option<&(u64, Arc<str>)> => pinned_post_epoch_and_text;
+            fn pinned(&self) -> Option<&(u64, Arc<str>)> => last_pinned_post;
             fn newest(&self, settings: &Settings) -> Option<&Arc<Post>> => last_post_in_sort_order;
         }
     } };
@@ -189,9 +189,9 @@ macro_rules! aliases {
         impl RejectionReason { Forged => ForgedToken; ReadOnly => ReadOnlyToken; }
     } };
     (lock::redlock) => { sim::renamed! {
-        struct Key => RedlockEntry;
+        struct Key => RedlockGrant;
         struct Voter => RedlockNode;
-        impl RedlockNode { fn key(&self) -> Option<&RedlockEntry> => held_lock; }
+        impl RedlockNode { fn key(&self) -> Option<&RedlockGrant> => held_lock; }
     } };
     (lock::service) => { sim::renamed! {
         struct Given => LockGrant;
@@ -318,14 +318,14 @@ macro_rules! aliases {
         impl Settings {
             fn all(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => node_ids;
             fn total(&self) -> u64 => total_money;
-            fn late(&self) -> Span => late_marker_delay;
+            fn late(&self) -> Span => late_markers_bug_delay;
             fn is_patient(&self) -> bool => clients_wait_long_enough;
             fn keeps_up(&self) -> bool => can_keep_up_with_load;
             fn recovery(&self) -> Span => recovery_time_bound;
         }
     } };
     (sync) => { sim::renamed! {
-        fn difference(a: Time, b: Time) -> i64 => signed_nanos_between;
+        fn difference(a: Time, b: Time) -> i64 => signed_difference_nanos;
         fn moved(time: Time, nanos: i64) -> Time => add_signed_nanos;
         fn part(nanos: u64, rate_ppb: i64) -> i64 => scale_by_ppb;
         fn apart(drift_ppb: i64) -> i64 => max_relative_drift_ppb;
@@ -350,7 +350,7 @@ macro_rules! aliases {
             fn bounds(&self, now: Time, rate_ppb: i64) -> Option<ClockOffsetBounds> => offset_bounds;
         }
         impl CorrectedWallClock {
-            fn bare(&self, wall: Time, monotonic: Time) -> Time => unclamped_reading;
+            fn bare(&self, wall: Time, monotonic: Time) -> Time => non_monotonic_reading;
             fn seen(&self, wall: Time, monotonic: Time, may_go_back: bool) -> Time => peek_reading;
             fn shown(&self) -> Time => last_reading;
             fn adjust(&mut self, nanos_behind: i64, monotonic: Time, method: ClockCorrectionMethod) => apply_correction;
@@ -366,7 +366,7 @@ macro_rules! aliases {
         impl TrueTime {
             fn hear(&mut self, exchange: &NtpExchange, drift_ppb: i64) => add_exchange;
             fn is_known(&self) -> bool => is_synchronised;
-            fn likely(&self, monotonic: Time, drift_ppb: i64) -> Option<Time> => best_estimate;
+            fn likely(&self, monotonic: Time, drift_ppb: i64) -> Option<Time> => estimated_current_time;
             fn wait(now: TimeInterval, time: Time, drift_ppb: i64) -> Option<Span> => remaining_commit_wait;
         }
     } };

@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 pub const BILLION: i64 = 1_000_000_000;
 
 /// `a - b` in nanoseconds.
-pub fn signed_nanos_between(a: Time, b: Time) -> i64 {
+pub fn signed_difference_nanos(a: Time, b: Time) -> i64 {
     let nanos = i128::from(a.0) - i128::from(b.0);
     i64::try_from(nanos).unwrap_or(if nanos < 0 { i64::MIN } else { i64::MAX })
 }
@@ -64,15 +64,15 @@ impl NtpExchange {
     /// How far the server's clock is ahead of the client's, in nanoseconds, assuming that the request and the response took
     /// equally long.
     pub fn offset_nanos(&self) -> i64 {
-        let there = i128::from(signed_nanos_between(self.received, self.sent));
-        let back = i128::from(signed_nanos_between(self.answered, self.heard));
+        let there = i128::from(signed_difference_nanos(self.received, self.sent));
+        let back = i128::from(signed_difference_nanos(self.answered, self.heard));
         ((there + back) / 2) as i64
     }
 
     /// The round-trip delay in nanoseconds, excluding the server's processing time.
     pub fn round_trip_nanos(&self) -> i64 {
-        signed_nanos_between(self.heard, self.sent)
-            .saturating_sub(signed_nanos_between(self.answered, self.received))
+        signed_difference_nanos(self.heard, self.sent)
+            .saturating_sub(signed_difference_nanos(self.answered, self.received))
     }
 
     /// Guaranteed bounds on how far the server's clock is ahead of the client's: the estimated offset plus or minus half the
@@ -80,8 +80,8 @@ impl NtpExchange {
     pub fn offset_bounds(&self, rate_ppb: i64) -> ClockOffsetBounds {
         let drifted = max_drift_nanos(self.heard.since(self.sent).0, rate_ppb);
         ClockOffsetBounds {
-            low: signed_nanos_between(self.answered, self.heard).saturating_sub(drifted),
-            high: signed_nanos_between(self.received, self.sent).saturating_add(drifted),
+            low: signed_difference_nanos(self.answered, self.heard).saturating_sub(drifted),
+            high: signed_difference_nanos(self.received, self.sent).saturating_add(drifted),
         }
     }
 }
@@ -216,7 +216,7 @@ impl CorrectedWallClock {
 
     /// The corrected time, given the hardware's `wall` and `monotonic` readings. Unlike `read`, it may always be earlier than a
     /// previous reading.
-    pub fn unclamped_reading(&self, wall: Time, monotonic: Time) -> Time {
+    pub fn non_monotonic_reading(&self, wall: Time, monotonic: Time) -> Time {
         add_signed_nanos(wall, self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic)))
     }
 
@@ -229,7 +229,7 @@ impl CorrectedWallClock {
 
     /// What [`CorrectedWallClock::read`] would return, without recording the reading.
     pub fn peek_reading(&self, wall: Time, monotonic: Time, may_go_back: bool) -> Time {
-        let bare = self.unclamped_reading(wall, monotonic);
+        let bare = self.non_monotonic_reading(wall, monotonic);
         if may_go_back { bare } else { bare.max(self.last_reading) }
     }
 
@@ -295,7 +295,7 @@ mod tests {
         let drift = 10_000_000;
         let clock = |drift| Clock::with_inherent_error(InherentClockError { skew: 0, drift });
         let (slow, fast) = (clock(-drift), clock(drift));
-        let truth = |at| signed_nanos_between(fast.monotonic_time(at), slow.monotonic_time(at));
+        let truth = |at| signed_difference_nanos(fast.monotonic_time(at), slow.monotonic_time(at));
         let said = |at, rate| {
             let start = NtpExchange {
                 sent: Time::ZERO,
@@ -325,7 +325,7 @@ mod tests {
         assert_eq!(clock.read(at(2_000), at(2_000), false), at(2_010));
         // 500 ms ahead. The clock holds its reading until time catches up, unless it may go back.
         clock.apply_correction(-500_000_000, at(2_000), ClockCorrectionMethod::Stepped);
-        assert_eq!(clock.unclamped_reading(at(2_100), at(2_100)), at(1_610));
+        assert_eq!(clock.non_monotonic_reading(at(2_100), at(2_100)), at(1_610));
         assert_eq!(clock.read(at(2_100), at(2_100), false), at(2_010));
         assert_eq!(clock.read(at(2_600), at(2_600), false), at(2_110));
         // The same happens when the hardware clock is set back.
@@ -354,7 +354,7 @@ mod tests {
             prop_assert!((said.midpoint() - exchange.offset_nanos()).abs() <= 1);
             let now = there + work + back + age;
             let aged = said.widened_by_drift(mine(now).since(exchange.heard), rate);
-            let truth = signed_nanos_between(its(now), mine(now));
+            let truth = signed_difference_nanos(its(now), mine(now));
             prop_assert!(aged.low <= truth && truth <= aged.high, "{truth} in {aged:?}");
         }
 

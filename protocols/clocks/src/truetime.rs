@@ -61,7 +61,7 @@ impl TrueTime {
     }
 
     /// The best estimate of the current time, which is the midpoint of the interval.
-    pub fn best_estimate(&self, monotonic: Time, drift_ppb: i64) -> Option<Time> {
+    pub fn estimated_current_time(&self, monotonic: Time, drift_ppb: i64) -> Option<Time> {
         Some(add_signed_nanos(monotonic, self.offset_filter.offset_bounds(monotonic, drift_ppb)?.midpoint()))
     }
 

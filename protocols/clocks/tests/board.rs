@@ -7,7 +7,7 @@ use sim::timeline_data::Value;
 use sim::{Lab, Span, Time};
 use std::collections::BTreeSet;
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -20,12 +20,12 @@ fn nothing_breaks_with_other_sort_orders() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["order_by_wall=on"],
         &[Invariant::CausalOrderRespected.name()],
     );
-    assert_scan_reports_each_invariant(&LAB, &["set_back=on"], &[Invariant::WallClockMonotonic.name()]);
+    assert_full_scan_detects_violations(&LAB, &["set_back=on"], &[Invariant::WallClockMonotonic.name()]);
 }
 
 fn played(seed: u64, span: Span, set: &[&str], commands: &[&str]) -> FinishedRun {
@@ -97,9 +97,9 @@ fn a_post_is_ordered_after_what_its_client_has_seen() {
     assert_eq!(first_and_second(&[]), (Value::from("second"), BTreeSet::new()));
     let all = BTreeSet::from([
         Invariant::CausalOrderRespected.name(),
-        Invariant::LamportRespectsCausality.name(),
-        Invariant::VectorMatchesCausalPast.name(),
-        Invariant::HybridRespectsCausality.name(),
+        Invariant::LamportClockRespectsCausality.name(),
+        Invariant::VectorClockMatchesCausalPast.name(),
+        Invariant::HybridClockRespectsCausality.name(),
     ]);
     assert_eq!(first_and_second(&["clients_unstamped=on"]), (Value::from("first"), all));
     // Commit timestamps order the posts correctly without any message between them.

@@ -4,7 +4,7 @@ use clocks::lock::LAB;
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -18,7 +18,7 @@ fn nothing_breaks_with_signed_tokens_or_without_fencing() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["expire_by_wall_clock=on"], &["a-lease-lasts"]);
+    assert_full_scan_detects_violations(&LAB, &["expire_by_wall_clock=on"], &["a-lease-lasts"]);
 }
 
 /// Chaos mode only makes nodes lie, so this test makes clients forge tokens. With plain fencing tokens, one

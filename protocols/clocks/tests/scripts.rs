@@ -6,7 +6,7 @@ use tests::script::{ScriptConfig, assert_script_outputs_match, run_script_and_fi
 
 /// Fixed latencies, exact clocks and no background load. In a script, `cluster 3` sets the number of servers.
 const BOARD: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "skew=0s",
@@ -25,7 +25,7 @@ const BOARD: ScriptConfig = ScriptConfig {
 const SNAPSHOT: ScriptConfig = ScriptConfig {
     lab: &clocks::snapshot::LAB,
     cluster_size_parameter: "nodes",
-    default_assignments: &["load=off", "clients=2", "latency_min=10ms", "latency_max=10ms", "work=0s"],
+    default_setting_overrides: &["load=off", "clients=2", "latency_min=10ms", "latency_max=10ms", "work=0s"],
     hidden_fact_names: &["asked"],
     ..BOARD
 };
@@ -34,7 +34,7 @@ const SNAPSHOT: ScriptConfig = ScriptConfig {
 const LOCK: ScriptConfig = ScriptConfig {
     lab: &clocks::lock::LAB,
     cluster_size_parameter: "clients",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "latency_min=10ms",
         "latency_max=10ms",

@@ -1,7 +1,7 @@
 //! Tests Chandy-Lamport snapshots under every fault that they claim to tolerate.
 
 use clocks::snapshot::LAB;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::assert_guarantees_hold_under_chaos;
 
 tests::conformance!(LAB);
@@ -13,5 +13,5 @@ fn nothing_breaks_when_snapshots_overlap() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["just_ask=on"], &["conservation"]);
+    assert_full_scan_detects_violations(&LAB, &["just_ask=on"], &["conservation"]);
 }

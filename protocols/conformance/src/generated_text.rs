@@ -37,27 +37,28 @@ const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
 /// and that every recorded text that a lesson goal can match still occurs.
 pub fn check_generated_text(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let mut sample = LabTextSample::default();
-    sample_runs(lab, golden_folder).iter().for_each(|run| sample.add_run(run));
+    runs_for_text_sampling(lab, golden_folder).iter().for_each(|run| sample.add_run(run));
     let id = lab.about().id;
     let (sentences, goals) = (format!("text/{id}.txt"), format!("text/{id}.goals.txt"));
-    let current = sample.sentence_examples.to_file_text();
+    let current = sample.sentence_examples.to_golden_file_text();
     if is_golden_update_requested() {
         golden_folder.write(&sentences, &current);
     }
     if std::env::var_os("RECORD_GOALS").is_some() {
-        golden_folder.write(&goals, &sample.lesson_goal_text_examples.to_file_text());
+        golden_folder.write(&goals, &sample.lesson_goal_text_examples.to_golden_file_text());
     }
-    let mut problems = crate::names::name_table_problems(lab, lab.names(), &sample.observed_display_name_ids);
+    let mut problems =
+        crate::names::find_display_name_problems(lab, lab.names(), &sample.observed_display_name_ids);
     if golden_folder.read(&sentences).unwrap_or_default() != current {
         let path = golden_folder.path(&sentences);
         problems.push(format!("the sentences changed: run with UPDATE=1 and read {}", path.display()));
     }
     let goals = golden_folder.read(&goals).expect("a new lab needs one run with RECORD_GOALS=1");
-    problems.extend(sample.missing_goal_text_problems(lab.names(), &goals));
+    problems.extend(sample.find_lost_lesson_goal_texts(lab.names(), &goals));
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn sample_runs(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) -> Vec<Run> {
+fn runs_for_text_sampling(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) -> Vec<Run> {
     let short = |seed, assignment: Option<String>| {
         let mut run = high_chaos_run(lab).with_seed(seed);
         run.end = Time::millis(12_000);
@@ -79,7 +80,8 @@ fn sample_runs(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) -> Vec<R
         runs.extend(others.map(|value| short(seed, Some(format!("{}={value}", setting.id)))));
     }
     for pothole in lab.potholes() {
-        let mut run = high_chaos_run(lab).with_seed(golden_folder.recorded_pothole_seed(lab, pothole).unwrap_or(0));
+        let mut run =
+            high_chaos_run(lab).with_seed(golden_folder.read_bug_triggering_seed(lab, pothole).unwrap_or(0));
         run.parameters.assign(pothole.set).unwrap();
         runs.push(run);
     }
@@ -95,11 +97,11 @@ impl TextExamplesBySource {
     fn add(&mut self, source: &str, text: &str, limit: usize) {
         let examples = self.0.entry(source.to_owned()).or_default();
         if !text.is_empty() && examples.len() < limit {
-            examples.entry(strip_numbers_actors_and_values(text)).or_insert_with(|| text.replace('\n', " "));
+            examples.entry(text_template_key(text)).or_insert_with(|| text.replace('\n', " "));
         }
     }
 
-    fn to_file_text(&self) -> String {
+    fn to_golden_file_text(&self) -> String {
         let mut out = String::new();
         for (source, examples) in &self.0 {
             examples.values().for_each(|text| writeln!(out, "{source}\t{text}").unwrap());
@@ -110,7 +112,7 @@ impl TextExamplesBySource {
 
 /// Reduces a text to its distinct words in sorted order, without numbers, actor names or sample values, so that two texts from
 /// the same template compare equal.
-fn strip_numbers_actors_and_values(text: &str) -> String {
+fn text_template_key(text: &str) -> String {
     thread_local! {
         static GENERATED_CLIENT_VALUES: BTreeSet<String> = (0..24).map(|at| sim::client::unique_value(at).to_string()).collect();
     }
@@ -138,7 +140,7 @@ struct LabTextSample {
 impl LabTextSample {
     fn add_run(&mut self, run: &Run) {
         let lab = run.lab();
-        let mut running = lab.start(run.kernel_setup());
+        let mut running = lab.start(run.simulator_setup());
         let (mut trace, mut notes) = (Trace::default(), Vec::new());
         for step in 1..=CLUSTER_VIEWS_SAMPLED_PER_RUN {
             // The offset keeps the views out of phase with periodic timers.
@@ -176,35 +178,35 @@ impl LabTextSample {
         self.sentence_examples.add(source, text, MAX_EXAMPLES_PER_TEXT_SOURCE);
     }
 
-    fn add_goal_matchable_text(&mut self, source: &str, text: &str) {
+    fn add_lesson_goal_text(&mut self, source: &str, text: &str) {
         if self
             .lesson_goal_texts_by_source
             .entry(source.to_owned())
             .or_default()
             .insert(text.replace('\n', " "))
-            && !strip_numbers_actors_and_values(text).is_empty()
+            && !text_template_key(text).is_empty()
         {
             self.lesson_goal_text_examples.add(source, text, MAX_LESSON_GOAL_TEXT_EXAMPLES);
         }
     }
 
-    fn record_name_id(&mut self, kind: NameKind, id: &str) {
+    fn record_observed_display_id(&mut self, kind: NameKind, id: &str) {
         self.observed_display_name_ids.insert((kind, id.to_owned()));
     }
 
     fn add_trace(&mut self, lab: &dyn Lab, trace: &Trace) {
         for fact in &trace.facts {
-            self.record_name_id(NameKind::Fact, fact.name);
+            self.record_observed_display_id(NameKind::Fact, fact.name);
             self.add_sentence(&format!("fact {}", fact.name), &fact.sentence);
             for value in fact.values.iter().filter(|value| matches!(value, Value::Text(_) | Value::List(_))) {
-                self.add_goal_matchable_text(&format!("fact {}", fact.name), &value.to_string());
+                self.add_lesson_goal_text(&format!("fact {}", fact.name), &value.to_string());
             }
         }
-        trace.story.kinds.iter().for_each(|kind| self.record_name_id(NameKind::Message, kind));
+        trace.story.kinds.iter().for_each(|kind| self.record_observed_display_id(NameKind::Message, kind));
         for operation in &trace.story.operations {
             let source = format!("operation {}", operation.function);
             self.add_sentence(&source, &operation.result_label());
-            self.add_goal_matchable_text(&source, &operation.label);
+            self.add_lesson_goal_text(&source, &operation.label);
             if let Some(Ok(command)) = lab.by_hand(operation).map(|text| command::parse_command(&text)) {
                 self.add_command(lab, &command);
             }
@@ -233,8 +235,8 @@ impl LabTextSample {
     fn add_actor(&mut self, actor: &ActorView) {
         let role = actor.role.map_or("down", |role| role.label);
         if actor.role.is_some() {
-            self.record_name_id(NameKind::Role, role);
-            self.add_goal_matchable_text("role", role);
+            self.record_observed_display_id(NameKind::Role, role);
+            self.add_lesson_goal_text("role", role);
         }
         for (part, text) in
             [("headline", &actor.headline), ("subline", &actor.subline), ("badge", &actor.badge)]
@@ -245,22 +247,22 @@ impl LabTextSample {
             self.add_sentence("waiting", &format!("{request} | {state}"));
         }
         for field in &actor.fields {
-            self.record_name_id(NameKind::Field, field.id);
+            self.record_observed_display_id(NameKind::Field, field.id);
             self.add_sentence(&format!("field {}", field.id), &format!("{}: {}", field.name, field.value));
-            self.add_goal_matchable_text(&format!("field {}", field.id), &field.value);
+            self.add_lesson_goal_text(&format!("field {}", field.id), &field.value);
         }
     }
 
     fn add_state_panel(&mut self, panel: &StatePanel) {
         let source = format!("strip {}", panel.title);
-        self.record_name_id(NameKind::StatePanel, panel.title);
-        self.add_goal_matchable_text("strip", panel.title);
+        self.record_observed_display_id(NameKind::StatePanel, panel.title);
+        self.add_lesson_goal_text("strip", panel.title);
         self.add_sentence(&format!("{source}, legend"), panel.legend);
         match &panel.body {
             StatePanelBody::Cells(rows) => {
                 rows.iter()
                     .flat_map(|row| &row.cells)
-                    .for_each(|cell| self.add_goal_matchable_text(&source, &cell.text));
+                    .for_each(|cell| self.add_lesson_goal_text(&source, &cell.text));
             }
             StatePanelBody::Table(table) => {
                 self.add_sentence(&format!("{source}, columns"), &table.columns.join(" | "));
@@ -273,8 +275,8 @@ impl LabTextSample {
                             &format!("{} | {} | {}", row.name, entry.text, entry.detail),
                         );
                         if row.actor.is_some() {
-                            self.add_goal_matchable_text(&format!("{source}, columns"), column);
-                            self.add_goal_matchable_text(&column_source, &entry.text);
+                            self.add_lesson_goal_text(&format!("{source}, columns"), column);
+                            self.add_lesson_goal_text(&column_source, &entry.text);
                         }
                     }
                 }
@@ -295,10 +297,10 @@ impl LabTextSample {
 
     /// Returns an error message for each text in `recorded`, the contents of `LAB.goals.txt`, that no longer occurs in either its
     /// released or its current wording. A lesson goal that matches such a text would break.
-    fn missing_goal_text_problems(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
+    fn find_lost_lesson_goal_texts(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
         let is_lost = |(source, old): &(&str, &str)| {
             let Some(texts) = self.lesson_goal_texts_by_source.get(*source) else { return true };
-            !texts.contains(*old) && !texts.iter().any(|text| names.matches_either_wording(old, text))
+            !texts.contains(*old) && !texts.iter().any(|text| names.are_equal_ignoring_rewording(old, text))
         };
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
@@ -317,9 +319,9 @@ mod tests {
     fn a_goal_text_is_lost_unless_it_occurs_in_some_wording_in_the_same_place() {
         const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded("lock {}", "token {}")]);
         let mut sample = LabTextSample::default();
-        sample.add_goal_matchable_text("field lock", "token 1");
-        sample.add_goal_matchable_text("field holder", "free");
-        let lost = |names, recorded| sample.missing_goal_text_problems(names, recorded);
+        sample.add_lesson_goal_text("field lock", "token 1");
+        sample.add_lesson_goal_text("field holder", "free");
+        let lost = |names, recorded| sample.find_lost_lesson_goal_texts(names, recorded);
         assert_eq!(lost(REWORDED, "field lock\tlock 1\nfield holder\tfree\n"), [""; 0]);
         assert_eq!(
             lost(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "field lock\tlock 1\nfield holder\tfree\n"),

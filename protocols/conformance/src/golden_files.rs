@@ -6,8 +6,8 @@ use std::sync::{Mutex, PoisonError};
 use sim::lab::{Lab, Pothole};
 
 /// The maximum number of seeds that the tests try in order to reach every coverage goal, or to trigger a planted bug.
-pub(crate) const MAX_SEEDS_TO_REACH_COVERAGE: u64 = 2_000;
-const POTHOLE_SEEDS_FILE: &str = "potholes.txt";
+pub(crate) const MAX_SEEDS_TO_SEARCH: u64 = 2_000;
+const BUG_TRIGGERING_SEEDS_FILE: &str = "potholes.txt";
 
 /// A folder of golden files (expected test results), which several labs can share. The tests rewrite the files when the `UPDATE`
 /// environment variable is set.
@@ -49,23 +49,23 @@ impl GoldenFilesFolder {
     }
 
     /// The seed listed in `potholes.txt` as making this planted bug violate a guarantee, or `None` if no valid seed is listed.
-    pub(crate) fn recorded_pothole_seed(self, lab: &dyn Lab, pothole: &Pothole) -> Option<u64> {
-        find_recorded_seed(&self.read(POTHOLE_SEEDS_FILE)?, lab.about().id, pothole.set)
+    pub(crate) fn read_bug_triggering_seed(self, lab: &dyn Lab, pothole: &Pothole) -> Option<u64> {
+        find_recorded_seed(&self.read(BUG_TRIGGERING_SEEDS_FILE)?, lab.about().id, pothole.set)
     }
 
     /// Replaces the lines for `lab` in `potholes.txt` with `seed_lines`, each of the form `LAB SETTING SEED`. Does nothing if
     /// there is no folder.
-    pub(crate) fn write_pothole_seeds(self, lab: &str, seed_lines: &str) {
+    pub(crate) fn write_bug_triggering_seeds(self, lab: &str, seed_lines: &str) {
         static SEEDS_FILE_LOCK: Mutex<()> = Mutex::new(());
         if self.folder.is_none() {
             return;
         }
         let _guard = SEEDS_FILE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-        let text = self.read(POTHOLE_SEEDS_FILE).unwrap_or_default();
+        let text = self.read(BUG_TRIGGERING_SEEDS_FILE).unwrap_or_default();
         let others = text.lines().filter(|line| line.split(' ').next() != Some(lab));
         let mut lines: Vec<&str> = others.chain(seed_lines.lines()).collect();
         lines.sort_unstable();
-        self.write(POTHOLE_SEEDS_FILE, &(lines.join("\n") + "\n"));
+        self.write(BUG_TRIGGERING_SEEDS_FILE, &(lines.join("\n") + "\n"));
     }
 }
 
@@ -77,7 +77,7 @@ pub(crate) fn is_golden_update_requested() -> bool {
 fn find_recorded_seed(text: &str, lab: &str, assignment: &str) -> Option<u64> {
     let prefix = format!("{lab} {assignment} ");
     let seed = text.lines().find_map(|line| line.strip_prefix(&prefix))?;
-    seed.trim().parse().ok().filter(|seed| *seed < MAX_SEEDS_TO_REACH_COVERAGE)
+    seed.trim().parse().ok().filter(|seed| *seed < MAX_SEEDS_TO_SEARCH)
 }
 
 #[cfg(test)]
@@ -100,10 +100,10 @@ mod tests {
         let records = GoldenFilesFolder::in_folder(folder.join("new").to_str().unwrap().to_owned().leak());
         let lab = catalog::lab("snapshot").unwrap();
         let pothole = &lab.potholes()[0];
-        assert_eq!(records.recorded_pothole_seed(lab, pothole), None);
-        records.write_pothole_seeds("snapshot", &format!("snapshot {} 7\n", pothole.set));
-        records.write_pothole_seeds("other", "other bug=on 8\n");
-        assert_eq!(records.recorded_pothole_seed(lab, pothole), Some(7));
+        assert_eq!(records.read_bug_triggering_seed(lab, pothole), None);
+        records.write_bug_triggering_seeds("snapshot", &format!("snapshot {} 7\n", pothole.set));
+        records.write_bug_triggering_seeds("other", "other bug=on 8\n");
+        assert_eq!(records.read_bug_triggering_seed(lab, pothole), Some(7));
         crate::hashes::update_trace_hashes(&[lab], records);
         crate::hashes::assert_golden_trace_hashes_match(lab, records);
         std::fs::remove_dir_all(folder).unwrap();

@@ -32,7 +32,7 @@ impl RecordedRun {
 }
 
 /// The recorded runs of all labs.
-pub fn recorded_runs(golden_folder: GoldenFilesFolder) -> Vec<RecordedRun> {
+pub fn read_golden_runs(golden_folder: GoldenFilesFolder) -> Vec<RecordedRun> {
     let _guard = HASHES_FILE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     parse_recorded_runs(&golden_folder.read(TRACE_HASHES_FILE).unwrap_or_default())
 }
@@ -40,7 +40,7 @@ pub fn recorded_runs(golden_folder: GoldenFilesFolder) -> Vec<RecordedRun> {
 /// Asserts that the lab has recorded runs, and that each still has its recorded hash.
 pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let runs: Vec<RecordedRun> =
-        recorded_runs(golden_folder).into_iter().filter(|run| run.is_run_of(lab)).collect();
+        read_golden_runs(golden_folder).into_iter().filter(|run| run.is_run_of(lab)).collect();
     assert!(
         !runs.is_empty(),
         "{} has no runs of this lab. Record them with UPDATE=1",
@@ -74,7 +74,7 @@ pub(crate) fn update_trace_hashes(labs: &LabList, golden_folder: GoldenFilesFold
     for lab in labs {
         if !runs.iter().any(|run| run.is_run_of(*lab)) {
             runs.extend(
-                golden_requests_for_new_lab(*lab)
+                default_golden_run_requests(*lab)
                     .into_iter()
                     .map(|run_request_json| RecordedRun { trace_hash: String::new(), run_request_json }),
             );
@@ -105,7 +105,7 @@ fn compute_trace_hash(request: &str, lab: &'static dyn Lab) -> String {
 
 /// Returns the runs, as JSON requests, whose trace hashes are recorded for a new lab. They cover each chaos level and each
 /// planted bug. All but one use simulated signatures if the lab has them, because the browser tests repeat these runs.
-fn golden_requests_for_new_lab(lab: &dyn Lab) -> Vec<String> {
+fn default_golden_run_requests(lab: &dyn Lab) -> Vec<String> {
     let id = lab.about().id;
     let signs = lab.parameters().iter().any(|parameter| parameter.id == "signatures");
     let request = |seed: u64, duration: &str, chaos: &str, pothole: Option<&str>| {

@@ -4,7 +4,7 @@
 //! The checks use a few seeds by default, and hundreds with `POTHOLES_DEPTH=deep`. `SEEDS=2000` sets the number of seeds in the
 //! sweeps at either depth.
 //!
-//! Two more checks are opt-in, because they require optional parts of a lab: [`assert_monitor_matches_scan`] needs a scan, and
+//! Two more checks are opt-in, because they require optional parts of a lab: [`assert_monitor_matches_full_scan`] needs a scan, and
 //! [`generated_text::check_generated_text`] needs a complete table of names.
 //!
 //! | module | contents |
@@ -29,9 +29,10 @@ pub mod whiteboards;
 
 pub use golden_files::GoldenFilesFolder;
 pub use suite::{
-    assert_deterministic, assert_extreme_settings_safe, assert_guarantees_hold, assert_long_run_safe,
-    assert_monitor_matches_scan, assert_potholes_violate_declared_guarantees, assert_random_settings_safe,
-    assert_scan_reports_each_invariant, check_rule_card_and_whiteboard, min_and_max_assignments,
+    assert_deterministic, assert_extreme_settings_safe, assert_full_scan_detects_violations,
+    assert_guarantees_hold, assert_long_run_safe, assert_monitor_matches_full_scan,
+    assert_potholes_violate_declared_guarantees, assert_random_settings_safe, boundary_value_assignments,
+    check_rule_card_and_whiteboard,
 };
 
 /// Defines the conformance tests of one lab. For several labs, invoke it in one module per lab.

@@ -13,7 +13,7 @@ const MAX_VIOLATION_NAME_CHARS: usize = 36;
 
 /// Returns a description of each problem in a lab's table of display names, such as an ID with no name. `observed_ids` has the
 /// IDs of the facts, fields, messages, roles and state panels that occurred in sample runs.
-pub(crate) fn name_table_problems(
+pub(crate) fn find_display_name_problems(
     lab: &dyn Lab,
     names: DisplayNames,
     observed_ids: &BTreeSet<(NameKind, String)>,
@@ -54,9 +54,9 @@ pub(crate) fn name_table_problems(
     }
     let all: BTreeSet<&(NameKind, String)> = declared.iter().chain(observed_ids).collect();
     for (kind, id) in &all {
-        problems.extend(names.get(*kind, id).and_then(|name| name_alias_problem(names, name, &all)));
+        problems.extend(names.get(*kind, id).and_then(|name| find_alias_problem(names, name, &all)));
     }
-    problems.extend(missing_display_text_problems(lab, names));
+    problems.extend(find_missing_display_texts(lab, names));
     problems
 }
 
@@ -84,12 +84,12 @@ fn ids_declared_by_lab(lab: &dyn Lab) -> BTreeSet<(NameKind, String)> {
     ids
 }
 
-fn name_alias_problem(
+fn find_alias_problem(
     names: DisplayNames,
     name: &Name,
     ids: &BTreeSet<&(NameKind, String)>,
 ) -> Option<String> {
-    let (kind, id, alias) = (name.kind(), name.id(), name.alias_word()?);
+    let (kind, id, alias) = (name.kind(), name.id(), name.user_facing_alias()?);
     let (as_id, resolves) = match id.split_once('=').filter(|_| kind == NameKind::Choice) {
         Some((setting, value)) => {
             (format!("{setting}={alias}"), names.choice_id_for_alias(setting, alias) == value)
@@ -107,10 +107,12 @@ fn name_alias_problem(
         .then(|| format!("{kind:?} “{id}”: the alias “{alias}” is taken, or is not one word"))
 }
 
-fn missing_display_text_problems(lab: &dyn Lab, names: DisplayNames) -> Vec<String> {
+fn find_missing_display_texts(lab: &dyn Lab, names: DisplayNames) -> Vec<String> {
     let mut problems = Vec::new();
     for setting in lab.parameters().iter().filter(|setting| setting.kind == SettingKind::Switch) {
-        if names.get(NameKind::Setting, setting.id).is_some_and(|name| name.toggle_state_headings().is_none())
+        if names
+            .get(NameKind::Setting, setting.id)
+            .is_some_and(|name| name.headings_for_toggle_states().is_none())
         {
             problems.push(format!("“{}” needs a heading for off and one for on", setting.id));
         }
@@ -142,7 +144,7 @@ mod tests {
         let kept = lab.names().lab_names().iter().filter(|name| Some((name.kind(), name.id())) != removed);
         let table = Vec::leak(kept.chain(added).copied().collect());
         let seen = seen.iter().map(|(kind, id)| (*kind, (*id).to_owned())).collect();
-        name_table_problems(lab, DisplayNames::new(table), &seen)
+        find_display_name_problems(lab, DisplayNames::new(table), &seen)
     }
 
     /// The problems once `name` replaces the entry with the same ID.
@@ -181,7 +183,7 @@ mod tests {
             Name::guarantee("a-lease-lasts", "A standard guarantee", "Two holders")
                 .with_alias("linearizable"),
         ] {
-            let (kind, id, alias) = (name.kind(), name.id(), name.alias_word().unwrap());
+            let (kind, id, alias) = (name.kind(), name.id(), name.user_facing_alias().unwrap());
             let expected = format!("{kind:?} “{id}”: the alias “{alias}” is taken, or is not one word");
             assert_eq!(problems_with(name), [expected], "{}", name.title());
         }

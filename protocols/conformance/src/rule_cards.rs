@@ -12,7 +12,7 @@ use sim::{RunPosition, Time};
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 
 /// The simulated duration of each run that checks which rules fire. A rule's example runs this long after its last command.
-const RULE_CHECK_RUN_LENGTH: Time = Time::millis(10_000);
+const RULE_FIRING_RUN_DURATION: Time = Time::millis(10_000);
 /// The maximum number of runs with random settings used to make every rule on a rule card fire. A rule that fires too rarely for
 /// this needs an example run on the card.
 const MAX_RANDOM_RUNS: u64 = 12;
@@ -23,20 +23,20 @@ const MAX_PSEUDOCODE_LINE_CHARS: usize = 72;
 /// every rule fires in some run, and that the code fires no rule missing from the card.
 pub fn check_rule_card(lab: &'static dyn Lab) {
     let card = RuleCard::parse(lab.card()).unwrap_or_else(|error| panic!("{error}"));
-    let mut problems = rule_card_structure_problems(lab, &card);
+    let mut problems = find_rule_card_problems(lab, &card);
     let mut fired = BTreeSet::new();
     for rule in card.rules.iter().filter(|rule| !rule.example_setup.is_empty()) {
-        let in_example = ids_of_fired_rules(lab, setup_for_rule_example(lab, rule));
+        let in_example = collect_fired_rule_ids(lab, setup_for_rule_example(lab, rule));
         if !in_example.contains(rule.id.as_str()) {
             problems.push(format!("the example of {} does not make it fire", rule.id));
         }
         fired.extend(in_example);
     }
     let mut run = high_chaos_run(lab);
-    run.end = RULE_CHECK_RUN_LENGTH;
-    let random = (0..MAX_RANDOM_RUNS).map(|seed| randomized_run(&run, seed).kernel_setup());
-    for setup in [run.kernel_setup()].into_iter().chain(random) {
-        fired.extend(ids_of_fired_rules(lab, setup));
+    run.end = RULE_FIRING_RUN_DURATION;
+    let random = (0..MAX_RANDOM_RUNS).map(|seed| randomized_run(&run, seed).simulator_setup());
+    for setup in [run.simulator_setup()].into_iter().chain(random) {
+        fired.extend(collect_fired_rule_ids(lab, setup));
         if card.rules.iter().all(|rule| fired.contains(rule.id.as_str())) {
             break;
         }
@@ -48,10 +48,10 @@ pub fn check_rule_card(lab: &'static dyn Lab) {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn rule_card_structure_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
+fn find_rule_card_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
     let mut problems = Vec::new();
     let sizes = [
-        card.source_document.len(),
+        card.cited_document.len(),
         card.roles.len(),
         card.state_variables.len(),
         card.rules.len(),
@@ -88,17 +88,17 @@ fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
         .iter()
         .map(String::as_str)
         .partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
-    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_CHECK_RUN_LENGTH, &settings, &commands);
+    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_FIRING_RUN_DURATION, &settings, &commands);
     setup.end = setup
         .commands
         .last()
-        .map_or(RULE_CHECK_RUN_LENGTH, |last| last.at.at + RULE_CHECK_RUN_LENGTH.since(Time::ZERO));
+        .map_or(RULE_FIRING_RUN_DURATION, |last| last.at.at + RULE_FIRING_RUN_DURATION.since(Time::ZERO));
     setup
 }
 
 /// Simulates a run and returns the IDs of the rules that fired. Also asserts that recording the firings does not change the final
 /// state, and that each firing has an explanation.
-fn ids_of_fired_rules(lab: &dyn Lab, setup: RunSetup) -> BTreeSet<&'static str> {
+fn collect_fired_rule_ids(lab: &dyn Lab, setup: RunSetup) -> BTreeSet<&'static str> {
     let end = RunPosition::end_of(setup.end);
     let (mut reading, mut silent) = (lab.start(setup.clone()), lab.start(setup));
     let firings = reading.advance_collecting_rules(end, u64::MAX);
@@ -119,8 +119,7 @@ mod tests {
             "# raft\n## Rules\n### a: A\n```\n{}\n! typo: b\n```",
             "x".repeat(MAX_PSEUDOCODE_LINE_CHARS + 1)
         );
-        let problems =
-            rule_card_structure_problems(catalog::LABS[0], &RuleCard::parse(&text).unwrap()).join("\n");
+        let problems = find_rule_card_problems(catalog::LABS[0], &RuleCard::parse(&text).unwrap()).join("\n");
         for expected in
             ["needs the lab's ID", "ack_before_fsync changes no rule", "typo is not", "longer than"]
         {

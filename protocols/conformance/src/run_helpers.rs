@@ -21,7 +21,7 @@ pub struct FinishedRun {
 
 /// The lab's default parameters, changed by assignments such as `nodes=3`.
 pub fn parameters_with_overrides(lab: &dyn Lab, assignments: &[&str]) -> Parameters {
-    let mut parameters = Parameters::defaults(lab.parameters()).with_names(lab.names());
+    let mut parameters = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
     for assignment in assignments {
         parameters.assign(assignment).unwrap();
     }
@@ -64,7 +64,7 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
 pub fn main_guarantee_verdict_text(running: &dyn Running, lab: &'static dyn Lab, trace: &Trace) -> String {
     let mut live = LiveChecker::new(lab, &running.setup().parameters);
     live.feed_new_history_steps(trace);
-    live.advance_and_check_new_result(5_000_000);
+    live.poll_for_new_result(5_000_000);
     match live.main_guarantee_verdict(trace, EventId(u64::MAX)) {
         LiveVerdict::Holds { .. } => live.main().name().to_owned(),
         LiveVerdict::Broken { .. } => format!("not {}", live.main().name()),
@@ -93,7 +93,7 @@ impl FinishedRun {
     }
 
     /// Asserts that a full scan of the final state finds no violation that the monitor missed.
-    pub fn assert_monitor_missed_no_violation(&self, seed: u64) {
+    pub fn assert_monitor_reported_all_violations(&self, seed: u64) {
         for (name, sentence) in self.simulation.scan() {
             let known = self.trace.violations.iter().any(|v| self.lab.invariants()[v.invariant].name == name);
             assert!(known, "seed {seed}: only the scan saw that {sentence}");

@@ -32,7 +32,7 @@ pub struct ScriptConfig {
     /// The ID of the setting that receives the first argument of a script's `cluster` command, such as the `3` in `cluster 3`.
     pub cluster_size_parameter: &'static str,
     /// Settings that apply unless a script overrides them. They usually turn off automatic requests and random delays.
-    pub default_assignments: &'static [&'static str],
+    pub default_setting_overrides: &'static [&'static str],
     /// The names of facts (protocol events) to leave out of the script's output because they are too frequent.
     pub hidden_fact_names: &'static [&'static str],
     /// Formats an actor's name, such as `n1` or `n1@3`.
@@ -54,7 +54,7 @@ impl ScriptConfig {
         Self {
             lab,
             cluster_size_parameter: cluster_parameter,
-            default_assignments: &[],
+            default_setting_overrides: &[],
             hidden_fact_names: &[],
             format_actor: plain_actor_name,
             custom_command_handler: no_custom_commands,
@@ -73,14 +73,15 @@ pub struct ScriptRunner {
     output: String,
     suppresses_output: bool,
     /// A counter that lab-specific commands may use to keep state between calls.
-    pub counter_for_lab_commands: usize,
+    pub custom_command_scratch_counter: usize,
 }
 
 impl ScriptRunner {
     fn start_cluster(config: ScriptConfig, arguments: &[&str], suppresses_output: bool) -> Self {
-        let mut parameters = Parameters::defaults(config.lab.parameters()).with_names(config.lab.names());
+        let mut parameters =
+            Parameters::defaults(config.lab.parameters()).with_name_aliases(config.lab.names());
         parameters.set(config.cluster_size_parameter, arguments[0]).unwrap();
-        for assignment in config.default_assignments.iter().chain(&arguments[1..]) {
+        for assignment in config.default_setting_overrides.iter().chain(&arguments[1..]) {
             parameters.assign(assignment).unwrap_or_else(|e| panic!("{assignment}: {e}"));
         }
         let setup = RunSetup {
@@ -99,9 +100,9 @@ impl ScriptRunner {
             printed_violation_count: 0,
             output: String::new(),
             suppresses_output,
-            counter_for_lab_commands: 0,
+            custom_command_scratch_counter: 0,
         };
-        script.run_until(RunPosition::end_of(Time::ZERO), |_| false);
+        script.print_events_until(RunPosition::end_of(Time::ZERO), |_| false);
         script
     }
 
@@ -117,7 +118,7 @@ impl ScriptRunner {
 
     /// Runs and prints one event at a time, until `until` is reached or `is_done` returns true. Returns whether `is_done` was
     /// satisfied.
-    fn run_until(&mut self, until: RunPosition, is_done: impl Fn(&Self) -> bool) -> bool {
+    fn print_events_until(&mut self, until: RunPosition, is_done: impl Fn(&Self) -> bool) -> bool {
         loop {
             if is_done(self) {
                 return true;
@@ -204,7 +205,7 @@ impl ScriptRunner {
         match &words[..] {
             ["run", span] => {
                 let until = self.now() + span.parse::<Span>().unwrap();
-                self.run_until(RunPosition::end_of(until), |_| false);
+                self.print_events_until(RunPosition::end_of(until), |_| false);
             }
             ["until", fact, rest @ ..] => self.run_until_fact(fact, rest),
             ["nodes"] => self.print_nodes(),
@@ -220,7 +221,7 @@ impl ScriptRunner {
             words if (self.config.custom_command_handler)(self, words) => {}
             _ => self.run_simulator_command(line),
         }
-        self.print_violations_monitor_missed();
+        self.print_unreported_violations();
     }
 
     /// Runs a simulator command at the current moment.
@@ -232,7 +233,7 @@ impl ScriptRunner {
         self.issued_commands.push(TimedCommand::new(at, command));
         self.simulation.set_commands(self.issued_commands.clone().into());
         let marks = self.trace.story.marks.len();
-        self.run_until(RunPosition::end_of(at.at), |_| false);
+        self.print_events_until(RunPosition::end_of(at.at), |_| false);
         if self.trace.story.marks.get(marks).is_some_and(|mark| mark.nothing_to_do) {
             self.print_line("", "nothing to do");
         }
@@ -251,7 +252,7 @@ impl ScriptRunner {
             })
         };
         let limit = self.now() + WAIT_FOR_FACT_TIMEOUT;
-        if !self.run_until(RunPosition::end_of(limit), found) {
+        if !self.print_events_until(RunPosition::end_of(limit), found) {
             self.print_line(
                 "",
                 &format!("no {fact_name} {} within {WAIT_FOR_FACT_TIMEOUT}", actor_and_values.join(" ")),
@@ -309,7 +310,7 @@ impl ScriptRunner {
 
     /// Scans the cluster's current state for invariant violations, and prints those that the lab's incremental monitor has not
     /// reported.
-    fn print_violations_monitor_missed(&mut self) {
+    fn print_unreported_violations(&mut self) {
         let reported: Vec<usize> = self.trace.violations.iter().map(|v| v.invariant).collect();
         for (name, sentence) in self.simulation.scan() {
             let known = reported.iter().any(|at| self.config.lab.invariants()[*at].name == name);

@@ -9,15 +9,15 @@ use sim::parameter::{ParameterKind, ParameterValue};
 use sim::trace::TraceRecorder;
 use sim::{Parameter, RunPosition, Span, Time, Trace};
 
-use crate::golden_files::{GoldenFilesFolder, MAX_SEEDS_TO_REACH_COVERAGE, is_golden_update_requested};
+use crate::golden_files::{GoldenFilesFolder, MAX_SEEDS_TO_SEARCH, is_golden_update_requested};
 use crate::parallel::run_seeds_in_parallel;
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 use crate::test_depth::{are_deep_tests_requested, select_by_test_depth};
 
 /// The default number of seeds that a sweep runs in deep tests (`POTHOLES_DEPTH=deep`).
-const DEEP_SEED_COUNT: u64 = 300;
+const DEEP_SWEEP_SEED_COUNT: u64 = 300;
 /// The default number of seeds that a sweep runs in quick tests, which run unless `POTHOLES_DEPTH=deep` is set.
-const QUICK_SEED_COUNT: u64 = 3;
+const QUICK_SWEEP_SEED_COUNT: u64 = 3;
 /// The duration of each run in a sweep.
 const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 
@@ -25,12 +25,12 @@ const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 /// tests.
 fn sweep_seed_count() -> u64 {
     let Ok(seeds) = std::env::var("SEEDS") else {
-        return select_by_test_depth(QUICK_SEED_COUNT, DEEP_SEED_COUNT);
+        return select_by_test_depth(QUICK_SWEEP_SEED_COUNT, DEEP_SWEEP_SEED_COUNT);
     };
     seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
 
-/// Runs at least `min_seeds` seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `run_for_seed`
+/// Runs at least `min_seeds` seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `build_run_for_seed`
 /// derives each seed's run from `run`. Asserts that every guarantee was decided and held, and returns a summary of the results.
 fn assert_sweep_has_no_violations(
     run: &Run,
@@ -72,7 +72,7 @@ pub fn assert_guarantees_hold(lab: &'static dyn Lab) {
     let summary = assert_sweep_has_no_violations(
         &high_chaos_run(lab),
         seeds,
-        select_by_test_depth(seeds, MAX_SEEDS_TO_REACH_COVERAGE),
+        select_by_test_depth(seeds, MAX_SEEDS_TO_SEARCH),
         Run::with_seed,
         is_enough,
     );
@@ -96,7 +96,7 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
     run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
-    let seeds = if sweep_seed_count() > DEEP_SEED_COUNT { 200 } else { 1 };
+    let seeds = if sweep_seed_count() > DEEP_SWEEP_SEED_COUNT { 200 } else { 1 };
     assert_sweep_has_no_violations(&run, seeds, seeds, Run::with_seed, |_| true);
 }
 
@@ -104,7 +104,11 @@ pub fn assert_long_run_safe(lab: &'static dyn Lab) {
 
 /// Runs one seed under high chaos with the planted bug `pothole` enabled. Returns the result, and the IDs of the violated
 /// guarantees and invariants.
-fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (SeedResult, Vec<&'static str>) {
+fn run_with_injected_bug(
+    lab: &'static dyn Lab,
+    pothole: &Pothole,
+    seed: u64,
+) -> (SeedResult, Vec<&'static str>) {
     let mut run = high_chaos_run(lab);
     run.parameters.assign(pothole.set).unwrap();
     let result = sweep::execute_with_seed(&run, seed);
@@ -131,18 +135,18 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden
             if names.iter().any(|name| pothole.breaks.contains(name)) {
                 let blame = &result.violations[0];
                 assert!(blame.blame.contains(pothole.title), "{}", blame.blame);
-                let option = format!("--set {}", lab.names().assignment_with_aliases(pothole.set));
+                let option = format!("--set {}", lab.names().format_setting_with_aliases(pothole.set));
                 assert!(blame.replay.contains(&option), "{}", blame.replay);
                 first = Some(first.map_or(seed, |first| first.min(seed)));
             }
             first.is_some()
         };
-        let known = golden_folder.recorded_pothole_seed(lab, pothole).filter(|_| !update);
-        let shown = known.is_some_and(|seed| record(seed, run_with_pothole(lab, pothole, seed)));
+        let known = golden_folder.read_bug_triggering_seed(lab, pothole).filter(|_| !update);
+        let shown = known.is_some_and(|seed| record(seed, run_with_injected_bug(lab, pothole, seed)));
         if are_deep_tests_requested() || !shown {
             run_seeds_in_parallel(
-                MAX_SEEDS_TO_REACH_COVERAGE,
-                |seed| (seed, run_with_pothole(lab, pothole, seed)),
+                MAX_SEEDS_TO_SEARCH,
+                |seed| (seed, run_with_injected_bug(lab, pothole, seed)),
                 |(seed, outcome)| record(seed, outcome) && seed >= select_by_test_depth(0, 100),
             );
         }
@@ -152,13 +156,12 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden
             pothole.set,
             surprises.join("\n")
         );
-        let first = first.unwrap_or_else(|| {
-            panic!("{id}: {} broke nothing in {MAX_SEEDS_TO_REACH_COVERAGE} seeds", pothole.set)
-        });
+        let first = first
+            .unwrap_or_else(|| panic!("{id}: {} broke nothing in {MAX_SEEDS_TO_SEARCH} seeds", pothole.set));
         found.push_str(&format!("{id} {} {first}\n", pothole.set));
     }
     if update {
-        golden_folder.write_pothole_seeds(id, &found);
+        golden_folder.write_bug_triggering_seeds(id, &found);
     }
 }
 
@@ -169,7 +172,7 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden
 ///
 /// An empty scan would pass that check, so the scan must also find a violation in at least one run. If no pothole causes one
 /// under random faults, pass settings and commands that do.
-pub fn assert_monitor_matches_scan(
+pub fn assert_monitor_matches_full_scan(
     lab: &'static dyn Lab,
     golden_folder: GoldenFilesFolder,
     (settings, commands): (&[&str], &[&str]),
@@ -183,7 +186,7 @@ pub fn assert_monitor_matches_scan(
     for set in lab.potholes().iter().map(with).chain([lab.quick().to_vec()]) {
         let mut differ = Vec::new();
         let look = |seed| {
-            cross_check_scan_at_intervals(
+            cross_check_monitor_at_intervals(
                 lab,
                 build_run_setup(lab, seed, ChaosLevel::High, end, &set, &[]),
                 interval,
@@ -203,7 +206,7 @@ pub fn assert_monitor_matches_scan(
     let known = lab.potholes().iter().filter_map(|pothole| {
         Some(build_run_setup(
             lab,
-            golden_folder.recorded_pothole_seed(lab, pothole)?,
+            golden_folder.read_bug_triggering_seed(lab, pothole)?,
             ChaosLevel::High,
             SWEEP_RUN_DURATION,
             &with(pothole),
@@ -214,7 +217,7 @@ pub fn assert_monitor_matches_scan(
     unreadable.parameters.set_code(Some(sim::ProgramSource::new("(")));
     let mut others = examples.chain(lab.code(&unreadable.parameters).map(|_| unreadable)).chain(known);
     let fires = |setup| {
-        cross_check_scan_at_intervals(lab, setup, Span::millis(100))
+        cross_check_monitor_at_intervals(lab, setup, Span::millis(100))
             .unwrap_or_else(|difference| panic!("{difference}"))
     };
     assert!(has_fired || others.any(fires), "the scan never finds anything, even with potholes in");
@@ -222,7 +225,7 @@ pub fn assert_monitor_matches_scan(
 
 /// Simulates a run and scans the whole cluster for invariant violations every `interval`. Returns whether any scan found one, or
 /// an error if a scan found one that the lab's incremental monitor had not reported.
-fn cross_check_scan_at_intervals(
+fn cross_check_monitor_at_intervals(
     lab: &'static dyn Lab,
     setup: RunSetup,
     interval: Span,
@@ -244,7 +247,7 @@ fn cross_check_scan_at_intervals(
 
 /// Asserts that a full scan of the cluster's state finds each invariant in `invariant_names` violated at least once. It tries up
 /// to 100 seeds per invariant, under high chaos and with the settings in `assignments`.
-pub fn assert_scan_reports_each_invariant(
+pub fn assert_full_scan_detects_violations(
     lab: &'static dyn Lab,
     assignments: &[&str],
     invariant_names: &[&str],
@@ -285,7 +288,7 @@ pub fn assert_deterministic(lab: &'static dyn Lab) {
     );
     assert!(different.is_empty(), "{}", different.join("\n"));
     for seed in 0..select_by_test_depth(1, 3) {
-        let make = || lab.start(run.with_seed(seed).kernel_setup());
+        let make = || lab.start(run.with_seed(seed).simulator_setup());
         let (mut one, mut two) = (make(), make());
         let mut trace = Trace::default();
         for slice in 1..=select_by_test_depth(10, 30) {
@@ -303,7 +306,7 @@ pub fn assert_deterministic(lab: &'static dyn Lab) {
 
 /// Returns the `id=value` assignments that set a parameter to its minimum and its maximum. For a switch or a choice, returns one
 /// for every value.
-pub fn min_and_max_assignments(parameter: &Parameter) -> Vec<String> {
+pub fn boundary_value_assignments(parameter: &Parameter) -> Vec<String> {
     let write = |value| format!("{}={}", parameter.id, parameter.format_value(value));
     match parameter.kind {
         ParameterKind::Switch => {
@@ -332,10 +335,10 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
         assert!(problems.is_empty(), "{set:?}: {}", problems.join("\n"));
     };
     let specs = || lab.parameters().iter().filter(|parameter| !parameter.pothole);
-    for end in specs().flat_map(min_and_max_assignments) {
+    for end in specs().flat_map(boundary_value_assignments) {
         holds(&[&end], select_by_test_depth(1_000, 4_000));
     }
-    let all: Vec<Vec<String>> = specs().map(min_and_max_assignments).collect();
+    let all: Vec<Vec<String>> = specs().map(boundary_value_assignments).collect();
     for pick in [0, 1] {
         let set: Vec<&str> = all.iter().map(|ends| ends[pick.min(ends.len() - 1)].as_str()).collect();
         holds(&set, select_by_test_depth(100, 400));

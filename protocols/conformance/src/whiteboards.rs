@@ -48,7 +48,8 @@ pub fn check_whiteboard(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder)
         }
     }
     let shows = |pothole| {
-        let mut run = high_chaos_run(lab).with_seed(golden_folder.recorded_pothole_seed(lab, pothole).unwrap_or(0));
+        let mut run =
+            high_chaos_run(lab).with_seed(golden_folder.read_bug_triggering_seed(lab, pothole).unwrap_or(0));
         run.parameters.assign(pothole.set).unwrap();
         let mut playback = Playback::new(run);
         (1..=60).any(|half| {

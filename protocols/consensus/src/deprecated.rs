@@ -218,7 +218,7 @@ macro_rules! aliases {
             Waited => RequestTimedOut;
             Told => UserSuspectedPrimary;
             Expired => NewViewTimedOut;
-            Joined => JoinedOtherReplicas;
+            Joined => RequestedByOtherReplicas;
         }
         impl RejectionReason {
             Signature => InvalidSignature;
@@ -230,7 +230,7 @@ macro_rules! aliases {
     (pbft::invariants) => { sim::renamed! {
         impl Invariant {
             Prepared => OnePreparedRequestPerSlot;
-            Kept => NewViewKeepsExecuted;
+            Kept => NewViewKeepsExecutedRequests;
             States => CheckpointStatesMatch;
             TrueAnswers => AcceptedResultsWereExecuted;
             Own => VotesAreAuthentic;
@@ -269,7 +269,7 @@ macro_rules! aliases {
         impl Keyring {
             fn taking(self, accepts_ed25519: bool, accepts_any_scheme: bool) -> Self => with_other_schemes_accepted;
             fn verify(&self, signer: ActorId, statement: &SignedStatement, signature: &Signature) -> bool => accepts_signature;
-            fn is_own(&self, signer: ActorId, statement: &SignedStatement, signature: &Signature) -> bool => was_signed_by_owner;
+            fn is_own(&self, signer: ActorId, statement: &SignedStatement, signature: &Signature) -> bool => was_really_signed_by;
         }
     } };
     (pbft::message) => { sim::renamed! {
@@ -299,7 +299,7 @@ macro_rules! aliases {
         impl ReadMode { Ordered => ThroughConsensus; }
         impl Settings {
             fn habits(&self) -> WorkloadMix => workload_mix;
-            fn direct_reads(&self) -> bool => uses_direct_reads;
+            fn direct_reads(&self) -> bool => uses_unordered_reads;
             fn on_link(&self, vote_count: u64) -> Span => transmission_time;
             fn voices<'a>(&self, votes: impl Iterator<Item = &'a Vote>) -> usize => count_distinct_signers;
             fn nodes(&self) -> u16 => node_count;
@@ -315,11 +315,11 @@ macro_rules! aliases {
     } };
     (pbft::signature_schemes) => { sim::renamed! {
         use Scheme => SignatureScheme;
-        struct Long => LargeSignature;
+        struct Long => SignatureBytesWithDigest;
         impl SignatureScheme {
             Tags => SimulatedEd25519;
             Keyed => ForgeableKeyedHash;
-            const fn bytes(self) -> u32 => signature_bytes;
+            const fn bytes(self) -> u32 => signature_size_bytes;
         }
         impl Signature { fn words(&self) -> &[u64] => as_u64s; }
     } };
@@ -362,7 +362,7 @@ macro_rules! aliases {
     (raft::configuration) => { sim::renamed! {
         struct Members => Configuration;
         impl Configuration {
-            fn first(count: u16) -> Self => with_first_nodes;
+            fn first(count: u16) -> Self => with_voter_count;
             fn has(&self, node: ActorId) -> bool => is_voter;
             fn with(&self, node: ActorId) -> Self => with_voter;
             fn without(&self, node: ActorId) -> Self => without_voter;
@@ -380,9 +380,9 @@ macro_rules! aliases {
         }
     } };
     (raft::fact) => { sim::renamed! {
-        use Why => FollowerReason;
+        use Why => BecameFollowerReason;
         use Sure => ReadConfirmation;
-        impl FollowerReason { Started => NodeStarted; Removed => RemovedFromCluster; }
+        impl BecameFollowerReason { Started => NodeStarted; Removed => RemovedFromCluster; }
         impl ReadConfirmation { Asked => ReadIndex; Lease => LeaderLease; NotAtAll => Unconfirmed; }
     } };
     (raft::invariants) => { sim::renamed! {
@@ -417,7 +417,7 @@ macro_rules! aliases {
             fn has(&self, id: EntryId) -> bool => contains;
             fn compact(&mut self, last: EntryId) => compact_up_to;
             fn slice(&self, from: LogIndex, limit: u64) -> Arc<[Entry]> => entries_from;
-            fn first_of_term(&self, index: LogIndex) -> LogIndex => first_index_of_term;
+            fn first_of_term(&self, index: LogIndex) -> LogIndex => first_index_with_same_term;
             fn last_of_term(&self, term: Term, before: LogIndex) -> Option<LogIndex> => last_index_of_term;
         }
     } };
@@ -425,7 +425,7 @@ macro_rules! aliases {
         use Body => MessageBody;
         use Order => AdminCommand;
         use Answer => ClientResponse;
-        impl Message { fn of_client(body: MessageBody) -> Self => without_term; }
+        impl Message { fn of_client(body: MessageBody) -> Self => new_without_term; }
         impl AdminCommand {
             Add => AddServer;
             Remove => RemoveServer;
@@ -494,8 +494,8 @@ macro_rules! aliases {
         struct Session => ClientSession;
         struct Store => KeyValueStore;
         impl Operation {
-            fn function(&self) -> &'static str => history_function;
-            fn input(&self) -> Vec<Value> => history_arguments;
+            fn function(&self) -> &'static str => name_in_history;
+            fn input(&self) -> Vec<Value> => arguments_in_history;
             fn text(&self) -> String => short_label;
         }
         impl Response { Late => Superseded; }
@@ -503,8 +503,8 @@ macro_rules! aliases {
             fn entries(&self) -> usize => entry_count;
             fn seen(&self, client: ActorId, sequence: u64) -> Option<Response> => cached_response;
             fn written(&self, key: &str) -> u64 => last_write_number;
-            fn writes(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> => last_write_numbers;
-            fn note_write(&mut self, key: &Arc<str>, number: u64) => record_write_number;
+            fn writes(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> => last_write_sequence_numbers;
+            fn note_write(&mut self, key: &Arc<str>, number: u64) => record_write_sequence_number;
         }
     } };
 }

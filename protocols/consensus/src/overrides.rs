@@ -5,14 +5,18 @@ use std::fmt::Display;
 
 /// Returns `id=used`, such as `batch=1`, if a run uses a different value for setting `id` than was requested. Otherwise returns
 /// `None`.
-pub(crate) fn format_if_changed<T: PartialEq + Display>(id: &str, requested: T, used: T) -> Option<String> {
+pub(crate) fn format_setting_if_overridden<T: PartialEq + Display>(
+    id: &str,
+    requested: T,
+    used: T,
+) -> Option<String> {
     (requested != used).then(|| format!("{id}={used}"))
 }
 
 /// Returns `id=used`, such as `heartbeat=1s`, if a run uses a different duration for setting `id` than was requested. Otherwise
 /// returns `None`.
-pub(crate) fn format_span_if_changed(id: &str, requested: Span, used: Span) -> Option<String> {
-    format_if_changed(id, requested.to_command_syntax(), used.to_command_syntax())
+pub(crate) fn format_span_if_overridden(id: &str, requested: Span, used: Span) -> Option<String> {
+    format_setting_if_overridden(id, requested.to_command_syntax(), used.to_command_syntax())
 }
 
 /// Returns `"on"` for true and `"off"` for false, as in the setting `thrifty=on`.
@@ -22,13 +26,13 @@ pub(crate) fn format_on_off(on: bool) -> &'static str {
 
 /// Returns `id=on` or `id=off`, according to `used`, if a run uses a different value for the boolean setting `id` than was
 /// requested. Otherwise returns `None`.
-pub(crate) fn format_switch_if_changed(id: &str, requested: bool, used: bool) -> Option<String> {
-    format_if_changed(id, format_on_off(requested), format_on_off(used))
+pub(crate) fn format_bool_if_overridden(id: &str, requested: bool, used: bool) -> Option<String> {
+    format_setting_if_overridden(id, format_on_off(requested), format_on_off(used))
 }
 
 /// Returns a note such as “Because of `cause`, the run uses batch=1.” Each `Some` in `changes` is one overridden setting. Returns
 /// `None` if there are none.
-pub(crate) fn format_overrides_note(
+pub(crate) fn format_overridden_settings_note(
     cause: &str,
     changes: impl IntoIterator<Item = Option<String>>,
 ) -> Option<String> {
@@ -38,7 +42,7 @@ pub(crate) fn format_overrides_note(
 
 /// Lists the enabled potholes (injected bugs) in the form `a=on and b=on`. Each pair in `potholes` is a name and whether it is
 /// enabled.
-pub(crate) fn format_enabled_potholes(potholes: &[(&str, bool)]) -> String {
+pub(crate) fn format_enabled_bugs(potholes: &[(&str, bool)]) -> String {
     let on = potholes.iter().filter(|(_, on)| *on).map(|(id, _)| format!("{id}=on"));
     on.collect::<Vec<_>>().join(" and ")
 }

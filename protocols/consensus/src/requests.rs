@@ -1,7 +1,7 @@
 //! Client requests to the store: the generated workload, and the commands that a user types.
 
 use crate::store::{ABSENT_VALUE_TEXT, DEFAULT_KEY, LIST_ITEM_SEPARATOR, Operation, Response};
-use sim::client::{UniqueValues, excerpt, split_target_node};
+use sim::client::{UniqueValueGenerator, excerpt, strip_target_node_argument};
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use sim::timeline_data;
@@ -20,8 +20,8 @@ pub struct StoreRequest {
 impl StoreRequest {
     /// Records the invocation of this request in the history.
     pub fn record_invocation<P: sim::Protocol>(&self, context: &mut sim::Context<'_, P>) -> sim::OperationId {
-        let (asked, function) = (&self.operation, self.operation.history_function());
-        context.invoke_operation(function, asked.key(), asked.history_arguments(), asked.label())
+        let (asked, function) = (&self.operation, self.operation.name_in_history());
+        context.invoke_operation(function, asked.key(), asked.arguments_in_history(), asked.label())
     }
 
     pub fn label(&self) -> Arc<str> {
@@ -46,7 +46,7 @@ pub struct WorkloadMix {
 
 impl WorkloadMix {
     /// Returns a warning for the user if the percentages of reads and compare-and-sets add up to more than 100.
-    pub(crate) fn excess_share_warning(self) -> Option<String> {
+    pub(crate) fn percentages_over_100_warning(self) -> Option<String> {
         let rest = 100u64.saturating_sub(self.reads);
         (self.swaps > rest).then(|| {
             format!("reads_share and cas_share add up to more than 100%, so the run uses cas_share={rest}.")
@@ -57,7 +57,7 @@ impl WorkloadMix {
 /// A client's workload state. Each generated value is unique, which makes histories easy to check.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct WorkloadGenerator {
-    value_generator: UniqueValues,
+    value_generator: UniqueValueGenerator,
     /// The last value that the client saw for each key. A compare-and-set expects this value.
     last_seen_values: SortedMap<Arc<str>, Arc<str>>,
 }
@@ -142,7 +142,7 @@ pub const PUSH_COMMAND: CommandSpec = CommandSpec::request(
 /// # Errors
 /// Returns a message that shows the expected syntax.
 pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, String> {
-    let (args, only) = split_target_node(args)?;
+    let (args, only) = strip_target_node_argument(args)?;
     if let Some(long) = args.iter().find(|word| word.len() > MAX_KEY_OR_VALUE_BYTES) {
         let start = excerpt(long);
         return Err(format!(
@@ -204,7 +204,8 @@ fn compare_and_set(key: Arc<str>, from: &str, to: &str) -> Result<Operation, Str
 }
 
 fn parse_key_value(argument: &str, usage: &str) -> Result<(Arc<str>, Arc<str>), String> {
-    let (key, value) = argument.split_once('=').ok_or_else(|| format!("expected a command such as “{usage}”"))?;
+    let (key, value) =
+        argument.split_once('=').ok_or_else(|| format!("expected a command such as “{usage}”"))?;
     Ok((require_non_empty(key)?, require_non_empty(value)?))
 }
 

@@ -44,7 +44,7 @@ impl Operation {
 
     /// The name under which this operation is recorded in the history that consistency checkers read: `read`, `write`, `cas` or
     /// `append`.
-    pub fn history_function(&self) -> &'static str {
+    pub fn name_in_history(&self) -> &'static str {
         match self {
             Operation::Get { .. } => "read",
             Operation::Put { .. } => "write",
@@ -59,7 +59,7 @@ impl Operation {
 
     /// The arguments recorded for this operation in the history that consistency checkers read: none for a get, the value for a
     /// put or append, and the expected and new values for a compare-and-set.
-    pub fn history_arguments(&self) -> Vec<Value> {
+    pub fn arguments_in_history(&self) -> Vec<Value> {
         match self {
             Operation::Get { .. } => Vec::new(),
             Operation::Put { value, .. } | Operation::Append { value, .. } => vec![value.to_value()],
@@ -148,7 +148,7 @@ pub struct ClientSession {
 pub struct KeyValueStore {
     values: Arc<SortedMap<Arc<str>, Arc<str>>>,
     sessions: Arc<SortedMap<ActorId, ClientSession>>,
-    /// For each key, the number of the request that last wrote it. Empty unless the protocol calls [`KeyValueStore::record_write_number`].
+    /// For each key, the number of the request that last wrote it. Empty unless the protocol calls [`KeyValueStore::record_write_sequence_number`].
     #[serde(skip_serializing_if = "SortedMap::is_empty")]
     last_write_number_by_key: Arc<SortedMap<Arc<str>, u64>>,
 }
@@ -164,7 +164,11 @@ impl KeyValueStore {
 
     /// Formats the values for the inspector: `x=1 y=rice, milk`, or `none`.
     pub(crate) fn describe_values(&self) -> String {
-        join_or(self.values().map(|(key, value)| format!("{key}={}", format_value(value))), " ", "none")
+        join_or_fallback(
+            self.values().map(|(key, value)| format!("{key}={}", format_value(value))),
+            " ",
+            "none",
+        )
     }
 
     /// The number of stored keys plus the number of client sessions, as a measure of the store's size.
@@ -187,20 +191,20 @@ impl KeyValueStore {
         }
     }
 
-    /// The sequence number of the last write to `key`, as recorded by [`KeyValueStore::record_write_number`], or 0 if there is
+    /// The sequence number of the last write to `key`, as recorded by [`KeyValueStore::record_write_sequence_number`], or 0 if there is
     /// none.
     pub fn last_write_number(&self, key: &str) -> u64 {
         self.last_write_number_by_key.get(key).copied().unwrap_or_default()
     }
 
     /// Iterates over the keys, each with the sequence number of its last write, as recorded by
-    /// [`KeyValueStore::record_write_number`].
-    pub fn last_write_numbers(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> {
+    /// [`KeyValueStore::record_write_sequence_number`].
+    pub fn last_write_sequence_numbers(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> {
         self.last_write_number_by_key.iter()
     }
 
     /// Records `number` as the sequence number of the last request that wrote `key`.
-    pub fn record_write_number(&mut self, key: &Arc<str>, number: u64) {
+    pub fn record_write_sequence_number(&mut self, key: &Arc<str>, number: u64) {
         Arc::make_mut(&mut self.last_write_number_by_key).insert(Arc::clone(key), number);
     }
 

@@ -5,12 +5,12 @@ use sim::whiteboard::{DiagramItem, Grid, ItemStyle, Lane, Panel, TraceSoFar};
 use std::ops::RangeInclusive;
 
 /// The maximum number of recent facts (events reported by actors) that are searched to draw one whiteboard diagram.
-pub(crate) const MAX_FACTS_SCANNED: usize = 1_500;
+pub(crate) const MAX_FACTS_SCANNED_PER_DIAGRAM: usize = 1_500;
 /// The maximum number of client requests that a whiteboard timeline shows, in addition to those that prove a violation.
 const MAX_SHOWN_REQUESTS: usize = 60;
 /// If a timeline shows more client requests than this, completed requests are drawn without a label, unless they prove a
 /// violation.
-const MAX_LABELLED_REQUESTS: usize = 12;
+const MAX_REQUESTS_BEFORE_HIDING_LABELS: usize = 12;
 
 /// The range of log indices to draw: the last `count` up to and including `last`, counting from 1. For a shorter log, the range
 /// extends to index 4.
@@ -26,7 +26,7 @@ pub(crate) fn empty_log_grid(corner_label: &str, columns: &RangeInclusive<u64>, 
 }
 
 /// Adds a note to `panel` that describes the run's first violation, if there is one.
-pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
+pub(crate) fn add_violation_note(panel: &mut Panel, past: &TraceSoFar<'_>) {
     let Some(violation) = past.violation() else { return };
     let proof = past.counterexample_operations();
     let invariant =
@@ -38,10 +38,10 @@ pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
             let OperationRecord { client, label, invoked, .. } = request;
             format!("{client}'s request “{label}”, sent at {invoked}, still had no response")
         }
-        ([write, read], _) if is_read_after_write(write, read) => {
+        ([write, read], _) if is_read_after_acknowledged_write(write, read) => {
             let server = read.answered_by.map_or_else(String::new, |node| format!(" from {node}"));
             let value = read.output.first().map_or_else(String::new, ToString::to_string);
-            let (reader, value) = (read.client, sim::kit::quote_result(&value));
+            let (reader, value) = (read.client, sim::kit::quote_client_result(&value));
             let OperationRecord { client, label, .. } = write;
             format!(
                 "{reader} read {value}{server}, although {client}'s “{label}” had already been acknowledged"
@@ -50,13 +50,13 @@ pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
         _ => {
             let requests =
                 proof.iter().rev().take(4).rev().map(|it| format!("{}'s “{}”", it.client, it.result_label()));
-            format!("no single order of requests explains {}", join_and(requests))
+            format!("no single order of requests explains {}", join_as_prose_list(requests))
         }
     };
     panel.add_note(&format!("At {}, {text}.", violation.at), ItemStyle::Violation);
 }
 
-fn is_read_after_write(write: &OperationRecord, read: &OperationRecord) -> bool {
+fn is_read_after_acknowledged_write(write: &OperationRecord, read: &OperationRecord) -> bool {
     let is_earlier =
         write.outcome == OperationOutcome::Ok && write.completed.is_some_and(|at| at < read.invoked);
     is_earlier && write.function != "read" && read.function == "read"
@@ -81,7 +81,7 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
                 OperationOutcome::Ok | OperationOutcome::Failed => (ItemStyle::Plain, ""),
             };
             let text = format!("{}{result}", request.result_label());
-            let is_crowded = style == ItemStyle::Plain && requests.len() > MAX_LABELLED_REQUESTS;
+            let is_crowded = style == ItemStyle::Plain && requests.len() > MAX_REQUESTS_BEFORE_HIDING_LABELS;
             let item = match is_crowded {
                 true => DiagramItem::new("", style).tooltip(&text),
                 false => DiagramItem::new(&text, style),
@@ -96,7 +96,7 @@ pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients:
 }
 
 /// The index of `item` in `items`, to which it is appended if it is missing.
-pub(crate) fn index_or_push<T: PartialEq>(items: &mut Vec<T>, item: T) -> usize {
+pub(crate) fn find_or_append_index<T: PartialEq>(items: &mut Vec<T>, item: T) -> usize {
     items.iter().position(|other| *other == item).unwrap_or_else(|| {
         items.push(item);
         items.len() - 1

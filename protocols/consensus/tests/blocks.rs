@@ -4,7 +4,7 @@ use consensus::blocks::LAB;
 use consensus::blocks::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{ActorId, Lab, Time};
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -25,7 +25,7 @@ fn the_signed_log_tolerates_a_byzantine_operator() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["deliver_too_soon=on"],
         &[Invariant::DeliveredGoodsArePaid.name()],

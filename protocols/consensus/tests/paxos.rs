@@ -2,7 +2,7 @@
 
 use consensus::paxos::LAB;
 use consensus::paxos::invariants::Invariant;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::assert_guarantees_hold_under_chaos;
 
 tests::conformance!(LAB);
@@ -19,7 +19,7 @@ fn guarantees_hold_with_duelling_proposers() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["first_report=on"],
         &[Invariant::OneValueChosenPerSlot.name()],

@@ -25,7 +25,7 @@ use tests::script::{ScriptConfig, ScriptRunner, assert_script_outputs_match, run
 const RAFT: ScriptConfig = ScriptConfig {
     lab: &consensus::raft::LAB,
     cluster_size_parameter: "nodes",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "snapshot_every=0",
@@ -44,7 +44,7 @@ const RAFT: ScriptConfig = ScriptConfig {
 const PBFT: ScriptConfig = ScriptConfig {
     lab: &consensus::pbft::LAB,
     cluster_size_parameter: "f",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "latency_min=10ms",
@@ -61,7 +61,7 @@ const PBFT: ScriptConfig = ScriptConfig {
 const PAXOS: ScriptConfig = ScriptConfig {
     lab: &consensus::paxos::LAB,
     cluster_size_parameter: "nodes",
-    default_assignments: PBFT.default_assignments,
+    default_setting_overrides: PBFT.default_setting_overrides,
     hidden_fact_names: &["asked", "granted", "proposes", "accepts"],
     format_actor: named,
     custom_command_handler: |script, words| {
@@ -74,7 +74,7 @@ const PAXOS: ScriptConfig = ScriptConfig {
 };
 
 const BLOCKS: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "block_time=600s",
@@ -162,7 +162,7 @@ fn print_leaders(script: &mut ScriptRunner) {
 fn print_message_count(script: &mut ScriptRunner) {
     let all = script.trace().story.arrows.iter();
     let number = all.filter(|arrow| arrow.from.is_node() && arrow.to.is_node()).count();
-    let before = std::mem::replace(&mut script.counter_for_lab_commands, number);
+    let before = std::mem::replace(&mut script.custom_command_scratch_counter, number);
     script.print_line("sent", &format!("{} messages", number - before));
 }
 

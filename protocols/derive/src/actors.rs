@@ -20,7 +20,7 @@ fn unboxed_type(ty: &Type) -> &Type {
 
 /// Generates the code that runs before a node handles each event: one statement for each step listed in `#[nodes(..)]`, such as
 /// `work`, in the order given.
-fn generate_pre_event_steps(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
+fn generate_event_handler_prologue(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
     let Some(attribute) = find_attribute(&input.attrs, "nodes") else { return Ok(Vec::new()) };
     let code = |step: &Ident| match &*step.to_string() {
         "work" => Ok(quote!(context.work(context.settings().work);)),
@@ -35,7 +35,7 @@ fn generate_pre_event_steps(input: &DeriveInput) -> syn::Result<Vec<TokenStream>
 }
 
 pub fn derive_actor(input: &DeriveInput) -> syn::Result<TokenStream> {
-    let (this, steps) = (&input.ident, generate_pre_event_steps(input)?);
+    let (this, steps) = (&input.ident, generate_event_handler_prologue(input)?);
     let (mut names, mut accessors) = (Vec::new(), Vec::new());
     for variant in enum_variants(input)? {
         let name = &variant.ident;

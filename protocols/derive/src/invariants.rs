@@ -15,28 +15,28 @@ use syn::{DeriveInput, Ident, LitStr, Token};
 /// as `once_mended` (check only after all faults have healed).
 struct InvariantArgs {
     name: LitStr,
-    checked_only_after_healing: bool,
-    checked_only_if_claimed: bool,
+    checked_only_after_faults_heal: bool,
+    requires_guarantee_claim: bool,
     /// The pattern after `when =`, which matches the facts that reach a coverage goal.
-    when_pattern: Option<TokenStream>,
+    goal_fact_pattern: Option<TokenStream>,
 }
 
 impl Parse for InvariantArgs {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let mut args = InvariantArgs {
             name: input.parse()?,
-            checked_only_after_healing: false,
-            checked_only_if_claimed: false,
-            when_pattern: None,
+            checked_only_after_faults_heal: false,
+            requires_guarantee_claim: false,
+            goal_fact_pattern: None,
         };
         while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
             let word: Ident = input.parse()?;
             match &*word.to_string() {
-                "once_mended" => args.checked_only_after_healing = true,
-                "only_claimed" => args.checked_only_if_claimed = true,
+                "once_mended" => args.checked_only_after_faults_heal = true,
+                "only_claimed" => args.requires_guarantee_claim = true,
                 "when" => {
                     input.parse::<Token![=]>()?;
-                    args.when_pattern = Some(input.parse()?);
+                    args.goal_fact_pattern = Some(input.parse()?);
                 }
                 _ => return Err(syn::Error::new(word.span(), "expected once_mended, only_claimed or when")),
             }
@@ -62,9 +62,9 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             };
         let InvariantArgs {
             name,
-            checked_only_after_healing: mended,
-            checked_only_if_claimed: claimed,
-            when_pattern,
+            checked_only_after_faults_heal: mended,
+            requires_guarantee_claim: claimed,
+            goal_fact_pattern,
         } = InvariantArgs::parse.parse2(attribute_tokens(attribute))?;
         let (doc, ident) = (required_doc(&variant.attrs, &variant.ident)?, &variant.ident);
         all.push(quote! {
@@ -77,7 +77,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             only_claimed.push(name.clone());
         }
         names.push(quote!(Self::#ident => #name));
-        goals.extend(when_pattern.map(|pattern| (ident.clone(), pattern)));
+        goals.extend(goal_fact_pattern.map(|pattern| (ident.clone(), pattern)));
     }
     let report_coverage = generate_report_coverage_method(&goals);
     Ok(quote! {

@@ -36,7 +36,7 @@ pub fn settings(input: TokenStream) -> TokenStream {
 /// Derives a switch for each pothole (injectable bug) in a struct, with the guarantees that it breaks.
 #[proc_macro_derive(Potholes, attributes(breaks))]
 pub fn potholes(input: TokenStream) -> TokenStream {
-    expand_derive(input, settings::derive_potholes)
+    expand_derive(input, settings::derive_pothole_switches)
 }
 
 /// Derives the names of the choices, and a parser for them, for an enum that is the type of a multiple-choice setting.
@@ -106,7 +106,7 @@ pub fn protocol(options: TokenStream, block: TokenStream) -> TokenStream {
 /// code on demand.
 #[proc_macro]
 pub fn lab_sources(_: TokenStream) -> TokenStream {
-    let expanded = sources::expand_lab_source_list().unwrap_or_else(|error| {
+    let expanded = sources::expand_lab_source_files().unwrap_or_else(|error| {
         let message = format!("cannot read this crate's source files: {error}");
         quote::quote!(compile_error!(#message))
     });

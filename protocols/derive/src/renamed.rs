@@ -47,7 +47,9 @@ fn parse_deprecated_alias(input: ParseStream<'_>, path_prefix: &TokenStream) -> 
     input.parse::<Token![;]>()?;
     let item = match old {
         DeprecatedItem::Function(signature) => forwarding_function(&signature, &quote!(#path_prefix #new))?,
-        DeprecatedItem::Constant(name, value_type) => quote!(pub const #name: #value_type = #path_prefix #new;),
+        DeprecatedItem::Constant(name, value_type) => {
+            quote!(pub const #name: #value_type = #path_prefix #new;)
+        }
         DeprecatedItem::Struct(name) => quote!(pub type #name = #new;),
         DeprecatedItem::Reexport(name) => quote!(pub use self::#new as #name;),
         DeprecatedItem::UnitVariant(name) => quote!(pub const #name: Self = Self::#new;),

@@ -42,7 +42,9 @@ impl CountOrDurationLiteral {
     fn parameter_value_tokens(self) -> TokenStream {
         match self {
             CountOrDurationLiteral::Count(count) => quote!(::sim::ParameterValue::Count(#count)),
-            CountOrDurationLiteral::DurationNanos(nanos) => quote!(::sim::ParameterValue::Span(::sim::Span(#nanos))),
+            CountOrDurationLiteral::DurationNanos(nanos) => {
+                quote!(::sim::ParameterValue::Span(::sim::Span(#nanos)))
+            }
         }
     }
 
@@ -76,7 +78,7 @@ impl Parse for RangeAttributeArgs {
 
 /// Generates two expressions for a field of a settings struct: the definition of its `Parameter`, and the code that reads its
 /// value. Returns `None` for a derived field, which has no parameter.
-fn generate_parameter(
+fn generate_field_parameter_exprs(
     name: &Ident,
     field: &Field,
     all_fields: &[(&Ident, &Field)],
@@ -192,7 +194,7 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
             read.push(quote!(#name: <#kind>::read(parameters)));
             continue;
         }
-        match generate_parameter(name, field, &all_fields)? {
+        match generate_field_parameter_exprs(name, field, &all_fields)? {
             Some((parameter, value)) => {
                 definition.push(parameter);
                 read.push(quote!(#name: #value));
@@ -227,7 +229,7 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
 
 /// Parses the `#[breaks(..)]` attribute of a pothole's field, such as `#[breaks("Forget votes", Invariant::OneVote)]`. Returns
 /// the pothole's title, and an expression for the name of each guarantee that it breaks.
-fn parse_breaks_attribute(field: &Field, name: &Ident) -> syn::Result<(LitStr, Vec<TokenStream>)> {
+fn parse_broken_guarantees_attribute(field: &Field, name: &Ident) -> syn::Result<(LitStr, Vec<TokenStream>)> {
     let Some(attribute) = find_attribute(&field.attrs, "breaks") else {
         let wrong = "add the pothole's title and what it breaks: #[breaks(\"Forget votes\", Invariant::OneVote, \
              \"linearizable\")]";
@@ -246,12 +248,12 @@ fn parse_breaks_attribute(field: &Field, name: &Ident) -> syn::Result<(LitStr, V
     Ok((title, broken.iter().map(name).collect()))
 }
 
-pub fn derive_potholes(input: &DeriveInput) -> syn::Result<TokenStream> {
+pub fn derive_pothole_switches(input: &DeriveInput) -> syn::Result<TokenStream> {
     let type_name = &input.ident;
     let (mut names, mut parameters, mut potholes) = (Vec::new(), Vec::new(), Vec::new());
     for (name, field) in named_fields(input)? {
         let (id, doc) = (name.to_string(), required_doc(&field.attrs, name)?);
-        let (title, broken) = parse_breaks_attribute(field, name)?;
+        let (title, broken) = parse_broken_guarantees_attribute(field, name)?;
         let set = format!("{id}=on");
         parameters.push(quote!(::sim::Parameter::pothole(#id, #doc)));
         potholes.push(quote! {

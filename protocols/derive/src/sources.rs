@@ -10,7 +10,7 @@ use quote::quote;
 
 /// Expands to one `LabSource` for each `card.md` below `src`. Every file goes through `include_str!`, so Cargo rebuilds the
 /// crate when one changes.
-pub fn expand_lab_source_list() -> io::Result<TokenStream> {
+pub fn expand_lab_source_files() -> io::Result<TokenStream> {
     let variable = |name| env::var(name).map_err(|error| io::Error::other(format!("{name}: {error}")));
     let (root, package) = (variable("CARGO_MANIFEST_DIR")?, variable("CARGO_PKG_NAME")?);
     let (root, family) = (Path::new(&root), package.trim_start_matches("potholes-"));

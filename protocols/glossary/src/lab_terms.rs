@@ -13,27 +13,30 @@ use crate::terms::TERMS_BY_TOPIC;
 #[macro_export]
 macro_rules! of_lab {
     ($lab:expr) => {{
-        const TERMS: &[(&str, &str)] = &$crate::terms_of_lab::<{ $crate::count_terms_of_lab($lab) }>($lab);
+        const TERMS: &[(&str, &str)] =
+            &$crate::term_definitions_for_lab::<{ $crate::count_terms_for_lab($lab) }>($lab);
         TERMS
     }};
 }
 
 /// The number of terms that belong to a lab.
-pub const fn count_terms_of_lab(lab: &str) -> usize {
-    copy_lab_terms(lab, &mut [])
+pub const fn count_terms_for_lab(lab: &str) -> usize {
+    fill_term_definitions_for_lab(lab, &mut [])
 }
 
-/// The name and definition of each glossary term that belongs to `lab`. `COUNT` must be [`count_terms_of_lab`] of that lab.
-pub const fn terms_of_lab<const COUNT: usize>(lab: &str) -> [(&'static str, &'static str); COUNT] {
+/// The name and definition of each glossary term that belongs to `lab`. `COUNT` must be [`count_terms_for_lab`] of that lab.
+pub const fn term_definitions_for_lab<const COUNT: usize>(
+    lab: &str,
+) -> [(&'static str, &'static str); COUNT] {
     assert!(COUNT > 0, "no term in the glossary names this lab");
     let mut selected = [("", ""); COUNT];
-    copy_lab_terms(lab, &mut selected);
+    fill_term_definitions_for_lab(lab, &mut selected);
     selected
 }
 
 /// Fills `selected` with the name and definition of as many of a lab's terms as fit. Returns the lab's total number of terms,
 /// including those that did not fit.
-const fn copy_lab_terms(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
+const fn fill_term_definitions_for_lab(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
     let mut count = 0;
     let mut topics = TERMS_BY_TOPIC;
     while let [topic, later_topics @ ..] = topics {
@@ -96,11 +99,11 @@ mod tests {
         const TOTAL: usize = {
             let (mut round, mut total) = (0, 0);
             while round < ROUNDS {
-                total += count_terms_of_lab("raft");
+                total += count_terms_for_lab("raft");
                 round += 1;
             }
             total
         };
-        assert_eq!(TOTAL, ROUNDS * count_terms_of_lab("raft"));
+        assert_eq!(TOTAL, ROUNDS * count_terms_for_lab("raft"));
     }
 }

@@ -15,8 +15,8 @@ mod lab_terms;
 mod terms;
 
 #[doc(hidden)]
-pub use lab_terms::{count_terms_of_lab, terms_of_lab};
-pub use terms::REAL_WORLD_SYSTEM_NAMES;
+pub use lab_terms::{count_terms_for_lab, term_definitions_for_lab};
+pub use terms::REAL_WORLD_SYSTEM_TERMS;
 
 /// One entry of the glossary.
 ///
@@ -102,7 +102,7 @@ pub fn find_term(name: &str) -> Option<&'static Term> {
 
 /// Whether any term belongs to the lab with this ID.
 pub fn has_terms_for(lab: &str) -> bool {
-    count_terms_of_lab(lab) > 0
+    count_terms_for_lab(lab) > 0
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ macro_rules! aliases {
     } };
     (swim::invariants) => { sim::renamed! {
         impl Invariant {
-            Evidence => NoAccusationAfterOwnPause;
+            Evidence => NoSuspicionFromOwnPause;
             NoWayBack => NoRevivalByStaleGossip;
             DeadFound => CrashesEventuallyDetected;
             LivingReturn => HealthyMembersRejoin;
@@ -44,7 +44,7 @@ macro_rules! aliases {
         impl Member {
             fn number(&self) -> u64 => incarnation;
             fn beliefs(&self) -> impl Iterator<Item = (ActorId, &MembershipEntry)> => membership;
-            fn pinged(&self) -> Option<ActorId> => awaited_probe_target;
+            fn pinged(&self) -> Option<ActorId> => unacknowledged_probe_target;
             fn alive(&self, me: ActorId) -> Vec<ActorId> => live_members;
             fn phis(&self) -> impl Iterator<Item = (ActorId, u64)> => phi_by_member;
         }
@@ -56,7 +56,7 @@ macro_rules! aliases {
         struct Belief => MembershipEntry;
         impl MembershipUpdateEffect {
             None => Ignored;
-            Confirmed => SuspicionConfirmed;
+            Confirmed => SuspectedByAnotherMember;
             Changed => EntryChanged;
         }
         impl MembershipEntry {
@@ -72,11 +72,11 @@ macro_rules! aliases {
         impl Settings {
             fn all(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => member_ids;
             fn wait(&self) -> Span => effective_ping_timeout;
-            fn slack(&self) -> Span => max_timer_delay;
+            fn slack(&self) -> Span => local_pause_threshold;
             fn tellings(&self) -> u32 => gossip_retransmit_count;
             fn lasts(&self, confirmations: usize) -> u64 => suspicion_timeout_periods;
             fn finding(&self) -> u64 => max_detection_periods;
-            fn is_timely(&self) -> bool => timeouts_cover_rtt;
+            fn is_timely(&self) -> bool => has_timeouts_above_round_trip;
             fn reunion(&self) -> Span => max_convergence_time;
             fn recovery(&self) -> Span => recovery_time_bound;
         }

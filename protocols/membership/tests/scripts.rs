@@ -6,7 +6,7 @@ use tests::script::{ScriptConfig, assert_script_outputs_match, run_script_and_fi
 
 /// In a script, `cluster 3` starts three members.
 const SWIM: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "latency_min=10ms",
         "latency_max=10ms",

@@ -1,7 +1,7 @@
 //! Parses the keys and values in the user's requests to the key-value stores.
 
 use sim::ActorId;
-use sim::client::{excerpt, split_target_node};
+use sim::client::{excerpt, strip_target_node_argument};
 use std::sync::Arc;
 
 /// The maximum length of a key or value, in bytes.
@@ -12,7 +12,7 @@ pub(crate) const MAX_ARGUMENT_BYTES: usize = 200;
 pub(crate) fn split_off_target_node(
     arguments: &[Arc<str>],
 ) -> Result<(&[Arc<str>], Option<ActorId>), String> {
-    let (arguments, target) = split_target_node(arguments)?;
+    let (arguments, target) = strip_target_node_argument(arguments)?;
     if let Some(long) = arguments.iter().find(|argument| argument.len() > MAX_ARGUMENT_BYTES) {
         let start = excerpt(long);
         return Err(format!(

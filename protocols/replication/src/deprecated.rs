@@ -98,12 +98,12 @@ macro_rules! aliases {
             fn surplus(&self, other: &WriteLog) -> u64 => count_missing_from;
             fn take(&mut self, update: LogEntry) => append;
             fn fold(&mut self, max_position: u64) => compact_through;
-            fn is_long(&self, max_position: u64) -> bool => is_worth_compacting;
+            fn is_long(&self, max_position: u64) -> bool => has_enough_entries_to_compact;
             fn after(&self, position: u64) -> Option<Arc<[LogEntry]>> => entries_after;
             fn value(&self, key: &str, max_position: u64) -> Option<&Arc<str>> => value_as_of;
             fn newest(&self, key: &str) -> u64 => last_write_position;
             fn row(&self, actor: ActorId, commit_position: u64, durable_log: &WriteLog) -> LogRow => to_view_row;
-            fn request(&self, client: ActorId) -> Option<(u64, u64)> => last_write_of;
+            fn request(&self, client: ActorId) -> Option<(u64, u64)> => last_request_id_with_position;
         }
     } };
     (derived) => { sim::renamed! {
@@ -248,7 +248,7 @@ macro_rules! aliases {
         impl Edit { fn told(&self) -> String => to_trace_text; }
     } };
     (documents::device) => { sim::renamed! {
-        const BATCH: usize => MAX_BATCH_CHANGES;
+        const BATCH: usize => MAX_CHANGES_PER_BATCH;
         impl Device {
             fn only_here(&self) -> u64 => unreplicated_change_count;
             fn waiting(&self) -> u64 => buffered_change_count;
@@ -260,7 +260,7 @@ macro_rules! aliases {
         impl Document {
             fn marks(&self, tag: &str) -> &[ChangeId] => tag_addition_ids;
             fn count(&self) -> u64 => counter_value;
-            fn texts(&self) -> Arc<[Arc<str>]> => visible_texts;
+            fn texts(&self) -> Arc<[Arc<str>]> => visible_list_item_texts;
             fn told(&self) -> String => format_contents;
         }
     } };
@@ -295,7 +295,7 @@ macro_rules! aliases {
             fn spot(&self, predecessor: Option<ChangeId>, stable: &VersionVector) -> TreePosition => position_after;
             fn loose(&self, version: &VersionVector) -> Vec<ChangeId> => removable_tombstones;
             fn drop_deleted(&mut self, version: &VersionVector) => remove_tombstones;
-            fn torn(&self) -> Option<[&Arc<str>; 3]> => find_interleaving;
+            fn torn(&self) -> Option<[&Arc<str>; 3]> => find_interleaved_insertions;
         }
     } };
     (documents::message) => { sim::renamed! {
@@ -362,10 +362,10 @@ macro_rules! aliases {
         use Kind => QuorumOperation;
         use Leg => ReplicaRequest;
         use Pending => CoordinatedRequest;
-        use Recent => LatestRequest;
+        use Recent => RequestDeduplicationEntry;
     } };
     (dynamo::fact) => { sim::renamed! {
-        use Learned => ResponseVersion;
+        use Learned => ResponseVersionInfo;
         struct Promised => QuorumGuarantees;
         impl QuorumGuarantees { fn narrow(&mut self, other: QuorumGuarantees) => intersect_with; }
         impl Fact { Serves => InRing; Retired => NotInRing; }
@@ -376,9 +376,9 @@ macro_rules! aliases {
             Gone => NoResurrectedVersion;
             Alike => ReplicasConverge;
             Calm => FaultFreeReadsFresh;
-            Fresh => FreshDespiteFaults;
+            Fresh => FreshReadsDespiteFaults;
             Forward => MonotonicReads;
-            Undone => ReplacedValueNeverRead;
+            Undone => NoReadOfOverwrittenValue;
             Siblings => SometimesSiblings;
             Reconciled => SometimesSiblingsReconciled;
             Fallback => SometimesFallbackInQuorum;
@@ -403,7 +403,7 @@ macro_rules! aliases {
             fn first(node_count: u16) -> Self => initial;
             fn count(&self) -> u16 => member_count;
             fn known(&self) -> impl Iterator<Item = ActorId> + '_ => all_known_nodes;
-            fn order(&mut self, node: ActorId, is_join: bool) -> bool => apply_join_or_leave;
+            fn order(&mut self, node: ActorId, is_join: bool) -> bool => try_change_membership;
         }
     } };
     (dynamo::merkle_tree) => { sim::renamed! {
@@ -458,10 +458,10 @@ macro_rules! aliases {
         impl Settings {
             fn network(&self) -> Network => network_model;
             fn counts_fallbacks(&self) -> bool => counts_fallbacks_in_quorum;
-            fn overlaps(&self) -> bool => claims_quorum_overlap;
+            fn overlaps(&self) -> bool => advertises_quorum_overlap;
             fn promises_fresh(&self) -> bool => guarantees_fresh_reads;
             fn promises_monotonic(&self) -> bool => guarantees_monotonic_reads;
-            fn promises_siblings(&self) -> bool => guarantees_siblings_kept;
+            fn promises_siblings(&self) -> bool => guarantees_concurrent_writes_survive;
             fn promises_deletions(&self) -> bool => guarantees_no_resurrection;
             fn promises_convergence(&self) -> bool => guarantees_convergence;
             fn hands_over(&self) -> Option<Span> => handoff_interval;
@@ -479,8 +479,8 @@ macro_rules! aliases {
         struct Fit => LatencyModel;
         const FITS: [LatencyModel; 4] => LATENCY_MODELS;
         struct Trials => StalenessResults;
-        fn trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> => run_trials;
-        fn trials_among(model_index: usize, replica_count: usize, trial_count: u64) -> StalenessResults => run_trials_with_replicas;
+        fn trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> => simulate_staleness;
+        fn trials_among(model_index: usize, replica_count: usize, trial_count: u64) -> StalenessResults => simulate_staleness_with_replicas;
         fn within_versions(n: u64, r: u64, w: u64, versions: u64, trials: u64) -> f64 => k_staleness_probability;
         impl StalenessResults { fn fresh_at(&self, delay_ms: f64) -> f64 => fresh_fraction_after; }
     } };
@@ -488,7 +488,7 @@ macro_rules! aliases {
         use Write => DiskRecord;
         const KEY: &str => DEFAULT_KEY;
         impl Durable {
-            fn known(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet => entry_with_hints;
+            fn known(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet => versions_including_hints;
             fn hints_of<'a>(&'a self, key: &'a Key) -> impl Iterator<Item = (ActorId, &'a Arc<VersionSet>)> + 'a => hints_for_key;
         }
     } };
@@ -540,7 +540,7 @@ macro_rules! aliases {
     (log::consumer) => { sim::renamed! { struct Task => ConsumerPartitionProgress; } };
     (log::controller) => { sim::renamed! { impl Controller { fn map(&self) -> &ClusterMetadata => metadata; } } };
     (log::coordinator) => { sim::renamed! {
-        use Coordinator => VolatileCoordinator;
+        use Coordinator => VolatileCoordinatorState;
         use LOG => COORDINATOR_PARTITION;
         use State => CoordinatorSnapshot;
         impl CoordinatorSnapshot {
@@ -584,7 +584,7 @@ macro_rules! aliases {
         use Leader => LeaderState;
         use Progress => FollowerProgress;
         use Waiting => DeferredRequest;
-        use Wants => DeferredKind;
+        use Wants => DeferredResponseCondition;
     } };
     (log::message) => { sim::renamed! {
         use Ask => BrokerRequest;

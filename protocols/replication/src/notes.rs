@@ -36,14 +36,14 @@ impl<'a> SettingNotes<'a> {
         let mut note = template.to_owned();
         for (index, spec) in self.parameters.specs().iter().enumerate() {
             let value = spec.format_value(self.parameters.value_at(index).unwrap_or(spec.default));
-            let assignment = self.names.assignment_with_aliases(&format!("{}={value}", spec.id));
+            let assignment = self.names.format_setting_with_aliases(&format!("{}={value}", spec.id));
             note = note.replace(&format!("{{{}}}", spec.id), &assignment);
         }
         debug_assert!(!note.contains('{'), "unknown setting in “{note}”");
         self.notes.push(note);
     }
 
-    pub fn into_sentences(self) -> Vec<String> {
+    pub fn into_notes(self) -> Vec<String> {
         self.notes
     }
 }

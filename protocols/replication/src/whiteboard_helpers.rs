@@ -2,33 +2,33 @@
 
 use sim::kit::capitalized;
 use sim::prelude::*;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 
 /// How far back in simulated time a whiteboard searches for a lost write or a stale read.
-const ANOMALY_LOOKBACK: Span = Span::secs(20);
+const ANOMALY_SEARCH_DURATION: Span = Span::secs(20);
 /// The maximum number of recent client operations that a whiteboard draws and checks for anomalies. Older ones are dropped.
-const MAX_EXAMINED_OPERATIONS: usize = 120;
+const MAX_WHITEBOARD_OPERATIONS: usize = 120;
 
-/// Returns the start and end of the time range that a whiteboard searches for anomalies. It starts [`ANOMALY_LOOKBACK`] before a
+/// Returns the start and end of the time range that a whiteboard searches for anomalies. It starts [`ANOMALY_SEARCH_DURATION`] before a
 /// recent violation, or before the present if there is none, and ends at the present.
-pub(crate) fn lookback_period(past: &TraceSoFar<'_>) -> (Time, Time) {
-    (Time(past.focus_time().0.saturating_sub(ANOMALY_LOOKBACK.0)), past.now())
+pub(crate) fn anomaly_search_period(past: &TraceSoFar<'_>) -> (Time, Time) {
+    (Time(past.focus_time().0.saturating_sub(ANOMALY_SEARCH_DURATION.0)), past.now())
 }
 
 /// Returns true if the whiteboard is showing a recent violation and it is of the guarantee `guarantee_id`.
-pub(crate) fn is_violation_focused(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
+pub(crate) fn is_showing_violation_of(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == guarantee_id)
 }
 
 /// Returns a sentence that explains the recent violation that the whiteboard is showing, or `None` if there is none. It lists the
 /// last few operations of the counterexample if there is one, and otherwise quotes the monitor's description.
-pub(crate) fn describe_focused_violation(past: &TraceSoFar<'_>) -> Option<String> {
+pub(crate) fn describe_shown_violation(past: &TraceSoFar<'_>) -> Option<String> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
     if !proof.is_empty() {
         let last = proof.iter().rev().take(3).rev();
-        let results = join_and(last.map(|it| format!("{}'s “{}”", it.client, operation_label(it))));
+        let results = join_as_prose_list(last.map(|it| format!("{}'s “{}”", it.client, operation_label(it))));
         return Some(format!("A single copy of the data could not have given these results: {results}."));
     }
     let mut reported = past.trace().violations.iter();
@@ -47,7 +47,7 @@ pub(crate) fn draw_leadership_lane(
 ) -> Lane {
     let mut lane = past.lane_with_downtime(heading, node, period);
     for (from, to, state) in past.actor_states(node, period) {
-        if let TimelineState::Role(role) = state
+        if let TimelineActorState::Role(role) = state
             && role.rank == RoleCategory::Leader
         {
             let label = role.label.replace("copy", "replica");
@@ -66,7 +66,7 @@ pub(crate) struct RequestTimeline {
     /// The start and end of the timeline's time axis.
     pub shown_period: (Time, Time),
     /// The operations to highlight as anomalies, each with the label to append: "lost" or "stale".
-    flagged_operations: Vec<(OperationId, &'static str)>,
+    anomalous_operation_labels: Vec<(OperationId, &'static str)>,
     /// An explanation of the anomaly, shown below the lanes.
     pub anomaly_caption: Option<String>,
 }
@@ -77,11 +77,11 @@ impl RequestTimeline {
     pub fn new(past: &TraceSoFar<'_>, has_background_load: bool) -> Self {
         let seconds =
             if has_background_load { 2 } else { past.now().0.div_ceil(Span::secs(1).0).clamp(1, 3) };
-        let shown_period = past.time_window(Span::secs(seconds));
-        let mut operations = past.operations((lookback_period(past).0, shown_period.1));
-        operations.drain(..operations.len().saturating_sub(MAX_EXAMINED_OPERATIONS));
+        let shown_period = past.timeline_window(Span::secs(seconds));
+        let mut operations = past.operations((anomaly_search_period(past).0, shown_period.1));
+        operations.drain(..operations.len().saturating_sub(MAX_WHITEBOARD_OPERATIONS));
         let mut requests =
-            Self { operations, shown_period, flagged_operations: Vec::new(), anomaly_caption: None };
+            Self { operations, shown_period, anomalous_operation_labels: Vec::new(), anomaly_caption: None };
         if !has_background_load && let Some(first) = requests.operations.iter().rev().take(6).next_back() {
             requests.extend_period_back_to(first.invoked);
         }
@@ -98,7 +98,7 @@ impl RequestTimeline {
     pub fn mark_lost_write(&mut self, client: ActorId, acknowledged_at: Time) {
         let write =
             self.operations.iter().find(|it| it.client == client && it.completed == Some(acknowledged_at));
-        self.flagged_operations.extend(write.map(|write| (write.id, "lost")));
+        self.anomalous_operation_labels.extend(write.map(|write| (write.id, "lost")));
         self.extend_period_back_to(acknowledged_at);
     }
 
@@ -116,7 +116,7 @@ impl RequestTimeline {
             read.invoked.since(write.completed?).rounded()
         ));
         let (read, since) = (read.clone(), write.invoked);
-        self.flagged_operations.push((read.id, "stale"));
+        self.anomalous_operation_labels.push((read.id, "stale"));
         self.extend_period_back_to(since);
         Some(read)
     }
@@ -135,7 +135,7 @@ impl RequestTimeline {
             let mut lane =
                 Lane::new(DiagramItem::new(&client_heading(client), ItemStyle::Plain).selecting(client));
             for operation in self.operations.iter().filter(|it| it.client == client) {
-                let mark = self.flagged_operations.iter().find(|(id, _)| *id == operation.id);
+                let mark = self.anomalous_operation_labels.iter().find(|(id, _)| *id == operation.id);
                 let text = operation_label(operation);
                 let (text, style) = match (mark, operation.outcome) {
                     (Some((_, reason)), _) => (format!("{text} ({reason})"), ItemStyle::Violation),
@@ -152,7 +152,7 @@ impl RequestTimeline {
         }
         let mut lanes = Swimlanes { lanes, ..Swimlanes::new(self.shown_period) };
         past.add_partition_bars(&mut lanes);
-        let note = self.anomaly_caption.clone().or_else(|| describe_focused_violation(past));
+        let note = self.anomaly_caption.clone().or_else(|| describe_shown_violation(past));
         Panel::new(title, Diagram::Lanes(lanes)).with_violation_note(note)
     }
 }
@@ -172,7 +172,11 @@ fn returned_values(read: &OperationRecord) -> &[Value] {
 }
 
 fn format_read_result(read: &OperationRecord) -> String {
-    if returned_values(read).is_empty() { "nothing".to_owned() } else { join_and(returned_values(read)) }
+    if returned_values(read).is_empty() {
+        "nothing".to_owned()
+    } else {
+        join_as_prose_list(returned_values(read))
+    }
 }
 
 fn operation_label(operation: &OperationRecord) -> String {

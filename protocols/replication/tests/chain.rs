@@ -6,7 +6,7 @@ use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -37,8 +37,8 @@ fn guarantees_hold_on_busy_chains_of_any_length() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_scan_reports_each_invariant(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
-    assert_scan_reports_each_invariant(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
+    assert_full_scan_detects_violations(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
+    assert_full_scan_detects_violations(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
 }
 
 const SURVIVES: &str = "an acknowledged write survives";

@@ -2,7 +2,7 @@
 
 use crate::support::{facts, scripted};
 use replication::derived::LAB;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::assert_guarantees_hold_under_chaos;
 
 tests::conformance!(LAB);
@@ -19,8 +19,8 @@ fn guarantees_hold_under_contention() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_scan_reports_each_invariant(&LAB, &["no_customer=on"], &["answers stay with their customer"]);
-    assert_scan_reports_each_invariant(&LAB, &["mixed_models=on"], &["the answer is to the question"]);
+    assert_full_scan_detects_violations(&LAB, &["no_customer=on"], &["answers stay with their customer"]);
+    assert_full_scan_detects_violations(&LAB, &["mixed_models=on"], &["the answer is to the question"]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use replication::documents::LAB;
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -24,8 +24,8 @@ fn delivery_deadlines_allow_for_slow_fsyncs() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_scan_reports_each_invariant(&LAB, &["insert_newest_first=on"], &["words stay whole"]);
-    assert_scan_reports_each_invariant(&LAB, &["send_before_durable=on"], &["convergent"]);
+    assert_full_scan_detects_violations(&LAB, &["insert_newest_first=on"], &["words stay whole"]);
+    assert_full_scan_detects_violations(&LAB, &["send_before_durable=on"], &["convergent"]);
 }
 
 /// The response to the last item that fits is lost, so the user retries that request when the list is already full.

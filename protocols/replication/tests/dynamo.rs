@@ -6,7 +6,7 @@ use replication::dynamo::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -52,11 +52,11 @@ fn guarantees_hold_under_membership_changes() {
 
 #[test]
 fn a_scan_finds_violations_and_agrees_with_the_monitor() {
-    assert_scan_reports_each_invariant(&LAB, &["no_dots=on"], &[Invariant::AckedWriteSurvives.name()]);
+    assert_full_scan_detects_violations(&LAB, &["no_dots=on"], &[Invariant::AckedWriteSurvives.name()]);
     for set in [&["n=1"][..], &["quorum=strict", "read_repair=before"], &["n=2", "r=1", "w=1", "spares=3"]] {
         for seed in 0..pick_by_test_depth(1, 20) {
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::High, END, set, &[]))
-                .assert_monitor_missed_no_violation(seed);
+                .assert_monitor_reported_all_violations(seed);
         }
     }
 }
@@ -70,8 +70,8 @@ fn potholes_break_what_they_are_known_for() {
             (0..300).any(|seed| one(seed).violations().iter().any(|(name, _)| *name == invariant.name()));
         assert!(found, "{set} never broke “{}”", invariant.name());
     };
-    breaks("weak_quorum=on", Invariant::FreshDespiteFaults);
-    breaks("fallbacks_count=on", Invariant::FreshDespiteFaults);
+    breaks("weak_quorum=on", Invariant::FreshReadsDespiteFaults);
+    breaks("fallbacks_count=on", Invariant::FreshReadsDespiteFaults);
     breaks("newest_wins=on", Invariant::AckedWriteSurvives);
     breaks("no_repair=on", Invariant::ReplicasConverge);
     breaks("no_tombstones=on", Invariant::NoResurrectedVersion);
@@ -125,7 +125,7 @@ fn a_value_that_returns_after_its_tombstone_is_purged_is_reported_with_the_cause
     assert_eq!(last_output(&played).as_deref(), Some("milk"));
     assert_eq!(
         broken(&played),
-        [Invariant::NoResurrectedVersion.name(), Invariant::ReplacedValueNeverRead.name()]
+        [Invariant::NoResurrectedVersion.name(), Invariant::NoReadOfOverwrittenValue.name()]
     );
     assert!(played.violations().iter().all(|(_, sentence)| sentence.contains("tombstone was purged")));
     assert_eq!(broken(&scripted(&LAB, 15, &format!("{set} grace=10s"), &commands)), [""; 0]);
@@ -148,7 +148,7 @@ fn a_stale_read_after_a_membership_change_is_reported() {
         let leave = format!("2s leave {node}");
         let played = scripted(&LAB, 6, set, &["1s put c1 list=milk", &leave, "4s get c2 list"]);
         let is_stale = last_output(&played).as_deref() != Some("milk");
-        assert_eq!(broken(&played).contains(&Invariant::FreshDespiteFaults.name()), is_stale, "{leave}");
+        assert_eq!(broken(&played).contains(&Invariant::FreshReadsDespiteFaults.name()), is_stale, "{leave}");
         is_stale
     });
     assert!(stale.contains(&true));

@@ -2,7 +2,7 @@
 
 use replication::dynamo::{LAB, staleness_model};
 use sim::chaos::ChaosLevel;
-use sim::figure::FigureMethod;
+use sim::figure::FigureReproductionMethod;
 use sim::{Lab, Time};
 use testkit::every_nth_unless_deep;
 use tests::run_helpers::{build_run_setup, run_to_end};
@@ -23,9 +23,11 @@ fn point(set: &[&str], measure: &str, seeds: u64, length: Time) -> f64 {
 #[test]
 fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
-    let FigureMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else { panic!() };
+    let FigureReproductionMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else {
+        panic!()
+    };
     for (setting, quorum) in every_nth_unless_deep(settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]), 4) {
-        let model = &staleness_model::run_trials(0, &[quorum], 100_000)[0];
+        let model = &staleness_model::simulate_staleness(0, &[quorum], 100_000)[0];
         let curve = figure.published.iter().find(|curve| curve.name == setting.name);
         for value in every_nth_unless_deep(values.iter().step_by(2).chain(values.last()), 10) {
             let after: f64 = value.trim_end_matches("ms").parse().unwrap();

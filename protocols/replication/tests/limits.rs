@@ -4,7 +4,7 @@ use replication::dynamo::LAB;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Span, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::min_and_max_assignments;
+use tests::conformance::boundary_value_assignments;
 use tests::run_helpers::{build_run_setup, run_to_end};
 
 fn holds(set: &[&str], length: Span) {
@@ -15,7 +15,7 @@ fn holds(set: &[&str], length: Span) {
 #[test]
 fn each_parameter_at_its_limits_with_a_strict_quorum() {
     for end in
-        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(min_and_max_assignments)
+        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(boundary_value_assignments)
     {
         holds(&[&end, "quorum=strict", "read_repair=before"], Span::secs(pick_by_test_depth(1, 4)));
     }

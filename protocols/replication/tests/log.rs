@@ -5,7 +5,7 @@ use replication::log::LAB;
 use sim::Lab;
 use sim::lab::FaultClass;
 use sim::timeline_data::OperationOutcome;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, parameters_with_overrides};
 
 tests::conformance!(LAB);
@@ -21,7 +21,7 @@ fn guarantees_hold_under_frequent_leader_changes() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_scan_reports_each_invariant(&LAB, &["unclean_election=on"], &["logs agree"]);
+    assert_full_scan_detects_violations(&LAB, &["unclean_election=on"], &["logs agree"]);
 }
 
 const PLAIN: &str = "consumers=0 transactions=0";

@@ -13,7 +13,7 @@ fn each_is_noted(lab: &dyn Lab, conflicts: &[&str]) {
     for set in conflicts {
         let notes = notes(lab, set);
         assert_eq!(notes.len(), 1, "{set}: {notes:?}");
-        let is_quoted = |assignment| notes[0].contains(&lab.names().assignment_with_aliases(assignment));
+        let is_quoted = |assignment| notes[0].contains(&lab.names().format_setting_with_aliases(assignment));
         assert!(set.split(' ').all(is_quoted), "{set}: {notes:?}");
     }
 }

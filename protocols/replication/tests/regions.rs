@@ -6,7 +6,7 @@ use sim::chaos::ChaosLevel;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Span, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
@@ -33,7 +33,7 @@ fn guarantees_hold_under_frequent_leader_changes() {
 #[test]
 fn a_scan_finds_violations() {
     for pothole in ["readers_everywhere=on", "keys_in_global_map=on", "repair_abroad=on"] {
-        assert_scan_reports_each_invariant(&LAB, &[pothole], &["bound rows stay at home"]);
+        assert_full_scan_detects_violations(&LAB, &[pothole], &["bound rows stay at home"]);
     }
 }
 

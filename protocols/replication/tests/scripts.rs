@@ -19,7 +19,7 @@ const FIXED: &[&str] = &[
 
 /// Dynamo's script setup, in which `cluster 5` starts five members.
 const STAGE: ScriptConfig = ScriptConfig {
-    default_assignments: FIXED,
+    default_setting_overrides: FIXED,
     hidden_fact_names: &["asked", "hints", "serves"],
     ..ScriptConfig::new(&replication::dynamo::LAB, "nodes")
 };
@@ -27,7 +27,7 @@ const STAGE: ScriptConfig = ScriptConfig {
 /// The chain lab's script setup, in which `cluster 3` starts three replicas.
 const CHAIN: ScriptConfig = ScriptConfig {
     lab: &replication::chain::LAB,
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "latency_min=10ms",
@@ -43,7 +43,7 @@ const CHAIN: ScriptConfig = ScriptConfig {
 /// The CRDT lab's script setup, in which `cluster 3` starts three devices.
 const DOCUMENTS: ScriptConfig = ScriptConfig {
     lab: &replication::documents::LAB,
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "latency_min=10ms",
         "latency_max=10ms",
@@ -59,7 +59,7 @@ const DOCUMENTS: ScriptConfig = ScriptConfig {
 const DERIVED: ScriptConfig = ScriptConfig {
     lab: &replication::derived::LAB,
     cluster_size_parameter: "clients",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "customers=1",
         "documents=2",
@@ -101,7 +101,7 @@ fn chain_scripts_pass() {
 const LOG: ScriptConfig = ScriptConfig {
     lab: &replication::log::LAB,
     cluster_size_parameter: "brokers",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "consumers=0",
         "transactions=0",
@@ -130,7 +130,7 @@ fn log_scripts_pass() {
 const REGIONS: ScriptConfig = ScriptConfig {
     lab: &replication::regions::LAB,
     cluster_size_parameter: "clients",
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "latency_min=1ms",
         "latency_max=1ms",

@@ -51,7 +51,7 @@ fn a_retry_that_is_taken_for_a_new_write_undoes_the_deletion() {
         let played = run(*seed, 8, &["retries_anew=on"], REFUSED_THEN_DELETED);
         let reads_it = answers(&played).last() == Some(&ok("tea"));
         let told =
-            played.violations().iter().any(|(name, _)| *name == Invariant::ReplacedValueNeverRead.name());
+            played.violations().iter().any(|(name, _)| *name == Invariant::NoReadOfOverwrittenValue.name());
         assert_eq!(reads_it, told, "seed {seed}: {:?}", played.violations());
         reads_it
     };

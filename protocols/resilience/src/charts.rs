@@ -1,6 +1,6 @@
 //! Helpers for the labs' whiteboards: a window over the last few seconds of a run, and charts of that window.
 
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::{Chart, DiagramItem, ItemStyle, TraceSoFar};
 use sim::{ActorId, Span, Time};
 
@@ -41,7 +41,7 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// Returns true if the first violation in the run so far broke the guarantee or invariant `guarantee_id`. Returns false if
     /// there has been no violation.
-    pub fn first_violation_is(&self, guarantee_id: &str) -> bool {
+    pub fn is_first_violation_of(&self, guarantee_id: &str) -> bool {
         self.trace_so_far.violation().is_some_and(|violation| violation.id == guarantee_id)
     }
 
@@ -60,9 +60,10 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// Returns a curve of events per second, given the events' `event_times` in ascending order. Each point counts the events in the
     /// second before it.
-    pub fn rate_curve(&self, event_times: &[Time]) -> CurvePoints {
+    pub fn events_per_second_curve(&self, event_times: &[Time]) -> CurvePoints {
         let until = |end: Time| event_times.partition_point(|at| *at <= end);
-        let count = |end: Time| until(end) - event_times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
+        let count =
+            |end: Time| until(end) - event_times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
         self.sample_times().map(|end| (end.seconds(), count(end) as f64)).collect()
     }
 
@@ -80,7 +81,9 @@ impl<'a> ChartTimeWindow<'a> {
             value = last.1;
             points.extend([peak, last].map(|(at, value)| (at.seconds(), f64::from(value))));
         }
-        points.extend([value, current_value].map(|value| (self.trace_so_far.now().seconds(), f64::from(value))));
+        points.extend(
+            [value, current_value].map(|value| (self.trace_so_far.now().seconds(), f64::from(value))),
+        );
         points
     }
 
@@ -89,8 +92,8 @@ impl<'a> ChartTimeWindow<'a> {
         let period = (self.starts_at, self.trace_so_far.now());
         for (from, to, state) in self.trace_so_far.actor_states(node, period) {
             let state = match state {
-                TimelineState::Down => "down",
-                TimelineState::Paused => "paused",
+                TimelineActorState::Down => "down",
+                TimelineActorState::Paused => "paused",
                 _ => continue,
             };
             let label = DiagramItem::new(&format!("{node} {state}"), ItemStyle::Down);
@@ -100,6 +103,6 @@ impl<'a> ChartTimeWindow<'a> {
 }
 
 /// [`ItemStyle::Violation`] if `is_violation`, and otherwise `default_style`.
-pub fn error_style_if(is_violation: bool, default_style: ItemStyle) -> ItemStyle {
+pub fn violation_style_if(is_violation: bool, default_style: ItemStyle) -> ItemStyle {
     if is_violation { ItemStyle::Violation } else { default_style }
 }

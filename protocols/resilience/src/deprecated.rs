@@ -15,8 +15,8 @@ macro_rules! aliases {
             fn keep(&mut self, key: ItemKey, expires_at: Time) => insert;
             fn kept(&self) -> u32 => cached_key_count;
             fn waiting(&self) -> u32 => waiter_count;
-            fn joined(&mut self, job: ReceivedRequest) -> bool => join_waiters;
-            fn turn(&mut self) -> Option<ItemKey> => pop_pending_read;
+            fn joined(&mut self, job: ReceivedRequest) -> bool => coalesce_store_read;
+            fn turn(&mut self) -> Option<ItemKey> => pop_key_awaiting_store_read;
             fn waiters(&mut self, key: ItemKey) -> Vec<ReceivedRequest> => take_waiters;
         }
     } };
@@ -28,7 +28,7 @@ macro_rules! aliases {
         impl CallPurpose { Cache => CacheFill; }
         impl OutboundCallManager {
             fn open(&self) -> u32 => open_call_count;
-            fn oldest(&self) -> Option<(ItemKey, u32)> => oldest_call_summary;
+            fn oldest(&self) -> Option<(ItemKey, u32)> => oldest_call_key_with_attempts;
             fn keys(&self) -> impl Iterator<Item = ItemKey> => open_call_keys;
             fn budget(&self) -> &RetryBudget => retry_budget;
             fn gates(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> => callee_guards;
@@ -102,14 +102,14 @@ macro_rules! aliases {
         use Part => Tier;
         impl Tier {
             fn of(node: ActorId, settings: &Settings) -> Self => of_node;
-            fn manners(self, settings: &Settings) -> ServingConfig => serving_config;
+            fn manners(self, settings: &Settings) -> RequestProcessingConfig => request_processing_config;
         }
         impl Node {
             fn part(&self) -> Tier => tier;
             fn server(&self) -> &RequestProcessor => request_processor;
             fn caller(&self) -> &OutboundCallManager => outbound_calls;
             fn bulkhead(&self) -> u32 => bulkhead_limit;
-            fn held(&self) -> u32 => awaiting_callee_count;
+            fn held(&self) -> u32 => requests_awaiting_callee_count;
             fn flush(&mut self, context: &mut Context<'_>) => flush_cache;
         }
     } };
@@ -130,14 +130,14 @@ macro_rules! aliases {
         impl BreakerTransition { Stays => Unchanged; }
         impl CalleeOverloadGuard {
             fn state(&self) -> BreakerState => breaker_state;
-            fn throttled(&self) -> u32 => rejection_basis_points;
+            fn throttled(&self) -> u32 => throttle_probability_basis_points;
             fn admits(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> => try_admit;
             fn outcome(&mut self, generation: Option<u32>, is_success: bool, now: Time, settings: &Settings) -> BreakerTransition => record_outcome;
         }
     } };
     (calls::server) => { sim::renamed! {
         struct Job => ReceivedRequest;
-        struct Manners => ServingConfig;
+        struct Manners => RequestProcessingConfig;
         const SLICE: Span => WORK_SLICE_DURATION;
         struct Server => RequestProcessor;
         fn job(from: ActorId, call: u64, attempt: u32, key: ItemKey, left: Option<Span>, context: &Context<'_>) -> ReceivedRequest => build_received_request;
@@ -148,10 +148,10 @@ macro_rules! aliases {
         impl RequestProcessor {
             fn waiting(&self) -> u32 => queue_len;
             fn busy(&self) -> bool => is_busy;
-            fn arrive(&mut self, job: ReceivedRequest, awaiting_downstream: u32, policy: &ServingConfig, context: &mut Context<'_>) => enqueue_or_shed;
-            fn begin(&mut self, policy: &ServingConfig, context: &mut Context<'_>) => serve_next_if_idle;
+            fn arrive(&mut self, job: ReceivedRequest, awaiting_downstream: u32, policy: &RequestProcessingConfig, context: &mut Context<'_>) => enqueue_or_shed;
+            fn begin(&mut self, policy: &RequestProcessingConfig, context: &mut Context<'_>) => serve_next_if_idle;
             fn on_slice(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> => on_work_slice_done;
-            fn tell(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) => report_backlog;
+            fn tell(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) => report_backlog_if_changed;
             fn tell_work(&mut self, context: &mut Context<'_>) => report_busy_state;
         }
     } };
@@ -161,24 +161,24 @@ macro_rules! aliases {
         use Order => QueueDiscipline;
         const FRONT: ActorId => FRONT_END_NODE;
         const UNTOLD: Span => DEFAULT_DEADLINE;
-        const BURST: u64 => INITIAL_RETRY_BUDGET;
+        const BURST: u64 => INITIAL_RETRIES_IN_BUDGET;
         fn left(now: Time, deadline: Time) -> Span => time_until;
         impl RetryingLayers { Devices => DevicesOnly; Everywhere => AllLayers; }
         impl OverloadGuardKind { Breaker => CircuitBreaker; Throttle => AdaptiveThrottle; Off => Unguarded; }
         impl Settings {
             fn services(&self) -> impl DoubleEndedIterator<Item = ActorId> + use<> => service_ids;
             fn store(&self) -> ActorId => store_node;
-            fn targets(&self, caller: ActorId) -> (u16, u16) => callee_id_start_and_len;
+            fn targets(&self, caller: ActorId) -> (u16, u16) => first_callee_number_with_count;
             fn attempts(&self, caller: ActorId) -> u32 => max_attempts_for;
             fn attempt(&self, caller: ActorId) -> Span => attempt_timeout;
             fn guards(&self) -> OverloadGuardKind => effective_overload_guard;
             fn around(&self, wait: Span, draw: &mut KeyedRng) -> Span => apply_jitter;
             fn back_off(&self, attempts: u32, draw: &mut KeyedRng) -> Span => jittered_backoff;
             fn reconnect(&self, draw: &mut KeyedRng) -> Span => reconnect_delay;
-            fn asked(&self) -> u64 => offered_milli_rps;
+            fn asked(&self) -> u64 => offered_requests_per_kilosecond;
             fn suffices(&self) -> bool => can_handle_normal_load;
             fn recovery(&self) -> Span => goodput_recovery_time;
-            fn recovery_of_each(&self) -> Span => client_recovery_time;
+            fn recovery_of_each(&self) -> Span => max_response_time_after_healing;
         }
     } };
     (functions) => { sim::renamed! {
@@ -374,7 +374,7 @@ macro_rules! aliases {
             fn steps(&self) -> impl Iterator<Item = RecordedActivity> => completed_activities;
             fn done(&self) -> u32 => completed_activity_count;
             fn end(&self) -> Option<WorkflowOutcome> => outcome;
-            fn paid(&self) -> Option<bool> => is_payment_recorded;
+            fn paid(&self) -> Option<bool> => is_scheduled_payment_completed;
         }
     } };
     (jobs::message) => { sim::renamed! {
@@ -409,7 +409,7 @@ macro_rules! aliases {
         struct Store => DurableJobStore;
         impl DurableJobStore {
             fn version(&self) -> u32 => workflow_code_version;
-            fn is_old(&self, client: ActorId, job: JobId) -> bool => is_job_superseded;
+            fn is_old(&self, client: ActorId, job: JobId) -> bool => has_client_started_later_job;
             fn next_blank(&self) -> JobId => next_poison_job_id;
             fn page(&self, page: LedgerPage) -> &[LedgerEntry] => ledger_page;
             fn pages(&self) -> impl Iterator<Item = (LedgerPage, &[LedgerEntry])> => ledger_pages;
@@ -438,7 +438,7 @@ macro_rules! aliases {
             fn books(&self) -> Option<&ShopState> => shop_state;
         }
         impl Timer {
-            Go => ProcessBatch;
+            Go => FlushPendingLogWork;
             Beat => Heartbeat;
             Second => UtilisationTick;
             Think => ClientNextRequest;
@@ -505,7 +505,7 @@ macro_rules! aliases {
     } };
     (scale::order) => { sim::renamed! {
         const GOODS: u16 => CATALOGUE_ITEM_COUNT;
-        const PARTNERS: ItemKey => PARTNER_SUPPLIED_ITEM;
+        const PARTNERS: ItemKey => EXTERNALLY_SUPPLIED_ITEM;
         const MOST_PIECES: u32 => MAX_QUANTITY;
         struct Id => OrderId;
         use Stage => OrderStage;
@@ -514,7 +514,7 @@ macro_rules! aliases {
         const STEPS: [OrderStep; 4] => ORDER_STEPS;
         impl Order {
             fn price(&self) -> u64 => unit_price;
-            fn plain(&self) -> String => label_without_number;
+            fn plain(&self) -> String => label_without_sequence_number;
             fn read(args: &[Arc<str>]) -> Result<Self, String> => parse;
         }
         impl OrderStage {
@@ -533,7 +533,7 @@ macro_rules! aliases {
         }
     } };
     (scale::server) => { sim::renamed! {
-        use AT_ONCE => MAX_APPLY_BATCH;
+        use AT_ONCE => MAX_ENTRIES_APPLIED_PER_BATCH;
         impl Server {
             fn meter(&self) -> &UtilisationMeter => utilisation_meter;
             fn books(&self) -> &ShopState => shop_state;
@@ -549,7 +549,7 @@ macro_rules! aliases {
         }
     } };
     (scale::settings) => { sim::renamed! {
-        const AT_ONCE: u64 => MAX_APPLY_BATCH;
+        const AT_ONCE: u64 => MAX_ENTRIES_APPLIED_PER_BATCH;
         use Shape => Architecture;
         use Reads => ReadPolicy;
         impl Architecture { One => Monolith; Five => Microservices; }
@@ -560,7 +560,7 @@ macro_rules! aliases {
             fn population(&self) -> (u16, u16) => node_and_spare_counts;
             fn order(&self) -> Span => order_processing_time;
             fn shipping(&self) -> (u64, u64, Span) => replication_params;
-            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => items_after_next_call;
+            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => handled_item_target_for_call;
             fn misreads(&self, shape: Architecture, node: ActorId) -> bool => runs_old_code_version;
             fn limit(&self) -> Span => latency_target;
             fn recovery(&self) -> Span => max_client_recovery_time;
@@ -577,18 +577,18 @@ macro_rules! aliases {
         impl ShopState {
             fn step(&self, step: OrderStep, id: OrderId, order: &Order, item_count: u32, price: u64, misreads_gift_flag: bool) -> OrderStepDecision => evaluate_step;
             fn undo(&self, step: OrderStep, id: OrderId, order: &Order) -> OrderStepDecision => evaluate_compensation;
-            fn carry_out(&mut self, id: OrderId, order: &Order, misreads_gift_flag: bool) => apply_whole_order;
+            fn carry_out(&mut self, id: OrderId, order: &Order, misreads_gift_flag: bool) => apply_all_order_steps;
             fn mark(&self, client: ActorId, step: OrderStep) -> Option<OrderStepProgress> => progress_of;
             fn newest(&self, client: ActorId) -> Option<&Order> => latest_order;
             fn recorded(&self, client: ActorId) -> u64 => latest_recorded_request_id;
             fn sum(&self) -> u32 => checksum;
-            fn overcharged(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> => charge_mismatch;
+            fn overcharged(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> => charged_vs_owed_if_different;
         }
     } };
     (scale::utilisation) => { sim::renamed! {
         struct Done => CpuTimeTotals;
         struct Meter => UtilisationMeter;
-        impl CpuTimeTotals { fn percent(&self) -> (u64, u64) => utilisation_percents; }
+        impl CpuTimeTotals { fn percent(&self) -> (u64, u64) => client_vs_coordination_percent; }
         impl UtilisationMeter {
             fn last(&self) -> CpuTimeTotals => last_second_totals;
             fn own(&mut self, span: Span, context: &mut Context<'_>) => spend_cpu_on_client_work;

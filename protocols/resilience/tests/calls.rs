@@ -4,7 +4,7 @@ use resilience::calls::LAB;
 use resilience::calls::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::parallel::run_seeds_in_parallel;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
@@ -60,12 +60,12 @@ fn no_pothole_withdraws_a_claim() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["cold_cache_open=on"],
         &[Invariant::SingleFlightPerKey.name(), Invariant::BulkheadRespected.name()],
     );
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["retry_without_budget=on"],
         &[Invariant::RetriesWithinBudget.name()],

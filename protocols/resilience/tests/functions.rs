@@ -4,7 +4,7 @@ use resilience::functions::LAB;
 use resilience::functions::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -23,12 +23,12 @@ fn nothing_breaks_with_an_autoscaler() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["pool_per_instance=on"],
         &[Invariant::ConnectionsNeverExhausted.name()],
     );
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["whole_batch=on"],
         &[Invariant::NoValidOrderDeadLettered.name()],

@@ -5,7 +5,7 @@ use resilience::jobs::invariants::Invariant;
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, high_chaos_run, run_to_end,
     violated_guarantees,
@@ -21,8 +21,8 @@ fn nothing_breaks_with_many_clients_and_with_few_workers() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["key_per_try=on"], &[Invariant::PaidAtMostOnce.name()]);
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(&LAB, &["key_per_try=on"], &[Invariant::PaidAtMostOnce.name()]);
+    assert_full_scan_detects_violations(
         &LAB,
         &["map_order=on", "on_mismatch=fail"],
         &[Invariant::ReplayMatchesHistory.name(), Invariant::EmailedAtLeastOnce.name()],

@@ -6,7 +6,7 @@ use sim::Time;
 use sim::chaos::ChaosLevel;
 use std::path::Path;
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
@@ -46,7 +46,7 @@ fn reads_from_any_server_are_not_linearizable() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["half_deployed=on"], &[Invariant::ChargedExactlyOnce.name()]);
+    assert_full_scan_detects_violations(&LAB, &["half_deployed=on"], &[Invariant::ChargedExactlyOnce.name()]);
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn divergence_is_detected_after_a_single_order() {
 
 /// In a script, `cluster 3` sets the number of servers.
 const STAGE: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "spares=1",

@@ -6,7 +6,7 @@ use tests::script::{ScriptConfig, assert_script_outputs_match};
 
 /// Fixed network and disk latencies, no load, and a model that never postpones. `cluster 2` sets the number of workers.
 const JOBS: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "later=0",
         "latency_min=10ms",
@@ -21,7 +21,7 @@ const JOBS: ScriptConfig = ScriptConfig {
 
 /// Fixed network, disk and cold start times, and no load. `cluster 3` sets the number of instances.
 const FUNCTIONS: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=3",
         "latency_min=5ms",

@@ -71,7 +71,7 @@ fn seek_to_a_random_moment_of_a_million_events(bencher: Bencher<'_, '_>, lab: &s
 #[divan::bench(args = LABS)]
 fn fork_a_running_cluster(bencher: Bencher<'_, '_>, lab: &str) {
     let run = run_of(lab);
-    let mut world = run.lab().start(run.kernel_setup());
+    let mut world = run.lab().start(run.simulator_setup());
     world.advance(RunPosition::at(Time::MAX), 100_000, &mut TraceRecorder::discarding());
     bencher.bench_local(|| world.fork());
 }
@@ -83,7 +83,7 @@ fn replay_a_hundred_thousand_events(bencher: Bencher<'_, '_>, lab: &str) {
     let run = run_of(lab);
     bencher
         .counter(ItemsCount::new(100_000_u64))
-        .with_inputs(|| run.lab().start(run.kernel_setup()))
+        .with_inputs(|| run.lab().start(run.simulator_setup()))
         .bench_local_values(|mut world| {
             let stop = world.advance(RunPosition::at(Time::MAX), 100_000, &mut TraceRecorder::discarding());
             black_box((world.digest(), stop))

@@ -5,7 +5,7 @@ use crate::report::{
     DEFAULT_CHECKER_STEP_BUDGET, JSON_SCHEMA_VERSION, RunExecution, run_checkers_to_completion,
 };
 use crate::run::{MAX_COMMANDS, MAX_RUN_LENGTH, Run};
-use crate::text_format::{self, MAX_TEXT_BYTES, ParseRunErrorKind};
+use crate::text_format::{self, MAX_RUN_TEXT_BYTES, ParseRunErrorKind};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use sim::code::ProgramSource;
@@ -52,7 +52,7 @@ pub enum ApiRequestError {
     #[error("the request is not valid: {0}")]
     Json(String),
     /// The request exceeds the size limit.
-    #[error("the request is longer than {} kB", MAX_TEXT_BYTES / 1024)]
+    #[error("the request is longer than {} kB", MAX_RUN_TEXT_BYTES / 1024)]
     RequestTooLarge,
 }
 
@@ -135,7 +135,7 @@ impl RunRequest {
         }
         run.resolve_aliases();
         run.sort_commands();
-        if !run.fits_size_limit(0) {
+        if !run.has_room_for_command(0) {
             with_error_context("at", "", Err(ParseRunErrorKind::TextTooLong))?;
         }
         Ok(run)
@@ -168,7 +168,7 @@ struct JsonRequest {
 /// # Errors
 /// Fails if the text is too long, is not JSON or has the wrong structure.
 pub fn parse_request(text: &str) -> Result<RunRequest, ApiRequestError> {
-    if text.len() > MAX_TEXT_BYTES {
+    if text.len() > MAX_RUN_TEXT_BYTES {
         return Err(ApiRequestError::RequestTooLarge);
     }
     let page: JsonRequest =
@@ -223,7 +223,7 @@ pub fn run_json_request(request_json: &str, labs: &LabList) -> String {
     };
     let mut execution = RunExecution::new(&run);
     execution.set_max_events(MAX_EVENTS_PER_WEB_CALL);
-    while !execution.advance_and_check_ended(u64::MAX) {}
+    while !execution.poll_run_ended(u64::MAX) {}
     run_checkers_to_completion(&mut execution, DEFAULT_CHECKER_STEP_BUDGET);
     serde_json::to_string(&execution.report_document()).unwrap_or_else(|error| error_json(&error.to_string()))
 }
@@ -286,7 +286,7 @@ pub fn lab_to_json(lab: &dyn Lab) -> Value {
 }
 
 fn display_alias_for_id(names: DisplayNames, kind: NameKind, id: &str) -> Option<&'static str> {
-    names.get(kind, id).and_then(Name::alias_word)
+    names.get(kind, id).and_then(Name::user_facing_alias)
 }
 
 /// Describes the lab's guarantee `id` as a JSON object with the keys `id`, `alias`, `title`, `definition` and `violation` (the
@@ -313,7 +313,7 @@ fn parameter_to_json(names: DisplayNames, parameter: &Parameter) -> Value {
         "id": parameter.id,
         "title": names.title(NameKind::Setting, parameter.id),
         "alias": display_alias_for_id(names, NameKind::Setting, parameter.id),
-        "counterpart": names.get(NameKind::Setting, parameter.id).and_then(Name::real_system_setting),
+        "counterpart": names.get(NameKind::Setting, parameter.id).and_then(Name::real_world_equivalent),
         "type": kind,
         "default": parameter.format_value(parameter.default),
         "range": parameter.describe_range(),

@@ -1,7 +1,7 @@
 //! Attributes a violation of a guarantee or invariant to its cause: a pothole (a planted bug), a fault outside the
 //! lab's fault model, the settings, the user's program, or a real bug in Potholes.
 
-use crate::offered_guarantees::{self, CheckedGuarantee};
+use crate::offered_guarantees::{self, GuaranteeToCheck};
 use crate::run::Run;
 use sim::command::{self, ActorSelector, ClockChange, Command, DiskFaultOrRepair};
 use sim::ids::EventId;
@@ -105,7 +105,7 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
             sentence: offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned(),
         };
     }
-    let on = enabled_potholes(run, trace, event);
+    let on = injected_bugs_enabled_up_to(run, trace, event);
     let named = |pothole: &&&sim::lab::Pothole| pothole.breaks.contains(&guarantee);
     let pothole =
         |pothole: &sim::lab::Pothole| ViolationCause::Pothole { id: pothole.id, title: pothole.title };
@@ -135,7 +135,7 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
 
 /// Whether an invariant that has not been violated is currently guaranteed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum InvariantApplicability {
+pub enum InvariantGuaranteeStatus {
     /// The invariant is guaranteed to hold at this point of the run.
     AppliesNow,
     /// The invariant is guaranteed only after all faults have healed, and a fault is still active.
@@ -146,11 +146,11 @@ pub enum InvariantApplicability {
 
 /// Returns whether each of the lab's invariants is guaranteed after the first `event_count` events. An invariant without its
 /// own claim uses the fault model of the first claim.
-pub(crate) fn invariant_applicability_after_events(
+pub(crate) fn invariant_guarantee_statuses_at(
     run: &Run,
     trace: &Trace,
     event_count: EventId,
-) -> Vec<InvariantApplicability> {
+) -> Vec<InvariantGuaranteeStatus> {
     let lab = run.lab();
     let terms = offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
     let commands = commands_that_took_effect(trace, event_count);
@@ -165,11 +165,11 @@ pub(crate) fn invariant_applicability_after_events(
             })
         };
         match own.is_some_and(|term| term.not_offered_reason.is_some()) || is_outside() {
-            true => InvariantApplicability::NotGuaranteed,
+            true => InvariantGuaranteeStatus::NotGuaranteed,
             false if !mended && guarantee_applies_only_after_healing(lab, invariant.name) => {
-                InvariantApplicability::SuspendedUntilFaultsHeal
+                InvariantGuaranteeStatus::SuspendedUntilFaultsHeal
             }
-            false => InvariantApplicability::AppliesNow,
+            false => InvariantGuaranteeStatus::AppliesNow,
         }
     };
     lab.invariants().iter().map(due).collect()
@@ -199,7 +199,7 @@ pub(crate) fn find_command_outside_fault_model(
     run: &Run,
     claim: &GuaranteeClaim,
     guarantee: &str,
-    checked_guarantees: &[CheckedGuarantee],
+    checked_guarantees: &[GuaranteeToCheck],
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
     let lab = run.lab();
@@ -232,7 +232,7 @@ pub(crate) fn find_command_outside_fault_model(
 }
 
 /// Returns the potholes that were enabled at any time up to `event`. Those still enabled at that event come first.
-fn enabled_potholes(run: &Run, trace: &Trace, event: EventId) -> Vec<&'static sim::lab::Pothole> {
+fn injected_bugs_enabled_up_to(run: &Run, trace: &Trace, event: EventId) -> Vec<&'static sim::lab::Pothole> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
     let set: Vec<Command> = marks.filter_map(|mark| command::parse_command(&mark.text).ok()).collect();
     // For each `set` command on this pothole, whether it enabled the pothole.

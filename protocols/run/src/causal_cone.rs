@@ -18,7 +18,7 @@ use sim::trace::{ActorSet, CausalLinks, EventKind, EventRecord, Trace};
 
 /// How many earlier events at the same instant are searched for the command that started an actor or fired its timer. The command
 /// may be many events back, because restarting all actors produces one event per actor.
-const MAX_COMMAND_LOOKBACK_EVENTS: u64 = 128;
+const MAX_TRIGGER_SEARCH_EVENTS: u64 = 128;
 
 /// A set of event IDs, stored as a bitmap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,12 +85,12 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
     if starts && record.previous == event && record.at == Time::ZERO {
         return None;
     }
-    for back in 1..=MAX_COMMAND_LOOKBACK_EVENTS.min(event.0) {
+    for back in 1..=MAX_TRIGGER_SEARCH_EVENTS.min(event.0) {
         let id = EventId(event.0 - back);
         let before = trace.event(id).filter(|before| before.at == record.at)?;
         match before.kind {
             EventKind::Command(mark) => {
-                return (starts || command_fires_timer_of(trace, mark, record.actor)).then_some(id);
+                return (starts || is_fire_command_for_actor(trace, mark, record.actor)).then_some(id);
             }
             EventKind::ActorStarted | EventKind::Timer(_) => {}
             _ => return None,
@@ -101,7 +101,7 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
 
 /// Whether the command at `mark_index` in `trace.story.marks` is a `fire` command that may target `actor`. This rules out a timer
 /// that merely expired at the same instant as a command aimed at another actor.
-fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
+fn is_fire_command_for_actor(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
     let Some(mark) = trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire") else {
         return false;
     };
@@ -114,12 +114,12 @@ fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>
 
 /// A map from actor to time, stored as vectors indexed by actor number.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct TimeByActor {
+struct EventTimeByActor {
     time_by_node: Vec<Option<Time>>,
     time_by_client: Vec<Option<Time>>,
 }
 
-impl TimeByActor {
+impl EventTimeByActor {
     fn get(&self, actor: ActorId) -> Option<Time> {
         let all = if actor.is_client() { &self.time_by_client } else { &self.time_by_node };
         all.get(usize::from(actor.number())).copied().flatten()
@@ -140,17 +140,17 @@ impl TimeByActor {
 
 /// Returns all events that happen before `event`, excluding the event itself.
 pub fn compute_causal_past(trace: &Trace, event: EventId) -> EventSet {
-    causal_past_and_last_times(trace, event).0
+    causal_past_with_frontier_times(trace, event).0
 }
 
 /// Returns the causal past of `event`, and the time of each actor's last event in it.
-fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeByActor) {
-    let mut last_in_past = TimeByActor::default();
+fn causal_past_with_frontier_times(trace: &Trace, event: EventId) -> (EventSet, EventTimeByActor) {
+    let mut last_in_past = EventTimeByActor::default();
     if causal_links_of(trace, event).is_none() {
         return (EventSet::default(), last_in_past);
     }
     let mut bitmap = vec![0; (event.0 / 64) as usize + 1];
-    insert_event_if(event, true, &mut bitmap);
+    mark_event_if_in_past(event, true, &mut bitmap);
     // The actors with an event in the past. All their earlier events are in the past too.
     let mut known_actors = ActorSet::empty_for(trace.story.lanes.iter().map(|lane| lane.actor));
     // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NOT_FORCED_BY_COMMAND_SENTINEL`, which
@@ -161,7 +161,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
         let all = trace.events.causal_links_block(at);
         // Fast path: most blocks of 64 events add no actor that is not already known.
         let theirs = all
-            .self_contained_event_mask(&known_actors)
+            .internally_caused_event_mask(&known_actors)
             .filter(|theirs| after == NOT_FORCED_BY_COMMAND_SENTINEL && bitmap[at] & !theirs == 0);
         if let Some(theirs) = theirs {
             bitmap[at] = theirs;
@@ -171,14 +171,14 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
         for (bit, links) in all.iter().enumerate().rev() {
             let id = EventId((at * 64 + bit) as u64);
             if after == links.at {
-                add_triggering_command(trace, EventId(id.0 + 1), &mut bitmap);
+                mark_triggering_command_in_past(trace, EventId(id.0 + 1), &mut bitmap);
             }
             // Causes have smaller IDs, so every event that could add this one has been visited. The outcome is
             // unpredictable, so branchless code is faster.
             let known = known_actors.is_member(links.actor);
             let within = known | (bitmap[at] >> bit & 1 != 0);
             word |= u64::from(within) << bit;
-            insert_event_if(links.trigger.min(id), within, &mut bitmap);
+            mark_event_if_in_past(links.trigger.min(id), within, &mut bitmap);
             if within & !known & links.actor.is_some() {
                 links.actor.into_iter().for_each(|actor| known_actors.insert(actor));
                 last_in_past.set_if_absent(links.actor, links.at);
@@ -193,7 +193,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
 }
 
 #[inline(always)]
-fn insert_event_if(event: EventId, is_in_past: bool, bitmap: &mut [u64]) {
+fn mark_event_if_in_past(event: EventId, is_in_past: bool, bitmap: &mut [u64]) {
     if let Some(word) = bitmap.get_mut((event.0 / 64) as usize) {
         *word |= u64::from(is_in_past) << (event.0 % 64);
     }
@@ -201,10 +201,10 @@ fn insert_event_if(event: EventId, is_in_past: bool, bitmap: &mut [u64]) {
 
 /// If a command caused `event`, by restarting an actor or firing a timer, sets the bit of that command's event in `bitmap`.
 #[cold]
-fn add_triggering_command(trace: &Trace, event: EventId, bitmap: &mut [u64]) {
+fn mark_triggering_command_in_past(trace: &Trace, event: EventId, bitmap: &mut [u64]) {
     let Some(record) = trace.event(event) else { return };
     let [.., command] = direct_causes(trace, event, record);
-    command.into_iter().for_each(|command| insert_event_if(command, true, bitmap));
+    command.into_iter().for_each(|command| mark_event_if_in_past(command, true, bitmap));
 }
 
 fn causal_links_of(trace: &Trace, event: EventId) -> Option<CausalLinks> {
@@ -241,12 +241,12 @@ pub struct CausalCone {
     causal_past: EventSet,
     causal_future: EventSet,
     /// The time of each actor's last event in the causal past.
-    past_end_times: TimeByActor,
+    last_past_event_times: EventTimeByActor,
     /// The time of each actor's first event in the causal future.
-    future_start_times: TimeByActor,
+    first_future_event_times: EventTimeByActor,
     /// The number of events at the start of the trace that `causal_future` already accounts for. It is `u64::MAX` if only the
     /// causal past is wanted.
-    processed_event_count: u64,
+    events_scanned_for_future: u64,
 }
 
 impl CausalCone {
@@ -258,13 +258,13 @@ impl CausalCone {
     /// Computes the cone of a message that was sent in event `send_event` and delivered in event `delivery_event`.
     pub fn of_message(trace: &Trace, send_event: EventId, delivery_event: EventId) -> Self {
         let mut cone = Self {
-            processed_event_count: delivery_event.0.saturating_add(1),
+            events_scanned_for_future: delivery_event.0.saturating_add(1),
             ..Self::with_causal_past_only(trace, send_event)
         };
         cone.last = delivery_event;
         if let Some(record) = trace.event(delivery_event) {
             (cone.at, cone.actor) = (record.at, record.actor);
-            cone.future_start_times.set_if_absent(record.actor, record.at);
+            cone.first_future_event_times.set_if_absent(record.actor, record.at);
         }
         cone.extend_causal_future(trace);
         cone
@@ -272,9 +272,9 @@ impl CausalCone {
 
     /// Computes only the causal past of an event.
     pub fn with_causal_past_only(trace: &Trace, event: EventId) -> Self {
-        let (causal_past, past_end_times) = causal_past_and_last_times(trace, event);
+        let (causal_past, last_past_event_times) = causal_past_with_frontier_times(trace, event);
         let (at, actor) = trace.event(event).map_or((Time::ZERO, None), |record| (record.at, record.actor));
-        let (causal_future, future_start_times) = (EventSet::default(), TimeByActor::default());
+        let (causal_future, first_future_event_times) = (EventSet::default(), EventTimeByActor::default());
         Self {
             first: event,
             last: event,
@@ -282,9 +282,9 @@ impl CausalCone {
             actor,
             causal_past,
             causal_future,
-            past_end_times,
-            future_start_times,
-            processed_event_count: u64::MAX,
+            last_past_event_times,
+            first_future_event_times,
+            events_scanned_for_future: u64::MAX,
         }
     }
 
@@ -292,20 +292,20 @@ impl CausalCone {
     /// a point before the selected event, create a new cone instead.
     pub fn extend_causal_future(&mut self, trace: &Trace) {
         let events = trace.events.len() as u64;
-        if self.processed_event_count >= events {
+        if self.events_scanned_for_future >= events {
             return;
         }
-        let start = usize::try_from(self.processed_event_count).unwrap_or(usize::MAX);
-        for (id, record) in (self.processed_event_count..).map(EventId).zip(trace.events.range(start..)) {
+        let start = usize::try_from(self.events_scanned_for_future).unwrap_or(usize::MAX);
+        for (id, record) in (self.events_scanned_for_future..).map(EventId).zip(trace.events.range(start..)) {
             let is_in_cone = |cause: EventId| cause == self.last || self.causal_future.contains(cause);
             let actor_in_future =
-                record.actor.is_some_and(|actor| self.future_start_times.get(actor).is_some());
+                record.actor.is_some_and(|actor| self.first_future_event_times.get(actor).is_some());
             if actor_in_future || direct_causes(trace, id, record).into_iter().flatten().any(is_in_cone) {
                 self.causal_future.insert(id);
-                self.future_start_times.set_if_absent(record.actor, record.at);
+                self.first_future_event_times.set_if_absent(record.actor, record.at);
             }
         }
-        self.processed_event_count = events;
+        self.events_scanned_for_future = events;
     }
 
     /// The events in the causal past.
@@ -372,7 +372,7 @@ impl CausalCone {
     /// Returns the times of the actor's last event in the causal past and its first event in the causal future, where
     /// they exist. The actor's events between the two are concurrent with the selected event.
     pub fn concurrent_interval(&self, actor: ActorId) -> (Option<Time>, Option<Time>) {
-        (self.past_end_times.get(actor), self.future_start_times.get(actor))
+        (self.last_past_event_times.get(actor), self.first_future_event_times.get(actor))
     }
 }
 

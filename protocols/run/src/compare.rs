@@ -66,10 +66,12 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
 pub fn first_divergence(shown_trace: &Trace, other_trace: &Trace, from: EventId) -> Option<TraceDivergence> {
     let start = usize::try_from(from.0).ok()?;
     let both = shown_trace.events.len().min(other_trace.events.len());
-    let pairs = (start..both)
-        .zip(shown_trace.events.range(start.min(both)..both).zip(other_trace.events.range(start.min(both)..both)));
+    let pairs = (start..both).zip(
+        shown_trace.events.range(start.min(both)..both).zip(other_trace.events.range(start.min(both)..both)),
+    );
     let mut pairs = pairs.into_iter();
-    let found = pairs.find(|(_, (a, b))| comparable_event(shown_trace, *a) != comparable_event(other_trace, *b));
+    let found =
+        pairs.find(|(_, (a, b))| comparable_event(shown_trace, *a) != comparable_event(other_trace, *b));
     let same = EventId(found.map_or(both, |(index, _)| index) as u64);
     if let Some(difference) = first_different_fact(shown_trace, other_trace, from..same) {
         return Some(difference);
@@ -77,7 +79,12 @@ pub fn first_divergence(shown_trace: &Trace, other_trace: &Trace, from: EventId)
     let (index, (a, b)) = found?;
     let event = EventId(index as u64);
     let told = |trace: &Trace, record| Some(TraceExplainer::new(trace).describe_event(event, record));
-    Some(TraceDivergence { at: a.at.min(b.at), event, here: told(shown_trace, a), there: told(other_trace, b) })
+    Some(TraceDivergence {
+        at: a.at.min(b.at),
+        event,
+        here: told(shown_trace, a),
+        there: told(other_trace, b),
+    })
 }
 
 /// Compares the facts that the actors reported during `events` in the two traces. Returns the first difference, or `None` if
@@ -85,10 +92,14 @@ pub fn first_divergence(shown_trace: &Trace, other_trace: &Trace, from: EventId)
 ///
 /// Two runs can have exactly the same events and still differ: a store that refuses a write replies at the same time as one
 /// that accepts it.
-pub fn first_different_fact(shown_trace: &Trace, other_trace: &Trace, events: Range<EventId>) -> Option<TraceDivergence> {
+pub fn first_different_fact(
+    shown_trace: &Trace,
+    other_trace: &Trace,
+    events: Range<EventId>,
+) -> Option<TraceDivergence> {
     let [mut ours, mut theirs] = [shown_trace, other_trace].map(|trace| {
-        let first = trace.facts.first_index_at_or_after(events.start);
-        trace.facts.range(first..trace.facts.first_index_at_or_after(events.end).max(first))
+        let first = trace.facts.first_fact_index_from_event(events.start);
+        trace.facts.range(first..trace.facts.first_fact_index_from_event(events.end).max(first))
     });
     loop {
         let pair = [ours.next(), theirs.next()];
@@ -120,7 +131,7 @@ pub struct RunComparison {
 impl RunComparison {
     /// Prepares to simulate `run` from its start.
     pub fn new(run: &Run) -> Self {
-        let simulation = run.lab().start(run.kernel_setup());
+        let simulation = run.lab().start(run.simulator_setup());
         Self {
             run: run.clone(),
             simulation,
@@ -143,7 +154,7 @@ impl RunComparison {
 
     /// Simulates at most about `max_events` events and compares them with the trace `shown_trace`. Returns true if a difference
     /// was found or the runs agree as far as `shown_trace` goes.
-    pub fn compare_until_decided(&mut self, shown_trace: &Trace, max_events: u64) -> bool {
+    pub fn advance_comparison(&mut self, shown_trace: &Trace, max_events: u64) -> bool {
         if self.divergence.is_some() {
             return true;
         }
@@ -156,7 +167,7 @@ impl RunComparison {
                 slice,
                 &mut TraceRecorder::for_trace(&mut self.trace),
             );
-            self.has_ended = !matches!(stop, StopReason::EventLimit);
+            self.has_ended = !matches!(stop, StopReason::EventLimitReached);
         }
         self.divergence = first_divergence(shown_trace, &self.trace, self.compared_up_to_event);
         self.compared_up_to_event = EventId((self.trace.events.len() as u64).min(wanted));

@@ -24,7 +24,7 @@ use sim::trace::Trace;
 const MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS: u64 = 200_000;
 /// The search tests which commands a violation needs, by rerunning without each one, only if the violation occurs within this
 /// many events of the start of the run.
-const MAX_EVENTS_FOR_COMMAND_TRIALS: u64 = 40_000;
+const MAX_EVENTS_FOR_COMMAND_REMOVAL: u64 = 40_000;
 /// The maximum number of commands that are tested as causes of a violation, by rerunning without each one. The most recent
 /// commands are chosen.
 const MAX_COMMANDS_TESTED_AS_CAUSES: usize = 16;
@@ -32,9 +32,9 @@ const MAX_COMMANDS_TESTED_AS_CAUSES: usize = 16;
 const SAME_VIOLATION_TIME_TOLERANCE: Span = Span::millis(1_000);
 /// A command and the events that it triggers immediately form one atomic step. This limits how many events are scanned to find
 /// the end of that step.
-const MAX_EVENTS_SIMULTANEOUS_WITH_COMMAND: u64 = 64;
+const MAX_ATOMIC_COMMAND_SCAN_EVENTS: u64 = 64;
 /// The number of events simulated between checks for a violation.
-const EVENTS_PER_WORK_SLICE: u64 = 500;
+const EVENTS_PER_VIOLATION_CHECK: u64 = 500;
 /// The maximum number of steps that the consistency checkers may take on one trial run. Beyond it, the guarantee is treated as
 /// not having held.
 const MAX_CHECKER_STEPS_PER_TRIAL: u64 = 2_000_000;
@@ -81,8 +81,8 @@ impl CounterfactualTrial {
             execution.trace().events.iter().next_back().is_some_and(|last| last.at > until)
         };
         while *event_budget > 0 && !over(&self.execution, self.simulate_until) {
-            *event_budget = event_budget.saturating_sub(EVENTS_PER_WORK_SLICE);
-            let ended = self.execution.advance_and_check_ended(EVENTS_PER_WORK_SLICE);
+            *event_budget = event_budget.saturating_sub(EVENTS_PER_VIOLATION_CHECK);
+            let ended = self.execution.poll_run_ended(EVENTS_PER_VIOLATION_CHECK);
             if let SearchGoal::Invariant(at) = self.goal
                 && let Some((_, broke, _)) = self.execution.invariant_statuses().get(at)?.broken.as_ref()
             {
@@ -99,9 +99,9 @@ impl CounterfactualTrial {
             return None;
         }
         let SearchGoal::Guarantee(name) = self.goal else { return Some(true) };
-        while !self.execution.advance_verdicts_and_check_done(EVENTS_PER_WORK_SLICE * 20) {
-            self.checker_steps_used += EVENTS_PER_WORK_SLICE * 20;
-            *event_budget = event_budget.saturating_sub(EVENTS_PER_WORK_SLICE);
+        while !self.execution.poll_verdicts_done(EVENTS_PER_VIOLATION_CHECK * 20) {
+            self.checker_steps_used += EVENTS_PER_VIOLATION_CHECK * 20;
+            *event_budget = event_budget.saturating_sub(EVENTS_PER_VIOLATION_CHECK);
             if self.checker_steps_used > MAX_CHECKER_STEPS_PER_TRIAL {
                 return Some(false);
             }
@@ -125,9 +125,9 @@ enum CounterfactualStage {
     FixBugAfterEvents(u64),
     /// Reruns with the pothole disabled just before the event that the bisection found, to see what would have happened there
     /// instead.
-    FixBugBeforeDecisiveStep,
+    FixBugBeforeBisectedEvent,
     /// Reruns without one command, to test whether the violation needs it. Holds an index into
-    /// `CounterfactualSearch::candidate_commands`.
+    /// `CounterfactualSearch::commands_to_test_as_causes`.
     WithoutCommand(usize),
     Done,
 }
@@ -136,21 +136,21 @@ enum CounterfactualStage {
 pub(crate) struct CounterfactualSearch {
     causes: CounterfactualCauses,
     simulate_until: Time,
-    blamed_pothole: Option<(&'static str, &'static str)>,
+    blamed_injected_bug: Option<(&'static str, &'static str)>,
     /// The lower bound of the bisection: fixing the pothole after this many events still prevents the violation.
-    bisection_low_event_count: u64,
+    latest_effective_fix_point: u64,
     /// The upper bound of the bisection: fixing the pothole after this many events no longer prevents the violation.
-    bisection_high_event_count: u64,
+    earliest_ineffective_fix_point: u64,
     stage: CounterfactualStage,
     /// The user's commands to test: each one's index in the run and the event in which it ran.
-    candidate_commands: Vec<(usize, EventId)>,
+    commands_to_test_as_causes: Vec<(usize, EventId)>,
     current_trial: Option<CounterfactualTrial>,
 }
 
 impl CounterfactualSearch {
     /// Starts a search for the violation of `goal` at time `at` and event `violation_event`.
     pub fn new(playback: &Playback, goal: SearchGoal, at: Time, violation_event: EventId) -> Self {
-        let blamed_pothole = match playback.attribute_violation(goal.guarantee_id(playback.lab())) {
+        let blamed_injected_bug = match playback.attribute_violation(goal.guarantee_id(playback.lab())) {
             ViolationCause::Pothole { id, title } => Some((id, title)),
             _ => None,
         };
@@ -161,15 +161,17 @@ impl CounterfactualSearch {
                 && !mark.is_client_request()
                 && &*mark.word != "redraw"
         });
-        let mut candidate_commands: Vec<_> = candidates.map(|(index, mark)| (index, mark.event)).collect();
-        candidate_commands.drain(..candidate_commands.len().saturating_sub(MAX_COMMANDS_TESTED_AS_CAUSES));
-        if violation_event.0 > MAX_EVENTS_FOR_COMMAND_TRIALS {
-            candidate_commands.clear();
+        let mut commands_to_test_as_causes: Vec<_> =
+            candidates.map(|(index, mark)| (index, mark.event)).collect();
+        commands_to_test_as_causes
+            .drain(..commands_to_test_as_causes.len().saturating_sub(MAX_COMMANDS_TESTED_AS_CAUSES));
+        if violation_event.0 > MAX_EVENTS_FOR_COMMAND_REMOVAL {
+            commands_to_test_as_causes.clear();
         }
-        let bisection_high_event_count = violation_event.0 + 1;
-        let stage = match blamed_pothole {
+        let earliest_ineffective_fix_point = violation_event.0 + 1;
+        let stage = match blamed_injected_bug {
             _ if violation_event.0 > MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS => CounterfactualStage::Done,
-            Some(_) => CounterfactualStage::FixBugAfterEvents(bisection_high_event_count),
+            Some(_) => CounterfactualStage::FixBugAfterEvents(earliest_ineffective_fix_point),
             None => CounterfactualStage::WithoutCommand(0),
         };
         let causes = CounterfactualCauses {
@@ -182,16 +184,16 @@ impl CounterfactualSearch {
         Self {
             causes,
             simulate_until: at + SAME_VIOLATION_TIME_TOLERANCE,
-            blamed_pothole,
-            bisection_low_event_count: 0,
-            bisection_high_event_count,
+            blamed_injected_bug,
+            latest_effective_fix_point: 0,
+            earliest_ineffective_fix_point,
             stage,
-            candidate_commands,
+            commands_to_test_as_causes,
             current_trial: None,
         }
     }
 
-    /// Returns the causes that the search found. Call this after [`Self::simulate_and_report_if_done`] has returned true.
+    /// Returns the causes that the search found. Call this after [`Self::advance_search`] has returned true.
     pub fn into_causes(self) -> CounterfactualCauses {
         self.causes
     }
@@ -203,12 +205,14 @@ impl CounterfactualSearch {
         run.commands = crate::run::enabled_commands(&run.commands);
         match self.stage {
             CounterfactualStage::FixBugAfterEvents(events) => {
-                self.disable_pothole_from(&mut run, playback.moment_after_events(events))
+                self.disable_blamed_bug_from(&mut run, playback.moment_after_events(events))
             }
-            CounterfactualStage::FixBugBeforeDecisiveStep => self
-                .disable_pothole_from(&mut run, playback.moment_after_events(self.bisection_low_event_count)),
+            CounterfactualStage::FixBugBeforeBisectedEvent => self.disable_blamed_bug_from(
+                &mut run,
+                playback.moment_after_events(self.latest_effective_fix_point),
+            ),
             CounterfactualStage::WithoutCommand(index) => {
-                let (index, _) = *self.candidate_commands.get(index)?;
+                let (index, _) = *self.commands_to_test_as_causes.get(index)?;
                 if index >= run.commands.len() {
                     return None;
                 }
@@ -220,8 +224,8 @@ impl CounterfactualSearch {
     }
 
     /// Edits `run` so that the pothole is disabled from `at` onwards.
-    fn disable_pothole_from(&self, run: &mut Run, at: RunPosition) {
-        let Some((id, _)) = self.blamed_pothole else { return };
+    fn disable_blamed_bug_from(&self, run: &mut Run, at: RunPosition) {
+        let Some((id, _)) = self.blamed_injected_bug else { return };
         let is_it =
             |command: &Command| matches!(command, Command::Set { parameter, .. } if &**parameter == id);
         run.commands.retain(|timed| timed.at <= at || !is_it(&timed.command));
@@ -231,7 +235,7 @@ impl CounterfactualSearch {
     }
 
     /// Continues the search for about `event_budget` simulated events. Returns true once the search has finished.
-    pub fn simulate_and_report_if_done(&mut self, playback: &Playback, mut event_budget: u64) -> bool {
+    pub fn advance_search(&mut self, playback: &Playback, mut event_budget: u64) -> bool {
         while event_budget > 0 {
             if self.current_trial.is_none() {
                 let Some(run) = self.next_trial_run(playback) else {
@@ -283,30 +287,30 @@ impl CounterfactualSearch {
             }
             CounterfactualStage::FixBugAfterEvents(events) => {
                 let end = if guarantee_held {
-                    &mut self.bisection_low_event_count
+                    &mut self.latest_effective_fix_point
                 } else {
-                    &mut self.bisection_high_event_count
+                    &mut self.earliest_ineffective_fix_point
                 };
                 *end = events;
-                if self.bisection_high_event_count - self.bisection_low_event_count > 1 {
+                if self.earliest_ineffective_fix_point - self.latest_effective_fix_point > 1 {
                     CounterfactualStage::FixBugAfterEvents(
-                        self.bisection_low_event_count
-                            + (self.bisection_high_event_count - self.bisection_low_event_count) / 2,
+                        self.latest_effective_fix_point
+                            + (self.earliest_ineffective_fix_point - self.latest_effective_fix_point) / 2,
                     )
                 } else {
-                    CounterfactualStage::FixBugBeforeDecisiveStep
+                    CounterfactualStage::FixBugBeforeBisectedEvent
                 }
             }
-            CounterfactualStage::FixBugBeforeDecisiveStep => {
+            CounterfactualStage::FixBugBeforeBisectedEvent => {
                 let at = |events| playback.moment_after_events(events);
                 self.causes.between =
-                    Some((at(self.bisection_low_event_count), at(self.bisection_high_event_count)));
-                self.causes.mistake =
-                    trial.and_then(|trial| self.describe_decisive_step(playback, trial.execution.trace()));
+                    Some((at(self.latest_effective_fix_point), at(self.earliest_ineffective_fix_point)));
+                self.causes.mistake = trial
+                    .and_then(|trial| self.describe_where_bug_took_effect(playback, trial.execution.trace()));
                 CounterfactualStage::WithoutCommand(0)
             }
             CounterfactualStage::WithoutCommand(index) => {
-                let command = self.candidate_commands.get(index).filter(|_| guarantee_held);
+                let command = self.commands_to_test_as_causes.get(index).filter(|_| guarantee_held);
                 self.causes.needed.extend(command.map(|(_, event)| *event));
                 CounterfactualStage::WithoutCommand(index + 1)
             }
@@ -317,29 +321,33 @@ impl CounterfactualSearch {
     /// Describes the event at which the bug did its damage, by comparing the original trace with `fixed_trace`, in which the bug
     /// was fixed just before that event. Prefers a fact that is reported only with the bug. Otherwise it mentions any fact that
     /// is reported only with the fix.
-    fn describe_decisive_step(&self, playback: &Playback, fixed_trace: &Trace) -> Option<ExplanationStep> {
+    fn describe_where_bug_took_effect(
+        &self,
+        playback: &Playback,
+        fixed_trace: &Trace,
+    ) -> Option<ExplanationStep> {
         let trace = playback.trace();
         // A command and the events that it triggers happen atomically.
-        let moment = playback.moment_after_events(self.bisection_high_event_count);
-        let atomic = (self.bisection_high_event_count
-            ..self.bisection_high_event_count + MAX_EVENTS_SIMULTANEOUS_WITH_COMMAND)
+        let moment = playback.moment_after_events(self.earliest_ineffective_fix_point);
+        let atomic = (self.earliest_ineffective_fix_point
+            ..self.earliest_ineffective_fix_point + MAX_ATOMIC_COMMAND_SCAN_EVENTS)
             .take_while(|end| playback.moment_after_events(*end) == moment);
-        let end = atomic.last().unwrap_or(self.bisection_high_event_count).min(trace.events.len() as u64);
+        let end = atomic.last().unwrap_or(self.earliest_ineffective_fix_point).min(trace.events.len() as u64);
         let facts = |trace: &Trace, from: u64, to: u64| -> Vec<(EventId, bool, String)> {
-            let range = trace.facts.first_index_at_or_after(EventId(from))
-                ..trace.facts.first_index_at_or_after(EventId(to));
+            let range = trace.facts.first_fact_index_from_event(EventId(from))
+                ..trace.facts.first_fact_index_from_event(EventId(to));
             let facts = trace.facts.range(range);
             facts.map(|fact| (fact.event, fact.matters, fact.sentence.to_string())).collect()
         };
-        let here = facts(trace, self.bisection_low_event_count, end);
+        let here = facts(trace, self.latest_effective_fix_point, end);
         // The fix is itself an event, which shifts the IDs by one.
-        let there = facts(fixed_trace, self.bisection_low_event_count + 1, end + 1);
+        let there = facts(fixed_trace, self.latest_effective_fix_point + 1, end + 1);
         let only = |these: &[(EventId, bool, String)], those: &[(EventId, bool, String)]| {
             let mut new = these.iter().filter(|(.., told)| !those.iter().any(|(.., other)| other == told));
             let first = new.clone().next().cloned();
             new.find(|(_, matters, _)| *matters).cloned().or(first)
         };
-        let at = EventId(self.bisection_low_event_count);
+        let at = EventId(self.latest_effective_fix_point);
         let reader = TraceExplainer::new(trace);
         let (event, told, instead) = match (only(&here, &there), only(&there, &here)) {
             (Some((event, _, told)), _) => (event, told, None),
@@ -352,7 +360,7 @@ impl CounterfactualSearch {
                 (event, told, instead)
             }
         };
-        let (_, title) = self.blamed_pothole?;
+        let (_, title) = self.blamed_injected_bug?;
         let mut sentence = format!(
             "{told}. If the bug “{title}” had been fixed by this point, this violation would not have happened"
         );

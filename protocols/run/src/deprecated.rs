@@ -24,7 +24,7 @@ macro_rules! aliases {
             Bug => SimulatorBug;
             fn sentence(&self) -> String => describe;
         }
-        impl InvariantApplicability {
+        impl InvariantGuaranteeStatus {
             Now => AppliesNow;
             Later => SuspendedUntilFaultsHeal;
             Never => NotGuaranteed;
@@ -57,7 +57,7 @@ macro_rules! aliases {
         struct Other => RunComparison;
         impl RunComparison {
             fn difference(&self) -> Option<&TraceDivergence> => divergence;
-            fn work(&mut self, shown_trace: &Trace, max_events: u64) -> bool => compare_until_decided;
+            fn work(&mut self, shown_trace: &Trace, max_events: u64) -> bool => advance_comparison;
         }
     } };
     (counterfactual) => { sim::renamed! { struct Decisive => CounterfactualCauses; } };
@@ -116,7 +116,7 @@ macro_rules! aliases {
         fn quoted(text: &str) -> String => to_json_string;
         fn micros(nanos: u64) -> String => format_as_micros;
         fn write(source: &ExportSource<'_>, part: &ExportSelection) -> Result<String, ExportError> => export_perfetto;
-        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => lay_out_slices;
+        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => resolve_slice_overlaps;
         impl ChromeTraceWriter {
             fn end(self) -> String => finish;
             fn add(&mut self, phase: &str, fields: std::fmt::Arguments<'_>) => add_record;
@@ -126,7 +126,7 @@ macro_rules! aliases {
     } };
     (export::shiviz) => { sim::renamed! {
         const EXPRESSION: &str => LOG_PARSER_REGEX;
-        const HAND: &str => COMMANDS_HOST_NAME;
+        const HAND: &str => SHIVIZ_HOST_FOR_COMMANDS;
         const MOST_EVENTS: u64 => MAX_EXPORTED_EVENTS;
         fn write(source: &ExportSource<'_>, part: &ExportSelection) -> Result<String, ExportError> => export_shiviz;
     } };
@@ -137,40 +137,40 @@ macro_rules! aliases {
     } };
     (failure_forecast) => { sim::renamed! {
         const MOST_STEPS: usize => MAX_FORK_POINTS;
-        const FUTURES: u32 => DEFAULT_FUTURES_PER_FORK;
+        const FUTURES: u32 => DEFAULT_CONTINUATIONS_PER_FORK;
         struct Step => ForkPoint;
-        struct Plan => ForkPlan;
+        struct Plan => ForecastSamplingPlan;
         struct Point => FailureProbabilityEstimate;
         struct Jump => FailureProbabilityJump;
-        use Decided => PointOfNoReturn;
+        use Decided => ViolationOnsetEstimate;
         fn broken(playback: &Playback) -> Option<(SearchGoal, Time, EventId)> => first_violation;
         struct Fate => FailureForecaster;
         impl FailureProbabilityEstimate {
             fn share(&self) -> Option<f64> => failure_fraction;
             fn doubt(&self) -> (f64, f64) => confidence_interval;
         }
-        impl PointOfNoReturn {
+        impl ViolationOnsetEstimate {
             Unknown => TooFewSamples;
-            Before => BeforeRunStart;
+            Before => LikelyFromTheStart;
             AtTheEnd => AvoidableUntilViolation;
             Slowly => ProbabilityRisesGradually;
         }
-        impl ForkPlan {
+        impl ForecastSamplingPlan {
             fn broken(&self) -> Time => first_violation_time;
             fn base(&self) -> &Run => base_run;
             fn steps(&self) -> &[ForkPoint] => fork_points;
-            fn len(&self) -> u64 => future_count;
-            fn future(&self, fork_index: usize, future_index: u32) -> Option<Run> => run_for_forked_future;
-            fn attempt(&self, future_number: u64) -> Option<bool> => simulate_future;
+            fn len(&self) -> u64 => continuation_count;
+            fn future(&self, fork_index: usize, future_index: u32) -> Option<Run> => build_continuation_run;
+            fn attempt(&self, future_number: u64) -> Option<bool> => simulate_continuation;
             fn goal(&self) -> SearchGoal => violated_property;
         }
         impl FailureForecaster {
             fn points(&self) -> &[FailureProbabilityEstimate] => estimates;
-            fn done(&self) -> u64 => finished_future_count;
+            fn done(&self) -> u64 => finished_continuation_count;
             fn tell(&mut self, future_number: u64, violated: Option<bool>) => record_result;
             fn work(&mut self, max_events: u64) -> bool => advance_and_check_done;
             fn jump(&self) -> Option<FailureProbabilityJump> => largest_probability_jump;
-            fn decided(&self) -> PointOfNoReturn => estimate_when_violation_became_likely;
+            fn decided(&self) -> ViolationOnsetEstimate => estimate_when_violation_became_likely;
         }
     } };
     (failure_search) => { sim::renamed! {
@@ -197,7 +197,7 @@ macro_rules! aliases {
         impl ExecutionUntilViolation {
             fn advance(&mut self, events: u64) -> bool => advance_and_check_done;
             fn events(&self) -> u64 => event_count;
-            fn holds(&self) -> bool => is_goal_known_to_hold;
+            fn holds(&self) -> bool => has_passed_conclusively;
             fn found(&self) -> Option<&FoundViolation> => violation;
             fn end(self) -> (Run, Option<FoundViolation>) => into_run_and_violation;
         }
@@ -207,7 +207,7 @@ macro_rules! aliases {
             fn hunt(&self) -> &CandidateRunGenerator => candidate_generator;
             fn take(&mut self) -> Option<u64> => claim_attempt_number;
             fn tell(&mut self, attempt: SearchAttemptResult) => record_attempt;
-            fn stop_hunting(&mut self) -> bool => stop_searching_and_start_shrinking;
+            fn stop_hunting(&mut self) -> bool => try_start_shrinking;
             fn work(&mut self, max_events: u64) -> bool => advance_and_check_done;
             fn tried(&self) -> (u64, u64) => run_and_event_counts;
             fn best(&self) -> Option<(Run, FoundViolation, ShrinkStats)> => smallest_failure;
@@ -226,7 +226,7 @@ macro_rules! aliases {
             fn broken(&self) -> &FoundViolation => violation;
             fn made(&self) -> ShrinkStats => stats;
             fn events(&self) -> u64 => simulated_event_count;
-            fn advance(&mut self, attempts: u64) -> bool => run_attempts_and_check_finished;
+            fn advance(&mut self, attempts: u64) -> bool => advance_by_attempts;
             fn work(&mut self, events: u64) -> bool => advance_and_check_done;
         }
     } };
@@ -237,7 +237,7 @@ macro_rules! aliases {
         use Place => SweptValue;
         struct Plan => FigurePlan;
         fn places(values: &[&str]) -> (Vec<f64>, &'static str) => axis_positions_and_unit;
-        fn words(summary: Statistic) -> String => summary_label;
+        fn words(summary: Statistic) -> String => statistic_label;
         fn suggested_values(run: &Run, parameter: &str) -> Vec<String> => suggested_sweep_values;
         struct Piece => FigureTask;
         use Made => FigureTaskResult;
@@ -289,17 +289,17 @@ macro_rules! aliases {
         use Promised => GuaranteeOfferStatus;
         fn counts(run: &Run, trace: &Trace, invariant: &str, event: EventId) -> bool => is_violation_a_failure;
         use Blame => ViolationCause;
-        use Due => InvariantApplicability;
+        use Due => InvariantGuaranteeStatus;
         use blame => attribute_violation;
         use Breach => GuaranteeViolation;
         impl GuaranteeOfferStatus {
             Yes => Offered;
-            Later => OfferedAfterHealing;
+            Later => OfferedOnceFaultsHeal;
             fn why_not(&self) -> Option<&str> => not_offered_reason;
         }
         impl GuaranteeStatus {
             fn is_promised(&self) -> bool => is_offered;
-            fn counts(&self) -> bool => can_fail_run;
+            fn counts(&self) -> bool => counts_toward_run_failure;
         }
     } };
     (history) => { sim::renamed! {
@@ -335,12 +335,12 @@ macro_rules! aliases {
             fn feed(&mut self, trace: &Trace) => feed_new_history_steps;
             fn rewind(&mut self, trace: &Trace, parameters: &Parameters) => rebuild_after_truncation;
             fn decide(&mut self, max_steps: u64) -> (u64, bool) => run_checkers_within_budget;
-            fn work(&mut self, max_steps: u64) -> bool => advance_and_check_new_result;
+            fn work(&mut self, max_steps: u64) -> bool => poll_for_new_result;
             fn idle(&self) -> bool => is_finished;
-            fn knows_the_model(&self) -> bool => is_history_verdict_the_headline;
+            fn knows_the_model(&self) -> bool => is_verdict_overall_result;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
             fn verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict => main_guarantee_verdict;
-            fn evidence(&self, trace: &Trace) -> Option<Counterexample> => main_counterexample;
+            fn evidence(&self, trace: &Trace) -> Option<Counterexample> => first_checked_guarantee_counterexample;
         }
     } };
     (outage) => { sim::renamed! { struct Unserved => Outage; } };
@@ -350,7 +350,7 @@ macro_rules! aliases {
         use Acted => IssuedCommand;
         use BadAct => RunEditError;
         use MEMORY_BUDGET => DEFAULT_MEMORY_BUDGET_BYTES;
-        use Matters => SignificantEventReached;
+        use Matters => SignificantEventKind;
         use Progress => PlaybackProgress;
         use Branch => TimelineBranch;
         impl Playback {
@@ -363,7 +363,7 @@ macro_rules! aliases {
             fn in_past(&self) -> bool => is_showing_past;
             fn stopped(&self) -> Option<&str> => stop_reason;
             fn note_survived(&mut self, parameters: &Parameters, runs: u64) => record_violation_free_runs;
-            fn survived(&self) -> u64 => other_runs_without_violation_count;
+            fn survived(&self) -> u64 => violation_free_search_run_count;
             fn digest(&self) -> u64 => trace_digest;
             fn chaos(&self) -> &[TimedCommand] => chaos_generated_commands;
             fn standings(&self) -> Vec<(&'static Invariant, InvariantStatus)> => invariant_statuses;
@@ -372,16 +372,16 @@ macro_rules! aliases {
             fn measures(&self) -> Vec<(&'static MeasureSpec, f64)> => measure_values;
             fn memory(&self) -> MemoryUsage => memory_usage;
             fn set_most_events(&mut self, events: u64) => set_max_events;
-            fn judged(&self) -> (check::names::Guarantee, bool) => main_guarantee_and_whether_claimed;
-            fn judges_the_history(&self) -> bool => has_history_verdict;
+            fn judged(&self) -> (check::names::Guarantee, bool) => first_checked_guarantee_claim_status;
+            fn judges_the_history(&self) -> bool => is_checker_verdict_overall_result;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
-            fn verdict(&self) -> &LiveVerdict => main_verdict;
+            fn verdict(&self) -> &LiveVerdict => first_checked_guarantee_verdict;
             fn promises(&self) -> &[GuaranteeStatus] => guarantee_statuses;
             fn broken_promise(&self) -> Option<(&GuaranteeStatus, &GuaranteeViolation)> => first_violated_guarantee;
             fn idle(&self) -> Vec<IneffectiveCommand> => ineffective_commands;
             fn unserved(&self) -> Option<&Outage> => current_outage;
             fn counts(&self, invariant: &str, event: EventId) -> bool => violation_counts_as_failure;
-            fn due(&self, invariant: &str) -> InvariantApplicability => invariant_applicability;
+            fn due(&self, invariant: &str) -> InvariantGuaranteeStatus => invariant_applicability;
             fn evidence(&self) -> Option<&Counterexample> => counterexample;
             fn blame(&self, guarantee: &str) -> ViolationCause => attribute_violation;
             fn decide(&mut self, max_events: u64) -> bool => advance_counterfactual_searches;
@@ -390,7 +390,7 @@ macro_rules! aliases {
             fn why(&self, event: EventId) -> Vec<ExplanationStep> => explain_event;
             fn how(&self, operations: &[OperationId], decisive: Option<&CounterfactualCauses>) -> Vec<ExplanationStep> => explain_operations;
             fn why_role(&self, actor: ActorId, since: EventId) -> Vec<ExplanationStep> => explain_role;
-            fn since(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> => latest_fact_occurrence;
+            fn since(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> => when_actor_last_recorded_fact;
             fn notes(&mut self, from: RunPosition, to: RunPosition) -> Vec<DecisionNote> => decision_notes_between;
             fn preview(&self, command: &Command) -> String => describe_command_effect;
         }
@@ -423,10 +423,10 @@ macro_rules! aliases {
             fn show(&mut self, to: RunPosition) => jump_to;
             fn moment_of(&self, event: EventId) -> Option<RunPosition> => moment_after_event;
             fn just_before(&self, event: EventId) -> RunPosition => moment_before_event;
-            fn next_that_matters(&mut self) -> Option<SignificantEventReached> => seek_next_significant_event;
+            fn next_that_matters(&mut self) -> Option<SignificantEventKind> => seek_next_significant_event;
             fn step_to_next_that_matters(&mut self) -> bool => try_seek_next_significant_event;
-            fn back_to_previous_that_matters(&mut self) -> bool => step_to_previous_significant_event;
-            fn step(&mut self) -> bool => step_one_event;
+            fn back_to_previous_that_matters(&mut self) -> bool => try_seek_previous_significant_event;
+            fn step(&mut self) -> bool => try_step_one_event;
         }
     } };
     (plot) => { sim::renamed! {
@@ -444,7 +444,7 @@ macro_rules! aliases {
             fn measure(lab: &dyn Lab, measure_index: usize) -> Option<Self> => for_measure;
         }
         impl PlotDataCache {
-            fn keep_up(&mut self, playback: &Playback, selected_plots: &[Plot], max_events: u64) -> bool => update_and_check_work_remains;
+            fn keep_up(&mut self, playback: &Playback, selected_plots: &[Plot], max_events: u64) -> bool => update_incrementally;
         }
     } };
     (plot::time_series) => { sim::renamed! {
@@ -474,10 +474,10 @@ macro_rules! aliases {
         struct EvidenceReport => ViolationEvidenceReport;
         impl RunExecution {
             fn set_most_events(&mut self, events: u64) => set_max_events;
-            fn advance(&mut self, max_events: u64) -> bool => advance_and_check_ended;
+            fn advance(&mut self, max_events: u64) -> bool => poll_run_ended;
             fn share(&self) -> f32 => fraction_of_virtual_time_elapsed;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
-            fn judge(&mut self, max_steps: u64) -> bool => advance_checkers_and_check_done;
+            fn judge(&mut self, max_steps: u64) -> bool => poll_checkers_done;
             fn events(&self) -> EventId => event_count;
             fn digest(&self) -> u64 => trace_digest;
             fn stopped(&self) -> Option<&str> => stop_reason;
@@ -501,7 +501,7 @@ macro_rules! aliases {
         const MOST_EVENTS: u64 => DEFAULT_MAX_EVENTS;
         const MOST_COMMANDS: usize => MAX_COMMANDS;
         struct Opened => ParsedRun;
-        impl Run { fn setup(&self) -> RunSetup => kernel_setup; fn sort(&mut self) => sort_commands; }
+        impl Run { fn setup(&self) -> RunSetup => simulator_setup; fn sort(&mut self) => sort_commands; }
     } };
     (sweep) => { sim::renamed! {
         struct Seeds => SeedRange;
@@ -524,13 +524,13 @@ macro_rules! aliases {
             fn json(&self, wall_ms: u64) -> Value => to_json;
         }
         impl MeasureDistribution {
-            fn tail(&self) -> Option<f64> => worst_tail_percentile;
+            fn tail(&self) -> Option<f64> => worst_one_percent_threshold;
             fn worst(&self) -> f64 => worst_value;
         }
     } };
     (text_format) => { sim::renamed! {
         const FORMAT: u32 => FORMAT_VERSION;
-        const LONGEST_TEXT: usize => MAX_TEXT_BYTES;
+        const LONGEST_TEXT: usize => MAX_RUN_TEXT_BYTES;
         const LONGEST_LINE: usize => MAX_LINE_BYTES;
         struct BadRun => ParseRunError;
         use Cause => ParseRunErrorKind;
@@ -548,7 +548,7 @@ macro_rules! aliases {
             TooLong => TextTooLong;
         }
         impl Run {
-            fn fits(&self, extra_bytes: usize) -> bool => fits_size_limit;
+            fn fits(&self, extra_bytes: usize) -> bool => has_room_for_command;
             fn write(&self, shown: Option<RunPosition>, digest: Option<u64>) -> String => to_text;
         }
     } };

@@ -6,12 +6,12 @@
 //! caused the loss.
 
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
-use sim::kit::{join_and, with_indefinite_article};
+use sim::kit::{join_as_prose_list, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
 use sim::ordered::SortedSet;
 use sim::time::Time;
 use sim::timeline_data::{
-    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineState, Value,
+    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value,
 };
 use sim::trace::{EventKind, EventRecord, Trace};
 use std::borrow::Cow;
@@ -34,18 +34,18 @@ pub struct ExplanationStep {
 }
 
 /// The maximum number of events visited when following one chain of causes.
-const MAX_CAUSAL_CHAIN_EVENTS: u32 = 2_000;
+const MAX_CAUSAL_CHAIN_WALK_EVENTS: u32 = 2_000;
 /// How many of a node's earlier events are searched for the responses that, together with the latest one, formed a quorum.
 const QUORUM_LOOKBACK_EVENTS: usize = 200;
 /// The maximum number of events collected from the causal past of a violation.
-const MAX_CAUSAL_PAST_EVENTS: usize = 100_000;
+const MAX_VIOLATION_ANCESTOR_EVENTS: usize = 100_000;
 /// The maximum number of steps in the explanation of an event, including the event itself.
 const MAX_EXPLANATION_STEPS: usize = 10;
 /// The maximum number of steps in the explanation of a violation, unless its counterexample has more operations.
 const MAX_VIOLATION_EXPLANATION_STEPS: usize = 10;
 
 /// The suffix for the description of a command that came from random fault injection (chaos) rather than from the user.
-const CHAOS_COMMAND_SUFFIX: &str = " (chaos)";
+const RANDOM_FAULT_DESCRIPTION_SUFFIX: &str = " (chaos)";
 
 /// Describes the events of a trace in words and explains their causes.
 pub(crate) struct TraceExplainer<'a> {
@@ -151,7 +151,7 @@ impl<'a> TraceExplainer<'a> {
         let mark = self.trace.story.marks.get(at as usize).filter(|mark| mark.event == event)?;
         let told = sim::command::parse_command(&mark.text)
             .map_or_else(|_| mark.text.to_string(), |command| self.trace.names().describe_command(&command));
-        let by = if mark.by_chaos { CHAOS_COMMAND_SUFFIX } else { "" };
+        let by = if mark.by_chaos { RANDOM_FAULT_DESCRIPTION_SUFFIX } else { "" };
         let nothing = if mark.nothing_to_do { " (no effect)" } else { "" };
         Some(format!("{told}{by}{nothing}"))
     }
@@ -223,7 +223,7 @@ impl<'a> TraceExplainer<'a> {
         senders.sort_unstable();
         let sentence = format!(
             "{senders} each send {message} to {receiver}",
-            senders = join_and(senders),
+            senders = join_as_prose_list(senders),
             message = with_indefinite_article(&self.message_type_noun(&last)),
             receiver = last.to
         );
@@ -236,7 +236,7 @@ impl<'a> TraceExplainer<'a> {
     /// timer), the next message from that sender would have reset it. If it was set along with a request, the response
     /// would have cancelled it, so either the request or the response was lost. A timer that re-arms itself, like the
     /// leader's heartbeat timer, fires regardless of losses.
-    fn lost_message_before_timeout(
+    fn explain_timeout_by_lost_message(
         &self,
         event: EventId,
         record: EventRecord,
@@ -276,7 +276,7 @@ impl<'a> TraceExplainer<'a> {
         let EventKind::Deliver(id) = set.kind else { return None };
         let from = self.message_arrow(id)?.from;
         let band = self.trace.story.state_period_at(from, record.at)?;
-        if !matches!(band.state, TimelineState::Down | TimelineState::Paused) {
+        if !matches!(band.state, TimelineActorState::Down | TimelineActorState::Paused) {
             return None;
         }
         let told = self.trace.event(band.event).and_then(|record| self.describe_command(band.event, record));
@@ -294,7 +294,7 @@ impl<'a> TraceExplainer<'a> {
     pub fn explain_event(&self, event: EventId) -> Vec<ExplanationStep> {
         let mut steps: Vec<ExplanationStep> = Vec::new();
         let mut at = event;
-        for _ in 0..MAX_CAUSAL_CHAIN_EVENTS {
+        for _ in 0..MAX_CAUSAL_CHAIN_WALK_EVENTS {
             let Some(record) = self.trace.event(at) else { break };
             let told = self.describe_command_or_fact(at, record);
             if let Some(sentence) = told.or_else(|| (at == event).then(|| self.describe_event_kind(record))) {
@@ -303,7 +303,7 @@ impl<'a> TraceExplainer<'a> {
             }
             steps.extend(self.explain_quorum(at, record));
             let [trigger, previous, command] = causal_cone::direct_causes(self.trace, at, record);
-            if let (Some((lost, arrow)), None) = (self.lost_message_before_timeout(at, record), command) {
+            if let (Some((lost, arrow)), None) = (self.explain_timeout_by_lost_message(at, record), command) {
                 let fault = self.explain_loss_cause(&arrow);
                 steps.push(lost);
                 steps.extend(fault);
@@ -333,8 +333,8 @@ impl<'a> TraceExplainer<'a> {
     pub fn explain_stale_leader(&self, actor: ActorId, last_event: EventId) -> Vec<ExplanationStep> {
         let (story, at) =
             (&self.trace.story, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
-        let leads = |state: TimelineState| match state {
-            TimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
+        let leads = |state: TimelineActorState| match state {
+            TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
             _ => None,
         };
         let Some((own, version)) =
@@ -386,7 +386,7 @@ impl<'a> TraceExplainer<'a> {
         // Causes precede their effects, so each event is visited once, in descending order.
         let mut seen = Vec::new();
         while let Some(event) = open.pop_last() {
-            if seen.len() >= MAX_CAUSAL_PAST_EVENTS {
+            if seen.len() >= MAX_VIOLATION_ANCESTOR_EVENTS {
                 break;
             }
             if event < earliest_event {
@@ -430,7 +430,7 @@ impl<'a> TraceExplainer<'a> {
                 EventKind::Command(_) => commands.extend([*event]),
                 EventKind::Timer(_) => {
                     let lost = self
-                        .lost_message_before_timeout(*event, record)
+                        .explain_timeout_by_lost_message(*event, record)
                         .and_then(|(_, arrow)| self.explain_loss_cause(&arrow));
                     commands.extend(
                         lost.or_else(|| self.explain_timeout_by_stopped_sender(record))
@@ -513,7 +513,7 @@ impl<'a> TraceExplainer<'a> {
         // A restart is both a command and a fact, and the two read the same.
         let mut seen = SortedSet::new();
         moments.retain(|(_, step)| {
-            seen.insert((step.at, step.sentence.trim_end_matches(CHAOS_COMMAND_SUFFIX).to_owned()))
+            seen.insert((step.at, step.sentence.trim_end_matches(RANDOM_FAULT_DESCRIPTION_SUFFIX).to_owned()))
         });
         moments.truncate(MAX_VIOLATION_EXPLANATION_STEPS.max(operations.len()));
         let mut steps: Vec<ExplanationStep> = moments.into_iter().map(|(_, step)| step).collect();

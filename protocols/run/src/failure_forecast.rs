@@ -5,7 +5,7 @@
 //! estimates the probability of failure from that moment. The step at which this probability jumps is the point of no
 //! return.
 //!
-//! Each continuation is a pure function of its number ([`ForkPlan::run_for_forked_future`]), so continuations can run on any
+//! Each continuation is a pure function of its number ([`ForecastSamplingPlan::build_continuation_run`]), so continuations can run on any
 //! thread and in any order. They are numbered round-robin across the moments: one round gives every moment a sample, and later
 //! rounds refine the curve.
 //!
@@ -23,12 +23,12 @@ use sim::trace::HistoryStep;
 /// The maximum number of moments at which the run is forked.
 pub const MAX_FORK_POINTS: usize = 40;
 /// The default number of continuations (reseeded runs) to simulate from each fork point.
-pub const DEFAULT_FUTURES_PER_FORK: u32 = 100;
+pub const DEFAULT_CONTINUATIONS_PER_FORK: u32 = 100;
 /// A jump in failure probability is reported only if the fork points before and after it each have at least this many conclusive
 /// results.
 const MIN_SAMPLES_FOR_PROBABILITY_JUMP: u32 = 12;
 /// The minimum increase in failure probability that counts as a jump.
-const MIN_PROBABILITY_JUMP: f64 = 0.25;
+const PROBABILITY_JUMP_THRESHOLD: f64 = 0.25;
 /// The minimum time for which each reseeded run continues past the time of the original violation, so that a violation that
 /// merely comes later is still caught. The run is never extended beyond its original end.
 const MIN_SIMULATED_TIME_PAST_VIOLATION: Span = Span::millis(1_000);
@@ -50,12 +50,12 @@ pub struct ForkPoint {
 /// The reseeded continuations of a failing run to simulate: the base run, the violation to look for and the fork
 /// points.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ForkPlan {
+pub struct ForecastSamplingPlan {
     base_run: Run,
     goal: SearchGoal,
-    first_violation_time: Time,
+    base_run_violation_time: Time,
     fork_points: Vec<ForkPoint>,
-    futures_per_fork: u32,
+    continuations_per_fork: u32,
 }
 
 /// How many of the reseeded continuations from one fork point violated the guarantee.
@@ -103,14 +103,14 @@ pub struct FailureProbabilityJump {
 
 /// The point of a failing run at which its violation became likely, or the reason why no single point was found.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum PointOfNoReturn {
+pub enum ViolationOnsetEstimate {
     /// Too few reseeded runs have given a result to draw a conclusion.
     TooFewSamples,
     /// The failure probability rose sharply between two consecutive fork points.
     At(FailureProbabilityJump),
     /// The violation was likely from the outset: more than three quarters of the reseeded runs fail even when forked at the
     /// start.
-    BeforeRunStart,
+    LikelyFromTheStart,
     /// The violation stayed avoidable until it happened: even from the last fork point, at least a quarter of the reseeded runs
     /// avoid it.
     AvoidableUntilViolation,
@@ -124,26 +124,26 @@ pub fn first_violation(playback: &Playback) -> Option<(SearchGoal, Time, EventId
     playback.all_violations().into_iter().min_by_key(|(_, _, event)| *event)
 }
 
-impl ForkPlan {
-    /// Creates a plan to analyse the earliest violation up to the playback's current position, with `futures_per_fork` reseeded
+impl ForecastSamplingPlan {
+    /// Creates a plan to analyse the earliest violation up to the playback's current position, with `continuations_per_fork` reseeded
     /// runs from each fork point. Returns `None` if there is no violation.
-    pub fn new(playback: &Playback, futures_per_fork: u32) -> Option<Self> {
-        let (goal, first_violation_time, event) = first_violation(playback)?;
+    pub fn new(playback: &Playback, continuations_per_fork: u32) -> Option<Self> {
+        let (goal, base_run_violation_time, event) = first_violation(playback)?;
         let mut base_run = playback.run().clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
         // Give all continuations the same length, long enough to catch a violation that merely comes later. With chaos, the
         // faults depend on the length of the run, so it must not change.
         if base_run.chaos == ChaosLevel::None {
-            let after = Span(MIN_SIMULATED_TIME_PAST_VIOLATION.0.max(first_violation_time.0 / 4));
-            base_run.end = (first_violation_time + after).min(base_run.end);
+            let after = Span(MIN_SIMULATED_TIME_PAST_VIOLATION.0.max(base_run_violation_time.0 / 4));
+            base_run.end = (base_run_violation_time + after).min(base_run.end);
         }
         let fork_points = choose_fork_points(playback, event);
         Some(Self {
             base_run,
             goal,
-            first_violation_time,
+            base_run_violation_time,
             fork_points,
-            futures_per_fork: futures_per_fork.max(1),
+            continuations_per_fork: continuations_per_fork.max(1),
         })
     }
 
@@ -153,8 +153,8 @@ impl ForkPlan {
     }
 
     /// The time of the violation in the original run.
-    pub fn first_violation_time(&self) -> Time {
-        self.first_violation_time
+    pub fn base_run_violation_time(&self) -> Time {
+        self.base_run_violation_time
     }
 
     /// The run that all continuations are forked from.
@@ -168,8 +168,8 @@ impl ForkPlan {
     }
 
     /// The total number of continuations (reseeded runs) to simulate, over all fork points.
-    pub fn future_count(&self) -> u64 {
-        self.fork_points.len() as u64 * u64::from(self.futures_per_fork)
+    pub fn continuation_count(&self) -> u64 {
+        self.fork_points.len() as u64 * u64::from(self.continuations_per_fork)
     }
 
     /// Whether the plan has no fork points, and therefore nothing to simulate.
@@ -179,26 +179,27 @@ impl ForkPlan {
 
     /// Converts a continuation's number in the whole plan to `(fork point index, index among that fork point's continuations)`.
     /// Continuations are numbered round-robin across the fork points.
-    fn fork_and_future_index(&self, continuation_number: u64) -> (usize, u32) {
+    fn locate_continuation(&self, continuation_number: u64) -> (usize, u32) {
         let steps = self.fork_points.len().max(1) as u64;
         ((continuation_number % steps) as usize, (continuation_number / steps) as u32)
     }
 
     /// Returns the base run, reseeded at fork point `fork_index`. Each `continuation_index` gives different randomness from that
     /// point onwards. Returns `None` if there is no such fork point.
-    pub fn run_for_forked_future(&self, fork_index: usize, continuation_index: u32) -> Option<Run> {
+    pub fn build_continuation_run(&self, fork_index: usize, continuation_index: u32) -> Option<Run> {
         let at = self.fork_points.get(fork_index)?.at;
         let mut run = self.base_run.clone();
         let index = run.commands.partition_point(|timed| timed.at <= at);
-        run.commands.insert(index, TimedCommand::new(at, Command::Redraw(continuation_index.saturating_add(1))));
+        run.commands
+            .insert(index, TimedCommand::new(at, Command::Redraw(continuation_index.saturating_add(1))));
         Some(run)
     }
 
     /// Simulates one continuation (a reseeded run) to completion, identified by its number in the whole plan. Returns whether it
     /// violates the guarantee, or `None` if the result is inconclusive.
-    pub fn simulate_future(&self, continuation_number: u64) -> Option<bool> {
-        let (step, which) = self.fork_and_future_index(continuation_number);
-        let mut check = ExecutionUntilViolation::new(self.run_for_forked_future(step, which)?, self.goal);
+    pub fn simulate_continuation(&self, continuation_number: u64) -> Option<bool> {
+        let (step, which) = self.locate_continuation(continuation_number);
+        let mut check = ExecutionUntilViolation::new(self.build_continuation_run(step, which)?, self.goal);
         while !check.advance_and_check_done(u64::MAX) {}
         was_goal_violated(check)
     }
@@ -207,7 +208,7 @@ impl ForkPlan {
 /// Returns whether a finished simulation violated the guarantee or invariant being analysed, or `None` if the simulator or the
 /// checkers gave up before reaching a verdict.
 fn was_goal_violated(finished_attempt: ExecutionUntilViolation) -> Option<bool> {
-    let holds = finished_attempt.is_goal_known_to_hold();
+    let holds = finished_attempt.has_passed_conclusively();
     let broke = finished_attempt.violation().is_some();
     (broke || holds).then_some(broke)
 }
@@ -216,7 +217,7 @@ fn was_goal_violated(finished_attempt: ExecutionUntilViolation) -> Option<bool> 
 /// that report a significant fact, run a command or complete a client operation.
 fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<ForkPoint> {
     let trace = playback.trace();
-    let facts = trace.facts.range(..trace.facts.first_index_at_or_after(violation_event));
+    let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(violation_event));
     let mut events: Vec<EventId> = facts.filter(|fact| fact.matters).map(|fact| fact.event).collect();
     events.extend(trace.story.marks.iter().map(|mark| mark.event).filter(|event| *event < violation_event));
     let answers = trace.history.iter().filter(|(_, step)| matches!(step, HistoryStep::Completed(_)));
@@ -246,33 +247,33 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     steps
 }
 
-/// Executes a [`ForkPlan`] and accumulates its results.
+/// Executes a [`ForecastSamplingPlan`] and accumulates its results.
 pub struct FailureForecaster {
-    plan: ForkPlan,
+    plan: ForecastSamplingPlan,
     failure_probability_estimates: Vec<FailureProbabilityEstimate>,
-    finished_future_count: u64,
-    next_future_number: u64,
+    finished_continuation_count: u64,
+    next_continuation_number: u64,
     /// The partly simulated continuation (reseeded run) that the next call to [`Self::advance_and_check_done`] resumes, with its
     /// number in the plan.
-    future_being_simulated: Option<(u64, ExecutionUntilViolation)>,
+    continuation_being_simulated: Option<(u64, ExecutionUntilViolation)>,
 }
 
 impl FailureForecaster {
     /// Creates an estimator for `plan` that has not simulated anything yet.
-    pub fn new(plan: ForkPlan) -> Self {
+    pub fn new(plan: ForecastSamplingPlan) -> Self {
         let failure_probability_estimates =
             vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
         Self {
             plan,
             failure_probability_estimates,
-            finished_future_count: 0,
-            next_future_number: 0,
-            future_being_simulated: None,
+            finished_continuation_count: 0,
+            next_continuation_number: 0,
+            continuation_being_simulated: None,
         }
     }
 
     /// The plan being executed.
-    pub fn plan(&self) -> &ForkPlan {
+    pub fn plan(&self) -> &ForecastSamplingPlan {
         &self.plan
     }
 
@@ -282,20 +283,20 @@ impl FailureForecaster {
     }
 
     /// The number of continuations (reseeded runs) simulated so far, including inconclusive ones.
-    pub fn finished_future_count(&self) -> u64 {
-        self.finished_future_count
+    pub fn finished_continuation_count(&self) -> u64 {
+        self.finished_continuation_count
     }
 
     /// Whether all the continuations (reseeded runs) in the plan have been simulated.
     pub fn is_done(&self) -> bool {
-        self.finished_future_count >= self.plan.future_count()
+        self.finished_continuation_count >= self.plan.continuation_count()
     }
 
     /// Records the result of a continuation: whether it violated the guarantee, or `None` if it was inconclusive.
     pub fn record_result(&mut self, continuation_number: u64, violated: Option<bool>) {
-        let (step, which) = self.plan.fork_and_future_index(continuation_number);
+        let (step, which) = self.plan.locate_continuation(continuation_number);
         let Some(point) = self.failure_probability_estimates.get_mut(step) else { return };
-        self.finished_future_count += 1;
+        self.finished_continuation_count += 1;
         let Some(violated) = violated else { return };
         point.tried += 1;
         point.broken += u32::from(violated);
@@ -306,23 +307,25 @@ impl FailureForecaster {
 
     /// Simulates about `max_events` events on this thread. Returns true when every continuation has finished.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
-        if self.next_future_number >= self.plan.future_count() && self.future_being_simulated.is_none() {
+        if self.next_continuation_number >= self.plan.continuation_count()
+            && self.continuation_being_simulated.is_none()
+        {
             return true;
         }
-        let (future_number, mut check) = match self.future_being_simulated.take() {
+        let (future_number, mut check) = match self.continuation_being_simulated.take() {
             Some(in_progress) => in_progress,
             None => {
-                let future_number = self.next_future_number;
-                self.next_future_number += 1;
-                let (step, which) = self.plan.fork_and_future_index(future_number);
-                let Some(run) = self.plan.run_for_forked_future(step, which) else { return true };
+                let future_number = self.next_continuation_number;
+                self.next_continuation_number += 1;
+                let (step, which) = self.plan.locate_continuation(future_number);
+                let Some(run) = self.plan.build_continuation_run(step, which) else { return true };
                 (future_number, ExecutionUntilViolation::new(run, self.plan.goal))
             }
         };
         if check.advance_and_check_done(max_events) {
             self.record_result(future_number, was_goal_violated(check));
         } else {
-            self.future_being_simulated = Some((future_number, check));
+            self.continuation_being_simulated = Some((future_number, check));
         }
         self.is_done()
     }
@@ -334,38 +337,35 @@ impl FailureForecaster {
             let tried = pair.iter().all(|point| point.tried >= MIN_SAMPLES_FOR_PROBABILITY_JUMP);
             let (before, after) = (pair[0].failure_fraction()?, pair[1].failure_fraction()?);
             let apart = pair[0].confidence_interval().1 <= pair[1].confidence_interval().0;
-            (tried && apart && after - before >= MIN_PROBABILITY_JUMP).then_some(FailureProbabilityJump {
-                step: at + 1,
-                before,
-                after,
-            })
+            (tried && apart && after - before >= PROBABILITY_JUMP_THRESHOLD)
+                .then_some(FailureProbabilityJump { step: at + 1, before, after })
         });
         pairs.max_by(|a, b| (a.after - a.before).total_cmp(&(b.after - b.before)))
     }
 
     /// Estimates at which point of the run the violation became likely, from the continuations (reseeded runs) simulated so far.
-    pub fn estimate_when_violation_became_likely(&self) -> PointOfNoReturn {
+    pub fn estimate_when_violation_became_likely(&self) -> ViolationOnsetEstimate {
         if let Some(jump) = self.largest_probability_jump() {
-            return PointOfNoReturn::At(jump);
+            return ViolationOnsetEstimate::At(jump);
         }
         let (Some(first), Some(last)) =
             (self.failure_probability_estimates.first(), self.failure_probability_estimates.last())
         else {
-            return PointOfNoReturn::TooFewSamples;
+            return ViolationOnsetEstimate::TooFewSamples;
         };
         if self
             .failure_probability_estimates
             .iter()
             .any(|point| point.tried < MIN_SAMPLES_FOR_PROBABILITY_JUMP)
         {
-            PointOfNoReturn::TooFewSamples
-        } else if first.confidence_interval().0 > 1.0 - MIN_PROBABILITY_JUMP {
-            PointOfNoReturn::BeforeRunStart
-        } else if last.confidence_interval().1 <= 1.0 - MIN_PROBABILITY_JUMP {
+            ViolationOnsetEstimate::TooFewSamples
+        } else if first.confidence_interval().0 > 1.0 - PROBABILITY_JUMP_THRESHOLD {
+            ViolationOnsetEstimate::LikelyFromTheStart
+        } else if last.confidence_interval().1 <= 1.0 - PROBABILITY_JUMP_THRESHOLD {
             // The violation itself acts as a final step, after which every continuation has failed.
-            PointOfNoReturn::AvoidableUntilViolation
+            ViolationOnsetEstimate::AvoidableUntilViolation
         } else {
-            PointOfNoReturn::ProbabilityRisesGradually
+            ViolationOnsetEstimate::ProbabilityRisesGradually
         }
     }
 }

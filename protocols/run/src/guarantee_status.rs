@@ -1,12 +1,12 @@
 //! The status of each of a lab's guarantees in a run: whether it holds, and whether it is offered at all. Violations
 //! are reported even for guarantees that are not offered.
 
-pub use crate::blame::{InvariantApplicability, ViolationCause, attribute_violation};
+pub use crate::blame::{InvariantGuaranteeStatus, ViolationCause, attribute_violation};
 pub use crate::breach::GuaranteeViolation;
 
 use crate::blame;
 use crate::live_checker::{LiveChecker, LiveVerdict};
-use crate::offered_guarantees::{self, CheckedGuarantee};
+use crate::offered_guarantees::{self, GuaranteeToCheck};
 use crate::run::Run;
 use check::names::Guarantee;
 use sim::ids::EventId;
@@ -37,11 +37,11 @@ pub enum GuaranteeOfferStatus {
     /// wiped.`
     Outside(String),
     /// The guarantee applies only after all faults have healed, and a fault is still active.
-    OfferedAfterHealing,
+    OfferedOnceFaultsHeal,
 }
 
-/// The reason shown for [`GuaranteeOfferStatus::OfferedAfterHealing`].
-const CHECKED_AFTER_HEALING_TEXT: &str = "Checked once all faults have healed.";
+/// The reason shown for [`GuaranteeOfferStatus::OfferedOnceFaultsHeal`].
+const CHECKED_ONCE_FAULTS_HEAL_TEXT: &str = "Checked once all faults have healed.";
 
 impl GuaranteeOfferStatus {
     /// The reason why the guarantee is not offered, or `None` if it is.
@@ -49,7 +49,7 @@ impl GuaranteeOfferStatus {
         match self {
             GuaranteeOfferStatus::Offered => None,
             GuaranteeOfferStatus::No(why) | GuaranteeOfferStatus::Outside(why) => Some(why),
-            GuaranteeOfferStatus::OfferedAfterHealing => Some(CHECKED_AFTER_HEALING_TEXT),
+            GuaranteeOfferStatus::OfferedOnceFaultsHeal => Some(CHECKED_ONCE_FAULTS_HEAL_TEXT),
         }
     }
 }
@@ -62,13 +62,13 @@ impl GuaranteeStatus {
 
     /// Whether a violation or an undecided verdict counts as a failure. It does unless the settings do not offer the
     /// guarantee or it does not apply yet. A violation caused by a fault outside the fault model still counts.
-    pub fn can_fail_run(&self) -> bool {
-        !matches!(self.promised, GuaranteeOfferStatus::No(_) | GuaranteeOfferStatus::OfferedAfterHealing)
+    pub fn counts_toward_run_failure(&self) -> bool {
+        !matches!(self.promised, GuaranteeOfferStatus::No(_) | GuaranteeOfferStatus::OfferedOnceFaultsHeal)
     }
 
-    /// Whether the guarantee is violated and the violation counts as a failure (see [`Self::can_fail_run`]).
+    /// Whether the guarantee is violated and the violation counts as a failure (see [`Self::counts_toward_run_failure`]).
     pub fn is_violated(&self) -> bool {
-        self.holds == Some(false) && self.can_fail_run()
+        self.holds == Some(false) && self.counts_toward_run_failure()
     }
 }
 
@@ -86,8 +86,8 @@ pub(crate) fn guarantee_statuses(
         offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
     for guarantee in checker.checked_guarantees() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != guarantee.name()) {
-            let claimed_by_lab = offered_guarantees::claim_for_unoffered_guarantee(guarantee.name());
-            terms.push(CheckedGuarantee {
+            let claimed_by_lab = offered_guarantees::placeholder_claim(guarantee.name());
+            terms.push(GuaranteeToCheck {
                 claimed_by_lab,
                 not_offered_reason: Some(offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned()),
             });
@@ -95,7 +95,7 @@ pub(crate) fn guarantee_statuses(
     }
     let commands = blame::commands_that_took_effect(trace, event_count);
     let mended = crate::liveness::are_all_faults_healed(trace, event_count);
-    let status = |CheckedGuarantee { claimed_by_lab, not_offered_reason }: &CheckedGuarantee| {
+    let status = |GuaranteeToCheck { claimed_by_lab, not_offered_reason }: &GuaranteeToCheck| {
         let checked_from_history =
             claimed_by_lab.guarantee.parse().ok().filter(|guarantee| checker.is_checking(*guarantee));
         let mut is_monitored = true;
@@ -145,7 +145,7 @@ pub(crate) fn guarantee_statuses(
                 guarantee: claimed_by_lab.guarantee,
                 holds: None,
                 broken,
-                promised: GuaranteeOfferStatus::OfferedAfterHealing,
+                promised: GuaranteeOfferStatus::OfferedOnceFaultsHeal,
             };
         }
         GuaranteeStatus { guarantee: claimed_by_lab.guarantee, holds, broken, promised }

@@ -54,8 +54,10 @@ pub fn describe_standard_guarantee(id: &str) -> GuaranteeDescription {
 /// Returns a short headline for a violation of the guarantee `id`, such as "Stale read" or "Offset 16 was never processed".
 /// `sentence` is the violation's full description, whose opening clause serves as the headline for some guarantees.
 pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
-    let quotes =
-        lab.names().get(NameKind::Guarantee, id).is_some_and(|name| name.derives_headline_from_sentence());
+    let quotes = lab
+        .names()
+        .get(NameKind::Guarantee, id)
+        .is_some_and(|name| name.takes_headline_from_violation_text());
     match sentence.split_once(": ") {
         Some((clause, _)) if quotes && clause.chars().count() <= MAX_HEADLINE_CHARS => capitalized(clause),
         _ => describe_guarantee(lab, id).violation_name.into_owned(),

@@ -56,7 +56,7 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
 }
 
 /// The number of operation invocations and completions that occur within the first `event_count` events.
-pub(crate) fn history_step_count(trace: &Trace, event_count: EventId) -> usize {
+pub(crate) fn history_event_count(trace: &Trace, event_count: EventId) -> usize {
     trace.history.partition_point(|(event, _)| *event < event_count)
 }
 
@@ -129,7 +129,7 @@ pub fn export_history_until(
                 let (outcome, mut output) =
                     (to_checker_outcome(operation.outcome), to_checker_values(&operation.output));
                 if model == "kafka" && operation.function == "poll" {
-                    output = output.iter().map(restore_poll_result_maps).collect();
+                    output = output.iter().map(convert_kafka_poll_result).collect();
                 }
                 processes.release_process_if_outcome_known(operation);
                 history.record_completion(at as u64, id.0, outcome, output)?;
@@ -165,7 +165,7 @@ fn to_kafka_checker_input(function: &str, input: check::Values) -> check::Values
 
 /// Converts the key-value pairs in the result of a Kafka poll back into a map, giving the form that the checker reads: `[["poll"
 /// {log [[offset message]]}]]`.
-fn restore_poll_result_maps(result: &check::Value) -> check::Value {
+fn convert_kafka_poll_result(result: &check::Value) -> check::Value {
     let check::Value::List(steps) = result else { return result.clone() };
     let restore = |step: &check::Value| match step {
         check::Value::List(parts) if parts.len() == 2 => {

@@ -55,7 +55,7 @@ pub(crate) fn ineffective_commands(
 /// comes from a `declined` fact. A running node reports that at once, so only the next few facts are searched.
 fn command_rejection_reason(trace: &Trace, command: EventId, now: Time) -> Option<String> {
     const MAX_FACTS_SEARCHED_FOR_REJECTION: usize = 32;
-    let first = trace.facts.first_index_at_or_after(command);
+    let first = trace.facts.first_fact_index_from_event(command);
     let mut facts = trace.facts.range(first..trace.facts.len().min(first + MAX_FACTS_SEARCHED_FOR_REJECTION));
     let answers = |event| trace.event(event).is_some_and(|record| record.trigger == command);
     let fact = facts.find(|fact| fact.name == "declined" && fact.at <= now && answers(fact.event))?;

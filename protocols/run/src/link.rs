@@ -4,7 +4,7 @@
 //! Links are untrusted input, so their length, their inflated size and the parsed run all have limits.
 
 use crate::run::{ParsedRun, Run};
-use crate::text_format::{MAX_TEXT_BYTES, ParseRunError};
+use crate::text_format::{MAX_RUN_TEXT_BYTES, ParseRunError};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use sim::lab::LabList;
@@ -15,7 +15,7 @@ const UNCOMPRESSED_PREFIX: char = '1';
 /// First character of a link whose text is deflated.
 const DEFLATED_PREFIX: char = '2';
 /// The maximum length of a link, in characters: the encoded size of the longest text without compression.
-pub const MAX_LINK_CHARS: usize = MAX_TEXT_BYTES / 3 * 4 + 8;
+pub const MAX_LINK_CHARS: usize = MAX_RUN_TEXT_BYTES / 3 * 4 + 8;
 
 /// A link that cannot be opened.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -38,7 +38,7 @@ pub enum DecodeLinkError {
     #[error("this link is damaged and does not contain valid text. Copy the whole address")]
     InvalidUtf8,
     /// The link or its decompressed text exceeds the size limit.
-    #[error("this link is too long. A run is limited to {} kB of text", MAX_TEXT_BYTES / 1024)]
+    #[error("this link is too long. A run is limited to {} kB of text", MAX_RUN_TEXT_BYTES / 1024)]
     TooLong,
     /// The text is not a valid run.
     #[error("the run in this link is not valid: {0}")]
@@ -68,7 +68,7 @@ impl Run {
     /// Fails if the link is damaged, too long or not a valid run.
     pub fn from_link(text: &str, labs: &LabList) -> Result<ParsedRun, DecodeLinkError> {
         // A truncated link fails to inflate, but an uncompressed one still decodes and needs the extra check.
-        let parse = if encoded_run_part(text).starts_with(UNCOMPRESSED_PREFIX) {
+        let parse = if encoded_run_without_options(text).starts_with(UNCOMPRESSED_PREFIX) {
             Run::parse_checking_truncation
         } else {
             Run::parse
@@ -91,7 +91,7 @@ pub fn url_payload(link: &str) -> &str {
 }
 
 /// Returns the encoded run in a link, without options such as `&present`.
-fn encoded_run_part(link: &str) -> &str {
+fn encoded_run_without_options(link: &str) -> &str {
     let is_run = |word: &&str| !word.contains('=') && !matches!(*word, "" | "embed" | "present" | "play");
     url_payload(link).split('&').find(is_run).unwrap_or_default()
 }
@@ -101,7 +101,7 @@ fn encoded_run_part(link: &str) -> &str {
 /// # Errors
 /// Fails if the link is damaged or too long.
 pub fn decode_run_text(link: &str) -> Result<String, DecodeLinkError> {
-    let body = encoded_run_part(link);
+    let body = encoded_run_without_options(link);
     if body.len() > MAX_LINK_CHARS {
         return Err(DecodeLinkError::TooLong);
     }
@@ -112,7 +112,7 @@ pub fn decode_run_text(link: &str) -> Result<String, DecodeLinkError> {
     }
     let bytes = URL_SAFE_NO_PAD.decode(chars.as_str()).map_err(|_| DecodeLinkError::InvalidBase64)?;
     let bytes = if version == UNCOMPRESSED_PREFIX { bytes } else { inflate(&bytes)? };
-    if bytes.len() > MAX_TEXT_BYTES {
+    if bytes.len() > MAX_RUN_TEXT_BYTES {
         return Err(DecodeLinkError::TooLong);
     }
     String::from_utf8(bytes).map_err(|_| DecodeLinkError::InvalidUtf8)
@@ -120,7 +120,7 @@ pub fn decode_run_text(link: &str) -> Result<String, DecodeLinkError> {
 
 fn inflate(bytes: &[u8]) -> Result<Vec<u8>, DecodeLinkError> {
     use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
-    decompress_to_vec_with_limit(bytes, MAX_TEXT_BYTES).map_err(|error| match error.status {
+    decompress_to_vec_with_limit(bytes, MAX_RUN_TEXT_BYTES).map_err(|error| match error.status {
         TINFLStatus::HasMoreOutput => DecodeLinkError::TooLong,
         _ => DecodeLinkError::DecompressionFailed,
     })

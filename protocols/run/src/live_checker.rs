@@ -7,7 +7,7 @@
 use crate::explanation::ExplanationStep;
 use crate::history;
 use crate::lost_writes::LostWriteDetector;
-use crate::offered_guarantees::{self, CheckedGuarantee};
+use crate::offered_guarantees::{self, GuaranteeToCheck};
 use check::consistency::{ConsistencyOptions, EventTimestampsByPosition, StalenessBound};
 use check::live::{LiveCheckers, LiveCounterexampleSearch};
 use check::names::{DataModelName, Guarantee};
@@ -124,16 +124,16 @@ pub struct LiveChecker {
     /// The name of the model that the history is checked against.
     model_name: &'static str,
     /// The guarantees checked from the history alone. The first is the main guarantee.
-    checked_guarantees: Vec<Guarantee>,
+    choose_guarantees_to_check: Vec<Guarantee>,
     /// Whether the lab claims the main guarantee.
-    is_main_guarantee_claimed: bool,
+    is_first_checked_guarantee_claimed: bool,
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
     history_steps_fed: usize,
     /// The running total of operations that have got a response. Entry `i` is the total after step `i` of [`Trace::history`].
-    cumulative_response_counts: Vec<u32>,
+    response_count_by_history_index: Vec<u32>,
     /// The error if the model rejected an operation. No verdict is possible after that.
-    model_error: Option<String>,
+    data_model_error: Option<String>,
     /// Whether the checkers have unfinished work.
     has_pending_work: bool,
     current_counterexample_search: Option<CounterexampleSearch>,
@@ -146,7 +146,10 @@ pub struct LiveChecker {
 /// Returns the guarantees to check from the history alone, whether the lab claims the first one, and the checkers' time
 /// bounds. Claimed guarantees come first. A register or key-value lab with no such guarantee is checked for
 /// linearizability anyway.
-fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>, bool, ConsistencyOptions) {
+fn choose_guarantees_to_check(
+    lab: &dyn Lab,
+    parameters: &Parameters,
+) -> (Vec<Guarantee>, bool, ConsistencyOptions) {
     let nothing = || (Vec::new(), false, ConsistencyOptions::default());
     let Ok(model) = lab.model(parameters).parse::<DataModelName>() else { return nothing() };
     let is_known = |guarantee: &Guarantee| {
@@ -155,7 +158,7 @@ fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>
         !own && *guarantee != Guarantee::NoLostWrite
             && check::live::can_check_incrementally(model, *guarantee)
     };
-    let of = |term: &CheckedGuarantee| {
+    let of = |term: &GuaranteeToCheck| {
         Some((term.claimed_by_lab.guarantee.parse::<Guarantee>().ok()?, term.not_offered_reason.is_none()))
     };
     let terms = offered_guarantees::initial_guarantees(lab, parameters);
@@ -190,26 +193,27 @@ fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>
 
 /// Returns the checkers' staleness bound and convergence deadline under these parameters.
 pub fn checker_time_bounds(lab: &dyn Lab, parameters: &Parameters) -> ConsistencyOptions {
-    checked_guarantees(lab, parameters).2
+    choose_guarantees_to_check(lab, parameters).2
 }
 
 impl LiveChecker {
     /// Creates the checkers for an empty history of this lab.
     pub fn new(lab: &'static dyn Lab, parameters: &Parameters) -> Self {
-        let (checked_guarantees, is_main_guarantee_claimed, setting) = checked_guarantees(lab, parameters);
+        let (choose_guarantees_to_check, is_first_checked_guarantee_claimed, setting) =
+            choose_guarantees_to_check(lab, parameters);
         let name = lab.model(parameters);
-        let model = name.parse::<DataModelName>().ok().filter(|_| !checked_guarantees.is_empty());
+        let model = name.parse::<DataModelName>().ok().filter(|_| !choose_guarantees_to_check.is_empty());
         let checkers =
-            model.and_then(|model| LiveCheckers::with_options(model, &checked_guarantees, &setting));
+            model.and_then(|model| LiveCheckers::with_options(model, &choose_guarantees_to_check, &setting));
         Self {
             lab,
             model_name: name,
-            checked_guarantees,
-            is_main_guarantee_claimed,
+            choose_guarantees_to_check,
+            is_first_checked_guarantee_claimed,
             checkers,
             history_steps_fed: 0,
-            cumulative_response_counts: Vec::new(),
-            model_error: None,
+            response_count_by_history_index: Vec::new(),
+            data_model_error: None,
             has_pending_work: false,
             current_counterexample_search: None,
             finished_counterexample_searches: Vec::new(),
@@ -219,38 +223,38 @@ impl LiveChecker {
 
     /// The main guarantee, which [`Self::main_guarantee_verdict`] reports on.
     pub fn main(&self) -> Guarantee {
-        self.checked_guarantees.first().copied().unwrap_or(Guarantee::Linearizable)
+        self.choose_guarantees_to_check.first().copied().unwrap_or(Guarantee::Linearizable)
     }
 
     /// Whether the lab claims the main guarantee.
-    pub fn is_main_guarantee_claimed(&self) -> bool {
-        self.is_main_guarantee_claimed
+    pub fn is_first_checked_guarantee_claimed(&self) -> bool {
+        self.is_first_checked_guarantee_claimed
     }
 
     /// The guarantees that this checker decides from the history of client operations alone. The first is the main guarantee.
-    pub(crate) fn checked_guarantees(&self) -> &[Guarantee] {
-        &self.checked_guarantees
+    pub(crate) fn choose_guarantees_to_check(&self) -> &[Guarantee] {
+        &self.choose_guarantees_to_check
     }
 
     /// Whether `guarantee` is checked from the history.
     pub(crate) fn is_checking(&self, guarantee: Guarantee) -> bool {
-        self.checked_guarantees.contains(&guarantee)
+        self.choose_guarantees_to_check.contains(&guarantee)
     }
 
     /// Passes the history steps added since the last call to the checkers.
     pub fn feed_new_history_steps(&mut self, trace: &Trace) {
         for at in self.history_steps_fed..trace.history.len() {
             let (_, step) = trace.history[at];
-            let mut answered = self.cumulative_response_counts.last().copied().unwrap_or(0);
+            let mut answered = self.response_count_by_history_index.last().copied().unwrap_or(0);
             if let HistoryStep::Completed(id) = step {
                 let outcome = history::find_operation(trace, id).map(|operation| operation.outcome);
                 answered +=
                     u32::from(matches!(outcome, Some(OperationOutcome::Ok | OperationOutcome::Failed)));
             }
-            self.cumulative_response_counts.push(answered);
-            if let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) {
+            self.response_count_by_history_index.push(answered);
+            if let Some(judges) = self.checkers.as_mut().filter(|_| self.data_model_error.is_none()) {
                 if let Err(error) = history::feed_step_to_checkers(judges, trace, at) {
-                    self.model_error = Some(error.to_string());
+                    self.data_model_error = Some(error.to_string());
                 }
                 self.has_pending_work = true;
             }
@@ -270,12 +274,12 @@ impl LiveChecker {
     /// changed.
     pub fn run_checkers_within_budget(&mut self, max_steps: u64) -> (u64, bool) {
         let Some(judges) =
-            self.checkers.as_mut().filter(|_| self.model_error.is_none() && self.has_pending_work)
+            self.checkers.as_mut().filter(|_| self.data_model_error.is_none() && self.has_pending_work)
         else {
             return (max_steps, false);
         };
         let verdicts = |judges: &LiveCheckers| -> Vec<LinearizabilityVerdict> {
-            self.checked_guarantees.iter().map(|one| judges.verdict_at(*one, u64::MAX)).collect()
+            self.choose_guarantees_to_check.iter().map(|one| judges.verdict_at(*one, u64::MAX)).collect()
         };
         let before = verdicts(judges);
         let left = judges.advance(max_steps);
@@ -285,13 +289,13 @@ impl LiveChecker {
 
     /// Runs the checkers for at most `max_steps` search steps, and spends any that are left on finding a counterexample. Returns
     /// true if a verdict changed or a counterexample search finished.
-    pub fn advance_and_check_new_result(&mut self, max_steps: u64) -> bool {
+    pub fn poll_for_new_result(&mut self, max_steps: u64) -> bool {
         let (left, found) = self.run_checkers_within_budget(max_steps);
-        let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) else {
+        let Some(judges) = self.checkers.as_mut().filter(|_| self.data_model_error.is_none()) else {
             return found;
         };
         if self.current_counterexample_search.is_none() {
-            let unproven = self.checked_guarantees.iter().find_map(|one| {
+            let unproven = self.choose_guarantees_to_check.iter().find_map(|one| {
                 let LinearizabilityVerdict::Broken { at: violation_history_index, .. } =
                     judges.verdict_at(*one, u64::MAX)
                 else {
@@ -336,7 +340,9 @@ impl LiveChecker {
 
     /// Whether all checking and all counterexample searches have finished.
     pub fn is_finished(&self) -> bool {
-        let Some(judges) = self.checkers.as_ref().filter(|_| self.model_error.is_none()) else { return true };
+        let Some(judges) = self.checkers.as_ref().filter(|_| self.data_model_error.is_none()) else {
+            return true;
+        };
         let is_settled = |one: &Guarantee| match judges.verdict_at(*one, u64::MAX) {
             LinearizabilityVerdict::Holds | LinearizabilityVerdict::NotDecided => true,
             LinearizabilityVerdict::Broken { at, .. } => self
@@ -346,12 +352,12 @@ impl LiveChecker {
         };
         !self.has_pending_work
             && self.current_counterexample_search.is_none()
-            && self.checked_guarantees.iter().all(is_settled)
+            && self.choose_guarantees_to_check.iter().all(is_settled)
     }
 
     /// Whether the UI should present the verdict on the main guarantee as the lab's overall result. It is false if no checker
     /// supports the lab's data model or the model is transactional, in which case all the guarantees together make up the result.
-    pub fn is_history_verdict_the_headline(&self) -> bool {
+    pub fn is_verdict_overall_result(&self) -> bool {
         let model = self.model_name.parse::<DataModelName>();
         let of_transactions =
             model.is_ok_and(|model| model.is_transactional() || model == DataModelName::Bank);
@@ -362,13 +368,13 @@ impl LiveChecker {
     pub fn uncheckable_reason(&self) -> Option<String> {
         match &self.checkers {
             None => Some(format!("there is no checker for the model “{}”", self.model_name)),
-            Some(judges) => self.model_error.clone().or_else(|| judges.undecided_reason(self.main())),
+            Some(judges) => self.data_model_error.clone().or_else(|| judges.undecided_reason(self.main())),
         }
     }
 
     /// The reason why `guarantee` cannot be decided, if a checker gives one.
     pub(crate) fn undecided_reason(&self, guarantee: Guarantee) -> Option<String> {
-        self.model_error.clone().or_else(|| self.checkers.as_ref()?.undecided_reason(guarantee))
+        self.data_model_error.clone().or_else(|| self.checkers.as_ref()?.undecided_reason(guarantee))
     }
 
     /// Returns the verdict on the main guarantee after the first `event_count` events.
@@ -383,17 +389,19 @@ impl LiveChecker {
         trace: &Trace,
         event_count: EventId,
     ) -> LiveVerdict {
-        let steps = history::history_step_count(trace, event_count);
+        let steps = history::history_event_count(trace, event_count);
         let answered = steps
             .checked_sub(1)
-            .and_then(|last| self.cumulative_response_counts.get(last))
+            .and_then(|last| self.response_count_by_history_index.get(last))
             .copied()
             .unwrap_or(0);
         let invoked = trace.story.operations.partition_point(|operation| operation.invoked_by < event_count);
         let (answered, open) =
             (u64::from(answered), invoked as u64 - u64::from(answered).min(invoked as u64));
-        let judges =
-            self.checkers.as_ref().filter(|_| self.model_error.is_none() && steps <= self.history_steps_fed);
+        let judges = self
+            .checkers
+            .as_ref()
+            .filter(|_| self.data_model_error.is_none() && steps <= self.history_steps_fed);
         let Some(judges) = judges else { return LiveVerdict::NotDecided { answered, open } };
         let Some(last) = steps.checked_sub(1) else { return LiveVerdict::Holds { answered, open } };
         match judges.verdict_at(guarantee, last as u64) {
@@ -412,7 +420,7 @@ impl LiveChecker {
     }
 
     /// Returns the counterexample to the main guarantee, if one has been found.
-    pub fn main_counterexample(&self, trace: &Trace) -> Option<Counterexample> {
+    pub fn first_checked_guarantee_counterexample(&self, trace: &Trace) -> Option<Counterexample> {
         self.counterexample_for(self.main(), trace)
     }
 
@@ -429,7 +437,7 @@ impl LiveChecker {
             .proof
             .iter()
             .filter_map(|proof| crate::history::find_operation(trace, OperationId(proof.id)));
-        let tombstones: Vec<String> = operations.filter_map(tombstone_value).collect();
+        let tombstones: Vec<String> = operations.filter_map(value_written_as_tombstone).collect();
         let worded = |text: &String| {
             tombstones.iter().fold(text.clone(), |text, value| {
                 text.replace(&format!("write of {value}"), "delete")
@@ -460,7 +468,7 @@ impl LiveChecker {
 
 /// If `operation` is a delete that the lab recorded as a write of a unique value (a tombstone), returns that value.
 /// Counterexamples use it to display the write as a delete.
-fn tombstone_value(operation: &sim::timeline_data::OperationRecord) -> Option<String> {
+fn value_written_as_tombstone(operation: &sim::timeline_data::OperationRecord) -> Option<String> {
     let is_delete = operation.function == "write" && operation.label.starts_with("delete ");
     operation.input.first().filter(|_| is_delete).map(ToString::to_string)
 }

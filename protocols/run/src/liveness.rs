@@ -1,7 +1,7 @@
 //! The `progress` (liveness) guarantee: once all faults have healed, each client gets a response within the lab's bound.
 
 use crate::breach::GuaranteeViolation;
-use crate::outage::is_answered;
+use crate::outage::has_definite_response;
 use sim::command::{self, ActorSelector, Command, DiskFaultOrRepair};
 use sim::ids::{ActorId, EventId};
 use sim::lab::{FaultClass, GuaranteeClaim};
@@ -70,7 +70,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             since.get_or_insert(at.max(over));
             (healed, lying) = Default::default();
         }
-        if let Some(until) = lab_specific_fault_end_time(mark, claim) {
+        if let Some(until) = self_healing_fault_end_time(mark, claim) {
             over = over.max(until);
             if let Some(since) = &mut since {
                 stretches.push((*since, mark.at));
@@ -116,7 +116,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 
 /// If `executed` is a lab-specific fault that `claim` tolerates, returns the time at which it ends by itself, since `heal` does
 /// not end it. The duration is the command's last argument, such as `2s` in `surge c1 16x 2s`.
-fn lab_specific_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
+fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
     let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&executed.text) else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
@@ -188,7 +188,7 @@ fn first_stalled_operation(
     max_wait: Span,
 ) -> Option<GuaranteeViolation> {
     let mut answers: BTreeMap<ActorId, Vec<Time>> = BTreeMap::new();
-    for operation in trace.story.operations.iter().filter(|o| is_answered(o)) {
+    for operation in trace.story.operations.iter().filter(|o| has_definite_response(o)) {
         if let Some(at) = operation.completed.filter(|at| *at >= healed_at && *at <= until) {
             answers.entry(operation.client).or_default().push(at);
         }

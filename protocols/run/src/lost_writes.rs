@@ -4,7 +4,7 @@ use crate::breach::GuaranteeViolation;
 use sim::ids::{ActorId, EventId, OperationId};
 use sim::ordered::SortedMap;
 use sim::time::Time;
-use sim::timeline_data::{ActorStatePeriod, OperationOutcome, OperationRecord, TimelineState, Value};
+use sim::timeline_data::{ActorStatePeriod, OperationOutcome, OperationRecord, TimelineActorState, Value};
 use sim::trace::{HistoryStep, Trace};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -154,7 +154,7 @@ impl LostWriteDetector {
     /// Returns a violation for the earliest acknowledged write that is lost, and has not reappeared, after the first
     /// `event_count` events. Returns `None` if there is no such write.
     pub fn first_violation(&self, trace: &Trace, event_count: EventId) -> Option<GuaranteeViolation> {
-        let steps = crate::history::history_step_count(trace, event_count);
+        let steps = crate::history::history_event_count(trace, event_count);
         let lost = self.lost_writes.iter().find(|l| {
             l.missing_since_history_index < steps
                 && l.reappeared_at_history_index.is_none_or(|until| until >= steps)
@@ -222,7 +222,7 @@ fn can_read_prove_loss(trace: &Trace, write: &OperationRecord, read: &OperationR
         let upto: &[ActorStatePeriod] =
             &bands[..bands.partition_point(|band| Some(band.from) <= history_index)];
         upto.iter().rev().find_map(|band| match band.state {
-            TimelineState::Role(role) => Some(role.version),
+            TimelineActorState::Role(role) => Some(role.version),
             _ => None,
         })
     };

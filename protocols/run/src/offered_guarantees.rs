@@ -9,7 +9,7 @@ use sim::trace::Trace;
 /// A guarantee to check in a run, with the lab's claim for it. It is checked even if the lab does not offer it under the run's
 /// settings.
 #[derive(Clone, Debug)]
-pub(crate) struct CheckedGuarantee {
+pub(crate) struct GuaranteeToCheck {
     /// The lab's claim for this guarantee, which lists the faults that it tolerates. If the settings changed during the run, it
     /// keeps only the faults tolerated under all of them, and the longest time bound.
     pub claimed_by_lab: GuaranteeClaim,
@@ -19,20 +19,20 @@ pub(crate) struct CheckedGuarantee {
 
 /// Returns the guarantees to check at the start of a run: first those that the lab offers under `parameters`, then those that it
 /// offers only under other settings.
-pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<CheckedGuarantee> {
-    let promised = |claimed_by_lab| CheckedGuarantee { claimed_by_lab, not_offered_reason: None };
-    let mut terms: Vec<CheckedGuarantee> = lab.claims(parameters).into_iter().map(promised).collect();
+pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<GuaranteeToCheck> {
+    let promised = |claimed_by_lab| GuaranteeToCheck { claimed_by_lab, not_offered_reason: None };
+    let mut terms: Vec<GuaranteeToCheck> = lab.claims(parameters).into_iter().map(promised).collect();
     let default_claims = lab.claims(&Parameters::defaults(lab.parameters()));
     for claimed_by_lab in default_claims {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != claimed_by_lab.guarantee) {
             let not_offered_reason = Some(explain_not_offered(lab, parameters, claimed_by_lab.guarantee));
-            terms.push(CheckedGuarantee { claimed_by_lab, not_offered_reason });
+            terms.push(GuaranteeToCheck { claimed_by_lab, not_offered_reason });
         }
     }
     for name in lab.only_claimed() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != *name) {
-            terms.push(CheckedGuarantee {
-                claimed_by_lab: claim_for_unoffered_guarantee(name),
+            terms.push(GuaranteeToCheck {
+                claimed_by_lab: placeholder_claim(name),
                 not_offered_reason: Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned()),
             });
         }
@@ -47,7 +47,7 @@ pub(crate) fn offered_guarantees_after_events(
     parameters: &Parameters,
     trace: &Trace,
     event_count: EventId,
-) -> Vec<CheckedGuarantee> {
+) -> Vec<GuaranteeToCheck> {
     let mut terms = initial_guarantees(lab, parameters);
     let mut parameters = parameters.clone();
     let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && &*mark.word == "set");
@@ -71,7 +71,7 @@ pub(crate) fn offered_guarantees_after_events(
 }
 
 /// Returns a placeholder claim, with no tolerated faults and no time bound, for a guarantee that the lab does not offer.
-pub(crate) fn claim_for_unoffered_guarantee(guarantee: &'static str) -> GuaranteeClaim {
+pub(crate) fn placeholder_claim(guarantee: &'static str) -> GuaranteeClaim {
     GuaranteeClaim { guarantee, stands: Vec::new(), within: None, partial_heal: false }
 }
 
@@ -114,7 +114,7 @@ fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) 
     }
     let set = |index: &usize| {
         let value = parameters.value_at(*index).unwrap_or(specs[*index].default);
-        lab.names().assignment_with_aliases(&format!(
+        lab.names().format_setting_with_aliases(&format!(
             "{}={}",
             specs[*index].id,
             specs[*index].format_value(value)

@@ -21,13 +21,13 @@ pub struct Outage {
 /// The maximum number of recent operations examined to detect an outage. It keeps the check fast enough to run in one UI frame.
 const MAX_RECENT_OPERATIONS_EXAMINED: usize = 1_000;
 /// How long clients must wait before an outage is reported, as a multiple of the median latency of recent operations.
-const OUTAGE_LATENCY_MULTIPLIER: u64 = 8;
+const OUTAGE_THRESHOLD_IN_MEDIAN_LATENCIES: u64 = 8;
 /// The shortest wait that is ever reported as an outage, however low the median latency is.
-const MIN_WAIT_COUNTED_AS_OUTAGE: Span = Span::millis(500);
+const MIN_OUTAGE_THRESHOLD: Span = Span::millis(500);
 /// The wait after which an outage of all clients is reported, however high the median latency is.
-const MAX_WAIT_BEFORE_REPORTING_OUTAGE: Span = Span::secs(5);
+const MAX_OUTAGE_THRESHOLD: Span = Span::secs(5);
 /// The shortest wait that is reported as an outage when some clients are waiting but others are not.
-const MIN_WAIT_FOR_PARTIAL_OUTAGE: Span = Span::secs(2);
+const MIN_PARTIAL_OUTAGE_THRESHOLD: Span = Span::secs(2);
 
 /// Returns the outage at time `now`, if there is one.
 pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
@@ -39,7 +39,7 @@ pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
     let is_mixed = writes.len() < all.len();
     // Writes may take much longer than reads.
     let in_vain =
-        |operations: &[&OperationRecord]| outage_among(operations, now, outage_threshold(operations, now));
+        |operations: &[&OperationRecord]| detect_outage(operations, now, outage_threshold(operations, now));
     in_vain(&all).or_else(|| is_mixed.then(|| in_vain(&writes)).flatten())
 }
 
@@ -49,7 +49,7 @@ fn is_read(operation: &OperationRecord) -> bool {
 
 /// Whether the client got a definite response to `operation`. A failed operation counts only if the response gives a reason or
 /// rejects a compare-and-set, since such a rejection need not say which value the server found.
-pub(crate) fn is_answered(operation: &OperationRecord) -> bool {
+pub(crate) fn has_definite_response(operation: &OperationRecord) -> bool {
     match operation.outcome {
         OperationOutcome::Ok => true,
         OperationOutcome::Failed => {
@@ -60,18 +60,18 @@ pub(crate) fn is_answered(operation: &OperationRecord) -> bool {
 }
 
 fn response_time_as_of(operation: &OperationRecord, now: Time) -> Option<Time> {
-    operation.completed.filter(|at| is_answered(operation) && *at <= now)
+    operation.completed.filter(|at| has_definite_response(operation) && *at <= now)
 }
 
 fn outage_threshold(operations: &[&OperationRecord], now: Time) -> Span {
     let took = operations.iter().filter_map(|o| Some(response_time_as_of(o, now)?.since(o.invoked)));
     let mut took: Vec<Span> = took.collect();
     took.sort_unstable();
-    let median = took.get(took.len() / 2).copied().unwrap_or(MAX_WAIT_BEFORE_REPORTING_OUTAGE);
-    (median * OUTAGE_LATENCY_MULTIPLIER).clamp(MIN_WAIT_COUNTED_AS_OUTAGE, MAX_WAIT_BEFORE_REPORTING_OUTAGE)
+    let median = took.get(took.len() / 2).copied().unwrap_or(MAX_OUTAGE_THRESHOLD);
+    (median * OUTAGE_THRESHOLD_IN_MEDIAN_LATENCIES).clamp(MIN_OUTAGE_THRESHOLD, MAX_OUTAGE_THRESHOLD)
 }
 
-fn outage_among(operations: &[&OperationRecord], now: Time, outage_threshold: Span) -> Option<Outage> {
+fn detect_outage(operations: &[&OperationRecord], now: Time, outage_threshold: Span) -> Option<Outage> {
     let last = operations.iter().filter_map(|operation| response_time_as_of(operation, now)).max();
     let is_open = |o: &&&OperationRecord| o.completed.is_none_or(|at| at > now);
     let clients: BTreeSet<ActorId> = operations.iter().filter(is_open).map(|o| o.client).collect();
@@ -87,7 +87,7 @@ fn outage_among(operations: &[&OperationRecord], now: Time, outage_threshold: Sp
     // Some clients may only need an unavailable shard, so wait longer before reporting an outage.
     let everyone: BTreeSet<ActorId> = operations.iter().map(|o| o.client).collect();
     let outage_threshold = if clients.len() < everyone.len() {
-        (outage_threshold * 4).max(MIN_WAIT_FOR_PARTIAL_OUTAGE)
+        (outage_threshold * 4).max(MIN_PARTIAL_OUTAGE_THRESHOLD)
     } else {
         outage_threshold
     };

@@ -18,9 +18,9 @@ use sim::trace::TraceRecorder;
 /// by random fault injection (chaos).
 const SETTINGS_RANDOM_STREAM_ID: u64 = 0x76_6172_7900;
 /// The percentage of randomised runs that are extended to an hour of virtual time.
-const LONG_RUN_PERCENT: u64 = 1;
+const LONG_RUN_PROBABILITY_PERCENT: u64 = 1;
 /// The virtual duration (one hour) to which a small share of randomised runs is extended.
-const LONG_RUN_LENGTH: Time = Time(3_600_000_000_000);
+const LONG_RUN_VIRTUAL_DURATION: Time = Time(3_600_000_000_000);
 /// Runs that would take many more events than this are shortened, because some settings cause millions of events per
 /// second.
 const MAX_EVENTS_PER_RUN: u64 = 400_000;
@@ -29,14 +29,14 @@ const MAX_EVENTS_PER_RUN: u64 = 400_000;
 const MAX_EVENTS_PER_LONG_RUN: u64 = 3_000_000;
 /// The smallest value to choose at random for a duration setting whose default is zero (disabled). Without this floor, such a
 /// setting would often come out at about a microsecond.
-const MIN_RANDOMIZED_INTERVAL_SETTING: Span = Span::millis(10);
+const MIN_RANDOM_OPTIONAL_DURATION: Span = Span::millis(10);
 /// The shortest virtual duration to which a randomised run is cut when it would exceed its event limit.
 const MIN_RUN_LENGTH: Time = Time(5_000_000_000);
 /// The length of the trial simulation used to estimate a run's event count.
 const TRIAL_DURATION_FOR_EVENT_ESTIMATE: Time = Time(2_000_000_000);
 /// The latest point at which an added random fault may start, as a percentage of the run's length. It comes before 80 %, when
 /// random fault injection (chaos) heals all faults.
-const LATEST_FAULT_START_PERCENT: u64 = 70;
+const FAULT_START_WINDOW_PERCENT: u64 = 70;
 
 /// Returns `run` with this seed and with settings and faults chosen at random from it. Settings that `run` has changed
 /// from their defaults are kept.
@@ -45,14 +45,14 @@ pub fn randomized_run(run: &Run, seed: u64) -> Run {
     let mut rng = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, SETTINGS_RANDOM_STREAM_ID, 0, 0);
     let original = run.parameters.clone();
     randomize_settings(&mut run, &mut rng);
-    let long = rng.random_below(100) < LONG_RUN_PERCENT;
+    let long = rng.random_below(100) < LONG_RUN_PROBABILITY_PERCENT;
     if long {
-        run.end = run.end.max(LONG_RUN_LENGTH).min(MAX_RUN_LENGTH);
+        run.end = run.end.max(LONG_RUN_VIRTUAL_DURATION).min(MAX_RUN_LENGTH);
     }
     let max_events = if long { MAX_EVENTS_PER_LONG_RUN } else { MAX_EVENTS_PER_RUN };
-    if !shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events) {
+    if !try_shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events) {
         run.parameters = original;
-        shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events);
+        try_shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events);
     }
     if run.chaos != ChaosLevel::None {
         add_random_faults(&mut run, &mut rng);
@@ -61,7 +61,7 @@ pub fn randomized_run(run: &Run, seed: u64) -> Run {
     if long {
         // A long-lasting fault may have built up a large backlog.
         let end = run.end;
-        shorten_to_event_limit(&mut run, end, MAX_EVENTS_PER_LONG_RUN);
+        try_shorten_to_event_limit(&mut run, end, MAX_EVENTS_PER_LONG_RUN);
         run.commands.retain(|timed| timed.at.at <= run.end);
     }
     run
@@ -88,15 +88,15 @@ fn randomize_settings(run: &mut Run, rng: &mut KeyedRng) {
             && run.parameters.value_at(at) == Some(parameter.default)
             && !named(lab.quick(), parameter.id)
             && !named(lab.quiet(), parameter.id);
-        if is_free && own.random_bool_basis_points(share) {
-            run.parameters.set_value(at, random_value(parameter, &mut own));
+        if is_free && own.chance_in_basis_points(share) {
+            run.parameters.set_value(at, random_parameter_value(parameter, &mut own));
         }
     }
 }
 
 /// Picks a value in the parameter's range: usually within a factor of four of the default, sometimes anywhere or at a
 /// limit.
-fn random_value(parameter: &Parameter, rng: &mut KeyedRng) -> ParameterValue {
+fn random_parameter_value(parameter: &Parameter, rng: &mut KeyedRng) -> ParameterValue {
     let mut number = |default: u64, min: u64, max: u64| match rng.random_below(20) {
         0 => min,
         1 => max,
@@ -109,7 +109,7 @@ fn random_value(parameter: &Parameter, rng: &mut KeyedRng) -> ParameterValue {
         }
         (ParameterKind::Span { min, max }, ParameterValue::Span(default)) => {
             // Without this floor, an interval that is disabled by default would often be set to about a microsecond.
-            let min = if default == Span::ZERO { min.max(MIN_RANDOMIZED_INTERVAL_SETTING) } else { min };
+            let min = if default == Span::ZERO { min.max(MIN_RANDOM_OPTIONAL_DURATION) } else { min };
             let micros = |span: Span| span.0 / 1_000;
             ParameterValue::Span(Span(number(micros(default), micros(min), micros(max)) * 1_000).max(min))
         }
@@ -133,8 +133,8 @@ fn log_uniform(rng: &mut KeyedRng, low: u64, high: u64) -> u64 {
 
 /// Shortens the run to about `max_events` events, extrapolating from a simulation up to `trial_end`. Returns false if that
 /// simulation gets stuck, as it can when the settings make a cluster send a million messages at once.
-fn shorten_to_event_limit(run: &mut Run, trial_end: Time, max_events: u64) -> bool {
-    let mut world = run.lab().start(run.kernel_setup());
+fn try_shorten_to_event_limit(run: &mut Run, trial_end: Time, max_events: u64) -> bool {
+    let mut world = run.lab().start(run.simulator_setup());
     let tried = trial_end.min(run.end);
     let stop = world.advance(RunPosition::end_of(tried), max_events, &mut TraceRecorder::discarding());
     let (events, gone) = (world.events().0.max(1), world.moment().at.0.clamp(1, tried.0));
@@ -156,12 +156,11 @@ fn add_random_faults(run: &mut Run, rng: &mut KeyedRng) {
     let classes = lab.faults(&run.parameters);
     let of = |count: u16, rng: &mut KeyedRng| 1 + rng.random_below(u64::from(count.max(1))) as u16;
     for class in &classes {
-        if !rng.random_bool_basis_points(1_500) {
+        if !rng.chance_in_basis_points(1_500) {
             continue;
         }
-        let at = Time::millis(
-            rng.random_below((run.end.0 / 1_000_000 * LATEST_FAULT_START_PERCENT / 100).max(1)),
-        );
+        let at =
+            Time::millis(rng.random_below((run.end.0 / 1_000_000 * FAULT_START_WINDOW_PERCENT / 100).max(1)));
         let span = Some(Span::millis(1 + rng.random_below((run.end.0 - at.0) / 1_000_000)));
         let first = of(population.nodes, rng);
         let second = (first + of(population.nodes.max(2) - 1, rng) - 1) % population.nodes.max(1) + 1;
@@ -286,13 +285,15 @@ mod tests {
         let mut rng = KeyedRng::new(1, RandomPurpose::RandomFaultInjection, 0, 0, 0);
         let mut seen = [false; 10];
         for _ in 0..500 {
-            let ParameterValue::Count(n) = random_value(&COUNT, &mut rng) else { panic!("no count") };
+            let ParameterValue::Count(n) = random_parameter_value(&COUNT, &mut rng) else {
+                panic!("no count")
+            };
             seen[n as usize] = true;
         }
         assert_eq!(seen, [false, true, true, true, true, true, true, true, true, true]);
         const SPAN: Parameter = Parameter::span("s", Span::millis(30), Span::ZERO, Span::secs(10), "");
         for _ in 0..500 {
-            let drawn = random_value(&SPAN, &mut rng);
+            let drawn = random_parameter_value(&SPAN, &mut rng);
             assert_eq!(SPAN.parse_value(&SPAN.format_value(drawn)), Ok(drawn));
         }
     }

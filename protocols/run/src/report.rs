@@ -1,7 +1,7 @@
 //! Executes a whole run, checks its history, and builds the report of its results.
 
 use crate::blame;
-use crate::guarantee_status::{self, GuaranteeStatus, InvariantApplicability, ViolationCause};
+use crate::guarantee_status::{self, GuaranteeStatus, InvariantGuaranteeStatus, ViolationCause};
 use crate::ineffective_commands::{self, IneffectiveCommand};
 use crate::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
 use crate::measures;
@@ -34,8 +34,8 @@ pub struct RunExecution {
     checker: LiveChecker,
     stop_reason: Option<String>,
     max_events: u64,
-    /// Where [`RunExecution::advance_and_check_ended`] stops: the run's end, unless [`RunExecution::stop_at`] set an earlier time.
-    effective_end_time: Time,
+    /// Where [`RunExecution::poll_run_ended`] stops: the run's end, unless [`RunExecution::stop_at`] set an earlier time.
+    stop_simulating_at: Time,
     is_done: bool,
 }
 
@@ -55,13 +55,13 @@ impl ExecutionSnapshot {
 impl RunExecution {
     /// Creates an execution at time zero.
     pub fn new(run: &Run) -> Self {
-        Self::from_parts(run, run.lab().start(run.kernel_setup()), Trace::default())
+        Self::from_parts(run, run.lab().start(run.simulator_setup()), Trace::default())
     }
 
     fn from_parts(run: &Run, simulation: Box<dyn Running>, trace: Trace) -> Self {
         Self {
             run: run.clone(),
-            effective_end_time: run.end,
+            stop_simulating_at: run.end,
             simulation,
             trace,
             checker: LiveChecker::new(run.lab(), &run.parameters),
@@ -77,7 +77,7 @@ impl RunExecution {
     }
 
     /// Simulates at most `max_events` events. Returns true when the run has ended.
-    pub fn advance_and_check_ended(&mut self, max_events: u64) -> bool {
+    pub fn poll_run_ended(&mut self, max_events: u64) -> bool {
         let mut left = max_events;
         while left > 0 && !self.is_done {
             let so_far = self.simulation.events().0;
@@ -88,10 +88,10 @@ impl RunExecution {
                 break;
             }
             let slice = left.min(room).min(EVENTS_BETWEEN_CHECKER_UPDATES);
-            let end = RunPosition::end_of(self.effective_end_time);
+            let end = RunPosition::end_of(self.stop_simulating_at);
             let mut used = 0;
             match self.simulation.advance(end, slice, &mut TraceRecorder::for_trace(&mut self.trace)) {
-                StopReason::EventLimit => used = slice,
+                StopReason::EventLimitReached => used = slice,
                 StopReason::ReachedTargetTime | StopReason::NoMoreEvents => self.is_done = true,
                 StopReason::Stuck(reason) => {
                     self.stop_reason = Some(reason.to_string());
@@ -108,16 +108,20 @@ impl RunExecution {
     /// cannot go further.
     pub(crate) fn advance_to(&mut self, until: RunPosition, max_events: u64) -> bool {
         self.simulation.advance(until, max_events, &mut TraceRecorder::for_trace(&mut self.trace))
-            != StopReason::EventLimit
+            != StopReason::EventLimitReached
     }
 
     /// Ends the execution at this time if the run is longer.
     pub(crate) fn stop_at(&mut self, end: Time) {
-        self.effective_end_time = end.min(self.run.end);
+        self.stop_simulating_at = end.min(self.run.end);
     }
 
     pub(crate) fn snapshot(&self) -> ExecutionSnapshot {
-        ExecutionSnapshot { run: self.run.clone(), simulation: self.simulation.fork(), trace: self.trace.clone() }
+        ExecutionSnapshot {
+            run: self.run.clone(),
+            simulation: self.simulation.fork(),
+            trace: self.trace.clone(),
+        }
     }
 
     /// Replaces the run's commands. Those that have already run must stay the same.
@@ -163,14 +167,14 @@ impl RunExecution {
     }
 
     /// Runs the checkers for at most `max_steps` steps. Returns true when they have finished.
-    pub fn advance_checkers_and_check_done(&mut self, max_steps: u64) -> bool {
-        self.checker.advance_and_check_new_result(max_steps);
+    pub fn poll_checkers_done(&mut self, max_steps: u64) -> bool {
+        self.checker.poll_for_new_result(max_steps);
         self.checker.is_finished()
     }
 
     /// Runs the checkers for at most `max_steps` search steps, but skips the slower search for counterexamples. Returns true once
     /// the checkers have no work left.
-    pub(crate) fn advance_verdicts_and_check_done(&mut self, max_steps: u64) -> bool {
+    pub(crate) fn poll_verdicts_done(&mut self, max_steps: u64) -> bool {
         self.checker.run_checkers_within_budget(max_steps);
         !self.checker.has_pending_work()
     }
@@ -213,12 +217,18 @@ impl RunExecution {
     /// The status of each of the lab's guarantees.
     pub fn guarantee_statuses(&self) -> Vec<GuaranteeStatus> {
         let now = RunPosition::end_of(self.simulation.moment().at);
-        guarantee_status::guarantee_statuses(&self.run, &self.trace, &self.checker, self.simulation.events(), now)
+        guarantee_status::guarantee_statuses(
+            &self.run,
+            &self.trace,
+            &self.checker,
+            self.simulation.events(),
+            now,
+        )
     }
 
     /// The evidence of a violation in the history, if the checkers have found any.
     pub fn counterexample(&self) -> Option<crate::live_checker::Counterexample> {
-        self.checker.main_counterexample(&self.trace)
+        self.checker.first_checked_guarantee_counterexample(&self.trace)
     }
 
     /// The values of the lab's measures, in the order they are declared.
@@ -260,7 +270,7 @@ impl RunExecution {
             nothing_to_do: ineffective_commands::ineffective_commands(
                 &self.run,
                 &self.trace,
-                self.final_moment(),
+                self.actual_end_position(),
                 true,
             ),
             link: self.run.to_link(RunPosition::end_of(self.run.end), Some(self.simulation.digest())),
@@ -303,7 +313,7 @@ impl RunExecution {
     }
 
     /// The moment at which the run finished: its scheduled end or, if it was stopped early, the time at which it stopped.
-    fn final_moment(&self) -> RunPosition {
+    fn actual_end_position(&self) -> RunPosition {
         let end = if self.stop_reason.is_some() { self.simulation.moment().at } else { self.run.end };
         RunPosition::end_of(end)
     }
@@ -320,7 +330,7 @@ impl RunExecution {
         let blame = promise.broken.as_ref().map(|broken| {
             self.attribute_violation(promise.guarantee, broken.event).describe_for_lab(self.run.lab())
         });
-        let (promised, counts) = (promise.is_offered(), promise.can_fail_run());
+        let (promised, counts) = (promise.is_offered(), promise.counts_toward_run_failure());
         let why_not = promise.promised.not_offered_reason().map(str::to_owned);
         let evidence = promise.broken.map(|broken| ViolationEvidenceReport {
             sentence: broken.sentence,
@@ -353,11 +363,11 @@ impl RunExecution {
     }
 
     fn invariant_reports(&self) -> Vec<InvariantReport> {
-        let dues = blame::invariant_applicability_after_events(&self.run, &self.trace, self.event_count());
+        let dues = blame::invariant_guarantee_statuses_at(&self.run, &self.trace, self.event_count());
         let invariants = self.run.lab().invariants().iter().zip(self.invariant_statuses()).zip(dues);
         let one = |((invariant, standing), due): (
             (&sim::lab::Invariant, &InvariantStatus),
-            InvariantApplicability,
+            InvariantGuaranteeStatus,
         )| {
             let (mode, event) = match invariant.mode {
                 InvariantMode::Always => ("always", standing.broken.as_ref().map(|(event, ..)| event.0)),
@@ -373,14 +383,14 @@ impl RunExecution {
                         && !matches!(self.attribute_violation(name, *event), ViolationCause::Outside { .. })
                 }
                 None => {
-                    invariant.mode == InvariantMode::Sometimes || due == InvariantApplicability::AppliesNow
+                    invariant.mode == InvariantMode::Sometimes || due == InvariantGuaranteeStatus::AppliesNow
                 }
             };
             // Do not report success for an invariant that is unclaimed, and so may be unmonitored, or that is not due yet.
             let says = |holds: &bool| {
                 !*holds
                     || invariant.mode == InvariantMode::Sometimes
-                    || counts && due != InvariantApplicability::SuspendedUntilFaultsHeal
+                    || counts && due != InvariantGuaranteeStatus::SuspendedUntilFaultsHeal
             };
             let holds = standing.holds(invariant.mode).filter(says);
             InvariantReport { name, mode, holds, promised, event, sentence, counts }
@@ -392,7 +402,7 @@ impl RunExecution {
 /// Executes a run to its end, checks it and returns its report.
 pub fn execute_run(run: &Run) -> RunReport {
     let mut execution = RunExecution::new(run);
-    while !execution.advance_and_check_ended(u64::MAX) {}
+    while !execution.poll_run_ended(u64::MAX) {}
     run_checkers_to_completion(&mut execution, DEFAULT_CHECKER_STEP_BUDGET);
     execution.report()
 }
@@ -401,7 +411,7 @@ pub fn execute_run(run: &Run) -> RunReport {
 pub(crate) fn run_checkers_to_completion(execution: &mut RunExecution, max_steps: u64) {
     const CHECKER_STEPS_PER_SLICE: u64 = 200_000;
     let mut left = max_steps;
-    while left > 0 && !execution.advance_checkers_and_check_done(CHECKER_STEPS_PER_SLICE.min(left)) {
+    while left > 0 && !execution.poll_checkers_done(CHECKER_STEPS_PER_SLICE.min(left)) {
         left = left.saturating_sub(CHECKER_STEPS_PER_SLICE);
     }
 }

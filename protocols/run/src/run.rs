@@ -41,7 +41,7 @@ impl Run {
     pub fn new(lab: &'static dyn Lab) -> Self {
         Self {
             lab,
-            parameters: Parameters::defaults(lab.parameters()).with_names(lab.names()),
+            parameters: Parameters::defaults(lab.parameters()).with_name_aliases(lab.names()),
             seed: 1,
             chaos: ChaosLevel::None,
             end: Time(30_000_000_000),
@@ -72,7 +72,7 @@ impl Run {
     }
 
     /// Returns the setup that the kernel starts from. Its commands are sorted, and disabled ones are left out.
-    pub fn kernel_setup(&self) -> RunSetup {
+    pub fn simulator_setup(&self) -> RunSetup {
         RunSetup {
             parameters: self.parameters.clone(),
             seed: self.seed,

@@ -12,7 +12,7 @@ use crate::run::{Run, SEED_UPPER_BOUND};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim::ids::EventId;
-use sim::kit::{capitalized, join_and};
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{InvariantMode, MeasureSpec, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{EventRecord, Trace, TraceRecorder};
@@ -124,7 +124,7 @@ pub fn execute_with_seed(run: &Run, seed: u64) -> SeedResult {
 pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
     let seed = run.seed;
     let mut execution = RunExecution::new(run);
-    while !execution.advance_and_check_ended(u64::MAX) {}
+    while !execution.poll_run_ended(u64::MAX) {}
     // A sweep reports only claimed guarantees, so skip the expensive search otherwise.
     if execution.is_main_guarantee_claimed() {
         run_checkers_to_completion(&mut execution, DEFAULT_CHECKER_STEP_BUDGET);
@@ -159,7 +159,9 @@ pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
         let blame = execution.attribute_violation(invariant.name, violation.event);
         found(None, Some(invariant.name), violation.at, violation.sentence.to_string(), blame);
     }
-    for promise in execution.guarantee_statuses().into_iter().filter(|promise| promise.can_fail_run()) {
+    for promise in
+        execution.guarantee_statuses().into_iter().filter(|promise| promise.counts_toward_run_failure())
+    {
         match promise.broken {
             Some(broken) => {
                 let blame = execution.attribute_violation(promise.guarantee, broken.event);
@@ -174,7 +176,7 @@ pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
         (Some(why), _) => Some(format!("{}\n  Replay:  {}", capitalized(why), replay_command_line(run))),
         (None, false) => {
             let why = execution.uncheckable_reason().map(|why| format!(" ({why})")).unwrap_or_default();
-            let titles = join_and(
+            let titles = join_as_prose_list(
                 undecided.iter().map(|id| crate::guarantees::describe_guarantee(run.lab(), id).title),
             );
             Some(format!("No verdict for {titles}{why}\n  Replay:  {}", replay_command_line(run)))
@@ -201,7 +203,7 @@ pub fn replay_command_line(run: &Run) -> String {
     let mut line =
         format!("potholes run {} --seed {} --for {}", run.lab_id(), run.seed, RunPosition::at(run.end));
     for set in run.parameters.non_default_assignments() {
-        line.push_str(&format!(" --set {}", names.assignment_with_aliases(&set)));
+        line.push_str(&format!(" --set {}", names.format_setting_with_aliases(&set)));
     }
     if let Some(code) = run.parameters.code().filter(|code| code.is_external()) {
         line.push_str(&external_program_cli_flags(run, code));
@@ -290,10 +292,10 @@ pub fn check_run_determinism(run: &Run) -> Result<(), NondeterminismError> {
     let most = crate::run::DEFAULT_MAX_EVENTS;
     let end = RunPosition::end_of(run.end);
     let mut first = Trace::default();
-    let mut straight = run.lab().start(run.kernel_setup());
+    let mut straight = run.lab().start(run.simulator_setup());
     straight.advance(end, most, &mut TraceRecorder::for_trace(&mut first));
     let mut second = Trace::default();
-    let mut copied = run.lab().start(run.kernel_setup());
+    let mut copied = run.lab().start(run.simulator_setup());
     let mut step = 1;
     while copied.events().0 < most {
         copied = copied.fork();
@@ -301,7 +303,7 @@ pub fn check_run_determinism(run: &Run) -> Result<(), NondeterminismError> {
         step = step % 997 + 1;
         let left = most - copied.events().0;
         if copied.advance(end, left.min(step), &mut TraceRecorder::for_trace(&mut second))
-            != StopReason::EventLimit
+            != StopReason::EventLimitReached
         {
             break;
         }
@@ -349,7 +351,7 @@ pub struct SweepSummary {
     pub twice: u64,
     /// The outcomes of the client operations, summed over all seeds.
     pub operations: OperationCounts,
-    reached_counts_by_invariant: Vec<u64>,
+    seeds_reaching_each_invariant: Vec<u64>,
     samples_by_measure: Vec<Vec<f64>>,
 }
 
@@ -364,7 +366,7 @@ impl SweepSummary {
             undecided: 0,
             twice: 0,
             operations: OperationCounts::default(),
-            reached_counts_by_invariant: vec![0; run.lab().invariants().len()],
+            seeds_reaching_each_invariant: vec![0; run.lab().invariants().len()],
             samples_by_measure: vec![Vec::new(); run.lab().measures().len()],
         }
     }
@@ -376,7 +378,7 @@ impl SweepSummary {
         self.events += result.events;
         self.operations.add(&result.operations);
         self.undecided += u64::from(!result.undecided.is_empty() || result.stopped.is_some());
-        for (count, reached) in self.reached_counts_by_invariant.iter_mut().zip(&result.reached) {
+        for (count, reached) in self.seeds_reaching_each_invariant.iter_mut().zip(&result.reached) {
             *count += u64::from(*reached);
         }
         for (all, value) in self.samples_by_measure.iter_mut().zip(&result.measures) {
@@ -387,7 +389,7 @@ impl SweepSummary {
     /// Returns the name of each coverage goal (a condition that should `sometimes` occur), with the number of seeds that reached
     /// it.
     pub fn coverage_goal_counts(&self) -> Vec<(&'static str, u64)> {
-        let invariants = self.run.lab().invariants().iter().zip(&self.reached_counts_by_invariant);
+        let invariants = self.run.lab().invariants().iter().zip(&self.seeds_reaching_each_invariant);
         invariants
             .filter(|(i, _)| i.mode == InvariantMode::Sometimes)
             .map(|(i, count)| (i.name, *count))
@@ -493,7 +495,7 @@ impl MeasureDistribution {
     }
 
     /// The 1st or 99th percentile, whichever is worse. `None` if there are fewer than 100 seeds.
-    pub fn worst_tail_percentile(&self) -> Option<f64> {
+    pub fn worst_one_percent_threshold(&self) -> Option<f64> {
         let tail = if self.low_is_bad { self.p1 } else { self.p99 };
         (self.seeds >= MIN_SEEDS_FOR_TAIL_PERCENTILE).then_some(tail)
     }
@@ -523,12 +525,12 @@ mod tests {
         let fresh: Vec<f64> = (0..100).map(|n| if n < 3 { f64::from(n) * 10.0 } else { 100.0 }).collect();
         let spread = MeasureDistribution::from_values(&fresh, true).unwrap();
         assert_eq!(
-            (spread.p50, spread.worst_tail_percentile(), spread.worst_value()),
+            (spread.p50, spread.worst_one_percent_threshold(), spread.worst_value()),
             (100.0, Some(0.0), 0.0)
         );
         let spread = MeasureDistribution::from_values(&fresh, false).unwrap();
         assert_eq!(
-            (spread.p50, spread.worst_tail_percentile(), spread.worst_value()),
+            (spread.p50, spread.worst_one_percent_threshold(), spread.worst_value()),
             (100.0, Some(100.0), 100.0)
         );
     }
@@ -536,7 +538,10 @@ mod tests {
     #[test]
     fn few_seeds_have_no_tail_percentile() {
         let spread = MeasureDistribution::from_values(&[3.0, 1.0, 2.0], false).unwrap();
-        assert_eq!((spread.p50, spread.worst_tail_percentile(), spread.worst_value()), (2.0, None, 3.0));
+        assert_eq!(
+            (spread.p50, spread.worst_one_percent_threshold(), spread.worst_value()),
+            (2.0, None, 3.0)
+        );
         assert_eq!(MeasureDistribution::from_values(&[], false), None);
     }
 }

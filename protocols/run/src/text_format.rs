@@ -31,13 +31,13 @@ use sim::time::{ParseSpanError, RunPosition, Time};
 /// The version of the text format.
 pub const FORMAT_VERSION: u32 = 1;
 /// The maximum size of a run's text, in bytes.
-pub const MAX_TEXT_BYTES: usize = 256 * 1024;
+pub const MAX_RUN_TEXT_BYTES: usize = 256 * 1024;
 /// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time, even when saving
 /// the command makes it longer than it was typed.
 pub const MAX_LINE_BYTES: usize = 20 * 1024;
 
 /// The maximum number of bytes of an external program's recorded output that are written on one `recording` line.
-const RECORDING_LINE_WRAP_BYTES: usize = 4_000;
+const PROGRAM_OUTPUT_BYTES_PER_LINE: usize = 4_000;
 
 /// An error in the text of a run, with its line number.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -118,7 +118,7 @@ pub enum ParseRunErrorKind {
     #[error("a run is limited to {MAX_COMMANDS} commands")]
     TooManyCommands,
     /// The text or one of its lines exceeds the size limit.
-    #[error("a run file is limited to {} kB, and each line to {} kB", MAX_TEXT_BYTES / 1024, MAX_LINE_BYTES / 1024)]
+    #[error("a run file is limited to {} kB, and each line to {} kB", MAX_RUN_TEXT_BYTES / 1024, MAX_LINE_BYTES / 1024)]
     TextTooLong,
 }
 
@@ -185,7 +185,7 @@ pub fn has_run_header(text: &str) -> bool {
 
 /// Whether the text of a run has a `shown` line, which records the time that was on screen. Potholes writes that line last in
 /// every file and link, so a text without it may be truncated.
-pub(crate) fn has_shown_line(text: &str) -> bool {
+pub(crate) fn has_saved_playhead_line(text: &str) -> bool {
     text.lines().any(|line| split_first_word(line.trim()).0 == "shown")
 }
 
@@ -196,7 +196,7 @@ fn may_be_truncated(text: &str) -> bool {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let lab = lines.find(|line| split_first_word(line).0 == "lab").unwrap_or_default();
     let by_hand = lab.split_whitespace().count() == 2 && lines.next().is_some();
-    !by_hand && !has_shown_line(text)
+    !by_hand && !has_saved_playhead_line(text)
 }
 
 /// The warning for a run's text that lacks its final `shown` line and so may be truncated.
@@ -215,7 +215,7 @@ struct RunTextParser {
     /// The source of the user's program, joined from the `|` lines read so far.
     program_source: Option<String>,
     /// The recorded output of an external program, joined from the `recording` lines read so far.
-    recorded_program_output: Option<String>,
+    external_program_recording: Option<String>,
     /// The line number of each command. Commands are validated at the end, once all parameters are known.
     command_line_numbers: Vec<u32>,
 }
@@ -242,7 +242,7 @@ impl RunTextParser {
                 // Parameters that the file does not set take the defaults of the saved revision.
                 let then = u32::try_from(revision).unwrap_or(u32::MAX);
                 run.parameters =
-                    Parameters::defaults_at_revision(lab.parameters(), then).with_names(lab.names());
+                    Parameters::defaults_at_revision(lab.parameters(), then).with_name_aliases(lab.names());
                 self.lab_revision_warning = Some(format!(
                     "this run was saved with another version of the lab ({id} revision {revision}, now {here}), \
                      so it may replay differently"
@@ -313,7 +313,7 @@ impl RunTextParser {
                         .as_ref()
                         .is_some_and(|text| text.starts_with(code::EXTERNAL_PROGRAM_HEADER)) =>
             {
-                self.recorded_program_output.get_or_insert_default().push_str(rest);
+                self.external_program_recording.get_or_insert_default().push_str(rest);
             }
             "at" => self.parse_timed_command_line(rest, false, line)?,
             "off" => match split_first_word(rest) {
@@ -344,12 +344,12 @@ impl RunTextParser {
     fn finish(self, last_line_number: u32) -> Result<ParsedRun, ParseRunError> {
         let at_end = |cause| ParseRunError { line: last_line_number, cause };
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
-        run.parameters.set_code(self.program_source.as_deref().map(
-            |text| match &self.recorded_program_output {
+        run.parameters.set_code(self.program_source.as_deref().map(|text| {
+            match &self.external_program_recording {
                 Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
                 None => ProgramSource::new(text),
-            },
-        ));
+            }
+        }));
         for (timed, line) in run.commands.iter().zip(&self.command_line_numbers) {
             let at_line = |cause| ParseRunError { line: *line, cause };
             if timed.at.at > MAX_RUN_LENGTH {
@@ -363,14 +363,17 @@ impl RunTextParser {
         if shown.at > run.end {
             return Err(at_end(ParseRunErrorKind::AfterEnd(shown)));
         }
-        if !run.fits_size_limit(0) {
+        if !run.has_room_for_command(0) {
             return Err(at_end(ParseRunErrorKind::TextTooLong));
         }
         Ok(ParsedRun { run, shown, digest: self.expected_digest, warning: self.lab_revision_warning })
     }
 }
 
-fn reject_duplicate_statement(is_first_occurrence: bool, keyword: &'static str) -> Result<(), ParseRunErrorKind> {
+fn reject_duplicate_statement(
+    is_first_occurrence: bool,
+    keyword: &'static str,
+) -> Result<(), ParseRunErrorKind> {
     if is_first_occurrence { Ok(()) } else { Err(ParseRunErrorKind::Twice(keyword)) }
 }
 
@@ -423,12 +426,12 @@ impl Run {
         Ok(opened)
     }
 
-    /// Whether the run's text would stay within [`MAX_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. The saved text
+    /// Whether the run's text would stay within [`MAX_RUN_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. The saved text
     /// can be longer than what was typed (`a|b` becomes `a | b`).
-    pub fn fits_size_limit(&self, extra_bytes: usize) -> bool {
+    pub fn has_room_for_command(&self, extra_bytes: usize) -> bool {
         // Space for the new command's moment and for the `shown` and `digest` lines.
         const BYTES_RESERVED_FOR_FINAL_LINES: usize = 200;
-        self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_TEXT_BYTES
+        self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_RUN_TEXT_BYTES
     }
 
     /// Serialises the run in the text format, optionally with the moment on screen (`shown_moment`) and the trace hash at that
@@ -454,7 +457,7 @@ impl Run {
             line(format!("{off}at {} {}", timed.at, timed.command));
         }
         let recording = self.parameters.code().and_then(ProgramSource::recorded_output).unwrap_or_default();
-        for part in recording.as_bytes().chunks(RECORDING_LINE_WRAP_BYTES) {
+        for part in recording.as_bytes().chunks(PROGRAM_OUTPUT_BYTES_PER_LINE) {
             line(format!("recording {}", String::from_utf8_lossy(part)));
         }
         if let Some(digest) = trace_digest {
@@ -468,7 +471,7 @@ impl Run {
 }
 
 fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
-    if text.len() > MAX_TEXT_BYTES {
+    if text.len() > MAX_RUN_TEXT_BYTES {
         return Err(ParseRunError { line: 1, cause: ParseRunErrorKind::TextTooLong });
     }
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
@@ -481,7 +484,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         expected_digest: None,
         shown_moment: None,
         program_source: None,
-        recorded_program_output: None,
+        external_program_recording: None,
         command_line_numbers: Vec::new(),
     };
     let mut has_header = false;

@@ -17,7 +17,7 @@ pub fn setting_warnings(run: &Run) -> Vec<String> {
     let of = |parameters: &Parameters| {
         let own = run.lab().setting_warnings(parameters);
         // A lab's own note on a range says more than the general one.
-        let mut notes = inverted_range_warnings(names, parameters);
+        let mut notes = min_above_max_warnings(names, parameters);
         notes.retain(|(ids, _)| !own.iter().any(|note| ids.iter().all(|id| note.contains(id))));
         notes.into_iter().map(|(_, note)| note).chain(own).collect::<Vec<_>>()
     };
@@ -38,7 +38,7 @@ pub fn setting_warnings(run: &Run) -> Vec<String> {
 
 /// Finds each pair of settings `X_min` and `X_max` whose minimum is above its maximum. For each pair, returns the two names as
 /// users type them, and a warning.
-fn inverted_range_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<([&'static str; 2], String)> {
+fn min_above_max_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<([&'static str; 2], String)> {
     let inverted = |low: &'static sim::Parameter| {
         let (_, high) = parameters.find(&format!("{}_max", low.id.strip_suffix("_min")?)).ok()?;
         let (from, to) = (parameters.get(low.id)?, parameters.get(high.id)?);
@@ -104,7 +104,7 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
             } else {
                 format!(
                     " The types sent so far are {}.",
-                    sim::kit::join_and(sent.iter().map(|kind| shown(kind)))
+                    sim::kit::join_as_prose_list(sent.iter().map(|kind| shown(kind)))
                 )
             };
             (!sent.contains(&kind))

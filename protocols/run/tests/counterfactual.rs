@@ -67,7 +67,7 @@ fn explanation_error(run: Run, pothole: &str) -> Option<String> {
     }
     let evidence = playback
         .counterexample()
-        .filter(|_| goal == SearchGoal::Guarantee(playback.main_guarantee_and_whether_claimed().0.name()));
+        .filter(|_| goal == SearchGoal::Guarantee(playback.first_checked_guarantee_claim_status().0.name()));
     if evidence.is_some_and(|evidence| !evidence.moments.contains(&mistake)) {
         return Some("“how could it happen?” does not tell it".to_owned());
     }

@@ -41,7 +41,7 @@ fn each_promise_of_a_pothole_is_broken_and_made_small() {
         let (found, broken) = first(&CandidateRunGenerator::new(&run, goal), 200)
             .unwrap_or_else(|| panic!("{name} was never broken"));
         let mut shrink = Shrinker::new(&found, broken.clone());
-        while !shrink.run_attempts_and_check_finished(50) {}
+        while !shrink.advance_by_attempts(50) {}
         let small = shrink.smallest_run();
         assert_eq!(shrink.violation().goal, broken.goal, "{name}");
         assert_eq!(run_until_violation(small, broken.goal).0.as_ref(), Some(shrink.violation()), "{name}");
@@ -78,7 +78,7 @@ fn what_is_superfluous_only_together_is_taken_out_together() {
     let goal = SearchGoal::parse(&run, "what-was-acknowledged-is-kept").unwrap();
     let (found, broken) = first(&CandidateRunGenerator::new(&run, goal), 200).unwrap();
     let mut shrink = Shrinker::new(&found, broken);
-    while !shrink.run_attempts_and_check_finished(50) {}
+    while !shrink.advance_by_attempts(50) {}
     let small = shrink.smallest_run().clone();
     let mut more = small.clone();
     let set_and_back = ["0s link all loss 100%", "1ms link all ok"];
@@ -91,7 +91,7 @@ fn what_is_superfluous_only_together_is_taken_out_together() {
     let alone = run_until_violation(&without, broken.goal).0;
     assert!(alone.is_none(), "without its end it does: {alone:?}");
     let mut shrink = Shrinker::new(&more, broken);
-    while !shrink.run_attempts_and_check_finished(50) {}
+    while !shrink.advance_by_attempts(50) {}
     assert_eq!(shrink.stats().after, small.commands.len(), "{:?}", shrink.smallest_run().commands);
 }
 
@@ -134,7 +134,7 @@ fn a_chase_ends_with_the_same_run_in_slices_and_with_attempts_told_in_any_order(
     }
     assert_eq!(whole.progress(), SearchProgress::Done);
     let mut early = FailureSearch::new(&notebook(true), SearchGoal::AnyViolation);
-    assert!(!early.stop_searching_and_start_shrinking(), "nothing was found yet");
+    assert!(!early.try_start_shrinking(), "nothing was found yet");
     assert!(matches!(early.progress(), SearchProgress::Hunting { attempts: 0, .. }));
 }
 
@@ -145,7 +145,7 @@ fn independent_attempts_can_drive_a_chase() {
         let number = chase.claim_attempt_number().filter(|number| *number < 200).unwrap();
         chase.record_attempt(chase.candidate_generator().run_candidate(number));
     }
-    assert!(chase.stop_searching_and_start_shrinking());
+    assert!(chase.try_start_shrinking());
 }
 
 /// A run with a single broadcast.
@@ -163,7 +163,7 @@ fn short_broadcast() -> Run {
 fn every_single_fault_of_a_short_run_is_tried() {
     let run = short_broadcast();
     let mut execution = run::report::RunExecution::new(&run);
-    execution.advance_and_check_ended(u64::MAX);
+    execution.poll_run_ended(u64::MAX);
     let (events, messages) = (execution.event_count().0, execution.trace().story.arrows.len() as u64);
     let mut chase = FailureSearch::new(&run, SearchGoal::AnyViolation);
     while chase
@@ -194,7 +194,7 @@ fn shrinking_keeps_the_workload_that_a_program_was_written_for() {
     run.parameters.assign("workload=echo").unwrap();
     let wrong = with_program(&run, "fn request(r) { reply(r, #{ echo: 0 }); }");
     let mut shrink = Shrinker::new(&wrong, run_until_violation(&wrong, SearchGoal::AnyViolation).0.unwrap());
-    while !shrink.run_attempts_and_check_finished(50) {}
+    while !shrink.advance_by_attempts(50) {}
     assert_eq!(shrink.smallest_run().parameters.get_choice("workload"), "echo");
     let fixed = with_program(shrink.smallest_run(), "fn request(r) { reply(r, #{ echo: r.echo }); }");
     assert_eq!(run_until_violation(&fixed, SearchGoal::AnyViolation).0, None);

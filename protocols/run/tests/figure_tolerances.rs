@@ -5,7 +5,7 @@
 
 use crate::figures::{all_figures, compute, figure};
 use run::figure::{SimulatedCurve, compare};
-use sim::figure::{Figure, FigureMethod};
+use sim::figure::{Figure, FigureReproductionMethod};
 use std::ops::RangeInclusive;
 
 /// Allows for floating-point rounding where values must be equal.
@@ -26,7 +26,7 @@ fn references(figure: &Figure) -> Vec<Reference> {
     let mut all = Vec::new();
     for curve in figure.published {
         for (index, &(x, y)) in curve.points.iter().enumerate() {
-            if !matches!(figure.ours, FigureMethod::Distribution { .. }) {
+            if !matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
                 all.push(Reference { curve: curve.name, index, x, value: y });
             } else if y == 0.5 {
                 all.push(Reference { curve: curve.name, index, x: y, value: x });
@@ -130,7 +130,7 @@ fn check(figure: &Figure, curves: &[SimulatedCurve]) {
         }
     }
     // The table that users see must show a result beside every reference value of a curve.
-    if !matches!(figure.ours, FigureMethod::Distribution { .. }) {
+    if !matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
         for pair in compare::pair_with_reference(figure, curves) {
             assert!(pair.published.is_none() || pair.ours.is_some(), "{}: {pair:?}", figure.id);
         }
@@ -142,7 +142,7 @@ fn check(figure: &Figure, curves: &[SimulatedCurve]) {
 fn computed_figures_are_within_their_stated_tolerance() {
     let quick = ["herd", "one-bad", "overshoot", "forced-writes", "saw", "outages", "fresh-at-once"];
     for (lab, figure) in
-        all_figures().filter(|(_, figure)| matches!(figure.ours, FigureMethod::Computed { .. }))
+        all_figures().filter(|(_, figure)| matches!(figure.ours, FigureReproductionMethod::Computed { .. }))
     {
         if testkit::is_deep_test_run() || quick.contains(&figure.id) {
             check(figure, &compute(lab, figure, None));
@@ -157,7 +157,7 @@ fn figures_of_many_runs_are_within_their_stated_tolerance() {
         return;
     }
     for (lab, figure) in
-        all_figures().filter(|(_, figure)| !matches!(figure.ours, FigureMethod::Computed { .. }))
+        all_figures().filter(|(_, figure)| !matches!(figure.ours, FigureReproductionMethod::Computed { .. }))
     {
         if !figure.published.is_empty() {
             check(figure, &compute(lab, figure, None));

@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests: what fails here fails the test")]
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::{FigureComputation, FigurePlan, SimulatedCurve, provenance};
-use sim::figure::{CurveDataSource, Figure, FigureMethod};
+use sim::figure::{CurveDataSource, Figure, FigureReproductionMethod};
 use sim::lab::Lab;
 use testkit::pick_by_test_depth;
 
@@ -98,7 +98,9 @@ fn short_timeouts_make_short_outages_as_in_the_paper() {
 #[test]
 fn the_election_scenario_matches_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
-    let FigureMethod::Distribution { settings, length, .. } = figure.ours else { panic!("a distribution") };
+    let FigureReproductionMethod::Distribution { settings, length, .. } = figure.ours else {
+        panic!("a distribution")
+    };
     for (setting, seed) in
         settings.iter().flat_map(|setting| (0..pick_by_test_depth(2, 20)).map(move |seed| (setting, seed)))
     {
@@ -116,7 +118,7 @@ fn the_election_scenario_matches_the_paper() {
         }
         run.sort_commands();
         let mut execution = run::report::RunExecution::new(&run);
-        while !execution.advance_and_check_ended(u64::MAX) {}
+        while !execution.poll_run_ended(u64::MAX) {}
         let trace = execution.trace();
         let idle = trace.story.marks.iter().find(|mark| mark.nothing_to_do);
         assert_eq!(idle, None, "{} ms, seed {seed}", setting.name);
@@ -262,8 +264,8 @@ fn notes_name_the_curves_only_if_their_provenance_differs() {
 /// The comparison table interpolates between a distribution's points, and an interpolated quantile was never published.
 #[test]
 fn published_quantiles_are_points_of_the_source() {
-    for (_, figure) in
-        all_figures().filter(|(_, figure)| matches!(figure.ours, FigureMethod::Distribution { .. }))
+    for (_, figure) in all_figures()
+        .filter(|(_, figure)| matches!(figure.ours, FigureReproductionMethod::Distribution { .. }))
     {
         for pair in run::figure::compare::pair_with_reference(figure, &[]) {
             let curve = figure.published.iter().find(|curve| curve.name == pair.curve).unwrap();

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use run::playback::RunEditError;
 use run::report::RunExecution;
 use run::sweep::SeedRange;
-use run::text_format::{MAX_LINE_BYTES, MAX_TEXT_BYTES};
+use run::text_format::{MAX_LINE_BYTES, MAX_RUN_TEXT_BYTES};
 use run::{Playback, PlaybackProgress, Run, api, run_json_request};
 use sim::command::parse_command;
 use sim::{RunPosition, Time};
@@ -84,8 +84,8 @@ fn fuzz_requests() {
                     run.end = run.end.min(Time::millis(100));
                     let mut execution = RunExecution::new(&run);
                     execution.set_max_events(20_000);
-                    while !execution.advance_and_check_ended(5_000) {}
-                    execution.advance_checkers_and_check_done(10_000);
+                    while !execution.poll_run_ended(5_000) {}
+                    execution.poll_checkers_done(10_000);
                     serde_json::to_string(&execution.report()).unwrap();
                 }
             }
@@ -196,7 +196,7 @@ fn hostile_runs_stop() {
         let before = playback.shown_event_count();
         playback.step_back();
         let _ = playback.issue_command(parse_command("crash n1").unwrap());
-        playback.step_one_event();
+        playback.try_step_one_event();
         playback.undo();
         while playback.advance_pending_work(8_000) != PlaybackProgress::Done {}
         assert!(
@@ -226,7 +226,7 @@ fn a_run_stopped_by_too_many_messages_can_be_rewound() {
 fn commands_are_rejected_once_the_link_would_be_too_long() {
     let long = format!("put c1 list={}", "é".repeat(59));
     let mut playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
-    let list = MAX_TEXT_BYTES / (long.len() + 12);
+    let list = MAX_RUN_TEXT_BYTES / (long.len() + 12);
     playback.set_commands(vec![
         sim::TimedCommand::new(
             RunPosition::at(Time::millis(1_000)),
@@ -249,7 +249,7 @@ fn commands_are_rejected_once_the_link_would_be_too_long() {
 #[test]
 fn a_run_that_would_be_written_too_long_is_refused() {
     let line = format!("at 1s cut {}\n", vec!["n1"; 64].join("|"));
-    let text = format!("potholes 1\nlab raft 1\n{}", line.repeat((MAX_TEXT_BYTES - 100) / line.len()));
+    let text = format!("potholes 1\nlab raft 1\n{}", line.repeat((MAX_RUN_TEXT_BYTES - 100) / line.len()));
     let wrong = Run::parse(&text, catalog::LABS).unwrap_err();
     assert!(wrong.to_string().contains("limited to 256 kB"), "{wrong}");
 }

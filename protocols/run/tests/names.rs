@@ -31,7 +31,7 @@ fn every_lab_gives_its_settings_invariants_measures_and_verbs_a_title() {
                 let name = lab.names().get(kind, id).unwrap_or_else(|| panic!("{place} has no title"));
                 assert!(!title.is_empty(), "{place}");
                 assert_eq!(title, lab.names().title(kind, id), "{place}");
-                assert_eq!(entry["alias"].as_str(), name.alias_word(), "{place}");
+                assert_eq!(entry["alias"].as_str(), name.user_facing_alias(), "{place}");
             }
         }
     }

@@ -55,7 +55,7 @@ fn assert_matches_fresh_run(playback: &mut Playback) {
     assert_same("all arrows", &listed(&playback.timeline().arrows), &listed(&fresh.timeline().arrows));
     fresh.jump_to(playback.shown_moment());
     while fresh.advance_pending_work(10_000) != PlaybackProgress::Done {}
-    assert_eq!(fresh.main_verdict(), playback.main_verdict());
+    assert_eq!(fresh.first_checked_guarantee_verdict(), playback.first_checked_guarantee_verdict());
     assert_eq!(fresh.guarantee_statuses(), playback.guarantee_statuses());
 }
 
@@ -145,10 +145,10 @@ fn perform(playback: &mut Playback, action: &Action) {
             playback.advance_pending_work(events);
         }
         Action::Play(span) => playback.advance_to(Time(playback.shown_moment().at.0 + span)),
-        Action::Step => drop(playback.step_one_event()),
+        Action::Step => drop(playback.try_step_one_event()),
         Action::Back => drop(playback.step_back()),
         Action::Next => drop(playback.try_seek_next_significant_event()),
-        Action::Previous => drop(playback.step_to_previous_significant_event()),
+        Action::Previous => drop(playback.try_seek_previous_significant_event()),
         Action::Act(which) => drop(playback.issue_command(parse_command(COMMANDS[which]).unwrap())),
         Action::Undo => drop(playback.undo()),
         Action::Redo => drop(playback.redo()),
@@ -223,7 +223,7 @@ fn stepping_visits_every_event_both_ways() {
     playback.issue_command(parse_command("crash n1").unwrap()).unwrap();
     playback.jump_to(RunPosition::START);
     let mut forwards = vec![playback.shown_event_count().0];
-    while playback.shown_moment().at < Time::millis(300) && playback.step_one_event() {
+    while playback.shown_moment().at < Time::millis(300) && playback.try_step_one_event() {
         forwards.push(playback.shown_event_count().0);
     }
     assert!(forwards.len() > 100);
@@ -343,7 +343,9 @@ fn a_lost_write_is_found_blamed_and_explained() {
         let mut playback = Playback::new(run.with_seed(seed));
         playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
         while playback.advance_pending_work(10_000) != PlaybackProgress::Done {}
-        let run::LiveVerdict::Broken { at, .. } = *playback.main_verdict() else { continue };
+        let run::LiveVerdict::Broken { at, .. } = *playback.first_checked_guarantee_verdict() else {
+            continue;
+        };
         found = true;
         let evidence = playback.counterexample().expect("it is broken and worked out");
         assert!(!evidence.operations.is_empty() && !evidence.moments.is_empty());
@@ -358,7 +360,10 @@ fn a_lost_write_is_found_blamed_and_explained() {
             "{promises:?}"
         );
         playback.jump_to(RunPosition::at(at));
-        assert!(matches!(playback.main_verdict(), run::LiveVerdict::Holds { .. }), "before it broke it held");
+        assert!(
+            matches!(playback.first_checked_guarantee_verdict(), run::LiveVerdict::Holds { .. }),
+            "before it broke it held"
+        );
         assert!(playback.counterexample().is_none());
     }
     assert!(found, "no seed lost a write");
@@ -374,8 +379,8 @@ fn every_claimed_guarantee_is_checked() {
     let mut found = 0;
     for seed in 1..200 {
         let mut execution = run::report::RunExecution::new(&run.with_seed(seed));
-        while !execution.advance_and_check_ended(10_000) {}
-        while !execution.advance_checkers_and_check_done(1_000_000) {}
+        while !execution.poll_run_ended(10_000) {}
+        while !execution.poll_checkers_done(1_000_000) {}
         let promises = execution.guarantee_statuses();
         let regular = promises.iter().find(|promise| promise.guarantee == "regular").unwrap();
         assert!(regular.holds.is_some(), "{regular:?}");
@@ -441,9 +446,9 @@ fn a_run_stops_at_the_event_limit() {
     playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
     assert!(playback.stop_reason().is_some());
     assert!(playback.shown_event_count().0 >= 200 && playback.shown_event_count().0 < 220);
-    assert!(!playback.step_one_event());
+    assert!(!playback.try_step_one_event());
     playback.jump_to(RunPosition::START);
-    assert!(playback.step_one_event());
+    assert!(playback.try_step_one_event());
 }
 
 #[test]

@@ -112,7 +112,7 @@ fn the_search_finds_and_shrinks_figure_8() {
         return;
     }
     let mut chase = search(&other_raft_with_figure_8_bug(), BUDGET);
-    assert!(chase.stop_searching_and_start_shrinking());
+    assert!(chase.try_start_shrinking());
     while !chase.advance_and_check_done(u64::MAX) {}
     let (run, broken, made) = chase.smallest_failure().unwrap();
     assert_eq!(broken.goal, SearchGoal::Guarantee("linearizable"));

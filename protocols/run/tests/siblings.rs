@@ -14,8 +14,8 @@ fn verdict(set: &[&str], commands: &[&str]) -> LiveVerdict {
     }
     run.commands = commands.iter().map(|text| parse_timed_command(text).unwrap()).collect();
     let mut execution = RunExecution::new(&run);
-    while !execution.advance_and_check_ended(1_000_000) {}
-    while !execution.advance_checkers_and_check_done(report::DEFAULT_CHECKER_STEP_BUDGET) {}
+    while !execution.poll_run_ended(1_000_000) {}
+    while !execution.poll_checkers_done(report::DEFAULT_CHECKER_STEP_BUDGET) {}
     execution.main_guarantee_verdict()
 }
 

@@ -6,7 +6,7 @@ use crate::support;
 
 use proptest::prelude::*;
 use run::run::{MAX_COMMANDS, MAX_RUN_LENGTH, SEED_UPPER_BOUND, short_digest};
-use run::text_format::{MAX_TEXT_BYTES, ParseRunErrorKind};
+use run::text_format::{MAX_RUN_TEXT_BYTES, ParseRunErrorKind};
 use run::{DecodeLinkError, Run};
 use sim::chaos::LEVEL_NAMES;
 use sim::command::parse_timed_command;
@@ -125,7 +125,10 @@ fn a_decompression_bomb_is_rejected() {
     let packed = miniz_oxide::deflate::compress_to_vec(&vec![b'#'; 40 << 20], 9);
     let link = format!("2{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(packed));
     assert_eq!(Run::from_link(&link, catalog::LABS), Err(DecodeLinkError::TooLong));
-    assert_eq!(Run::from_link(&"1".repeat(MAX_TEXT_BYTES * 2), catalog::LABS), Err(DecodeLinkError::TooLong));
+    assert_eq!(
+        Run::from_link(&"1".repeat(MAX_RUN_TEXT_BYTES * 2), catalog::LABS),
+        Err(DecodeLinkError::TooLong)
+    );
 }
 
 #[test]

@@ -149,7 +149,7 @@ fn seed_ranges_are_parsed_and_sharded() {
 #[test]
 fn the_history_is_written_line_by_line() {
     let mut execution = run::report::RunExecution::new(&short());
-    while !execution.advance_and_check_ended(1_000) {}
+    while !execution.poll_run_ended(1_000) {}
     let text = run::history::to_json_lines(execution.trace(), "kv").unwrap();
     let mut lines = text.lines();
     assert_eq!(lines.next(), Some(r#"{"potholes":"history","version":1,"model":"kv"}"#));
@@ -186,7 +186,7 @@ fn history_files_include_transaction_reads() {
     run.end = Time::millis(5_000);
     run.parameters.assign("workload=txn-list-append").unwrap();
     let mut execution = run::report::RunExecution::new(&run);
-    while !execution.advance_and_check_ended(1_000) {}
+    while !execution.poll_run_ended(1_000) {}
     let text = run::history::to_json_lines(execution.trace(), "list-append").unwrap();
     let HistoryContents::Transactions(read) =
         read_history_from_bytes("", text.as_bytes(), &HistoryReadOptions::default()).unwrap().subject
@@ -211,7 +211,7 @@ fn every_labs_history_can_be_read_back() {
         let mut run = Run::new(*lab);
         run.end = Time::millis(5_000);
         let mut execution = run::report::RunExecution::new(&run);
-        while !execution.advance_and_check_ended(1_000) {}
+        while !execution.poll_run_ended(1_000) {}
         let text = run::history::to_json_lines(execution.trace(), "").unwrap();
         let read = match read_history_from_bytes("", text.as_bytes(), &HistoryReadOptions::default()) {
             Ok(read) => read,

@@ -7,7 +7,7 @@ macro_rules! aliases {
     (index) => { sim::renamed! {
         use Index => MetadataOutageLab;
         impl Timer {
-            Pace => StatusTick;
+            Pace => RestartStatusTick;
             Load => IndexLoaded;
             Answer => LookupProcessed;
             Ask => RenewLease;
@@ -52,18 +52,18 @@ macro_rules! aliases {
     } };
     (placement) => { sim::renamed! {
         use Scheme => PlacementScheme;
-        struct Tuning => PlacementTuning;
-        fn place(scheme: PlacementScheme, shard_count: u32, nodes: &[u32], tuning: PlacementTuning) -> Vec<u32> => assign_shards;
+        struct Tuning => PlacementParameters;
+        fn place(scheme: PlacementScheme, shard_count: u32, nodes: &[u32], tuning: PlacementParameters) -> Vec<u32> => assign_shards;
         impl PlacementScheme {
             Bounded => BoundedLoads;
             const SHOWN: [PlacementScheme; 7] => DISPLAY_ORDER;
-            fn joins_quietly(self) -> bool => has_minimal_join_movement;
-            fn leaves_quietly(self) -> bool => has_minimal_leave_movement;
+            fn joins_quietly(self) -> bool => minimizes_moves_on_join;
+            fn leaves_quietly(self) -> bool => minimizes_moves_on_leave;
         }
     } };
     (placement::bounded) => { sim::renamed! {
         fn capacity(balls: u32, bins: u32, load_factor_percent: u32) -> u32 => bin_capacity;
-        fn fill(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> => assign_balls;
+        fn fill(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> => assign_with_bounded_loads;
     } };
     (placement::hash) => { sim::renamed! { const fn pair(first: u64, second: u64) -> u64 => hash_pair; } };
     (placement::jump) => { sim::renamed! { fn jump(key: u64, buckets: u32) -> u32 => jump_consistent_hash; } };
@@ -133,19 +133,19 @@ macro_rules! aliases {
         impl KeyDistribution { Even => Uniform; Celebrity => SingleHotKey; Off => NoRequests; }
         impl Settings {
             const KEEPER: ActorId => METADATA_SERVICE;
-            fn scheme(&self) -> PlacementScheme => effective_scheme;
-            fn tuning(&self) -> PlacementTuning => placement_tuning;
+            fn scheme(&self) -> PlacementScheme => effective_placement_scheme;
+            fn tuning(&self) -> PlacementParameters => placement_parameters;
             fn servers(&self) -> impl Iterator<Item = ActorId> + use<> => server_ids;
             fn by_range(&self) -> bool => is_range_partitioned;
             fn space(&self) -> u16 => key_position_count;
             fn position(&self, key: u16) -> u16 => key_position;
-            fn first_map(&self) -> ShardMap => initial_map;
+            fn first_map(&self) -> ShardMap => initial_shard_map;
             fn placed(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> => owners_by_scheme;
             fn exchange(&self) -> Span => max_message_exchange_time;
-            fn is_timely(&self) -> bool => timeouts_exceed_latency;
+            fn is_timely(&self) -> bool => are_timeouts_sufficient;
             fn answers_within(&self) -> Span => max_recovery_time;
             fn promises_progress(&self) -> bool => can_guarantee_progress;
-            fn promises_splits(&self) -> bool => can_guarantee_splits;
+            fn promises_splits(&self) -> bool => can_guarantee_hot_range_splits;
             fn splits_within(&self) -> Span => max_split_delay;
         }
     } };
@@ -153,15 +153,15 @@ macro_rules! aliases {
         use Task => Reconfiguration;
         impl Shard {
             fn covers(&self, position: u16) -> bool => contains_key_position;
-            fn is_settled(&self) -> bool => is_at_planned_placement;
+            fn is_settled(&self) -> bool => is_settled_on_planned_owner;
         }
         impl ShardMap {
             fn at(&self, position: u16) -> Option<&Shard> => shard_at_position;
             fn wanted_at(&self, node: ActorId) -> usize => planned_shard_count;
-            fn busy(&self) -> usize => reconfiguring_count;
+            fn busy(&self) -> usize => reconfiguring_shard_count;
             fn hole(&self, position_count: u16) -> Option<u16> => first_gap_or_overlap;
-            fn arrived(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool => complete_move;
-            fn was_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool => complete_split;
+            fn arrived(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool => try_complete_move;
+            fn was_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool => try_complete_split;
         }
         impl Reconfiguration { None => Idle; }
     } };

@@ -6,14 +6,14 @@ use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{FinishedRun, build_run_setup, parameters_with_overrides, run_to_end};
 
 tests::conformance!(LAB);
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["all_at_once=on"], &["one index server is away by order"]);
+    assert_full_scan_detects_violations(&LAB, &["all_at_once=on"], &["one index server is away by order"]);
 }
 
 fn play_without_chaos(seed: u64, set: &[&str], commands: &[&str]) -> FinishedRun {

@@ -20,7 +20,7 @@ const FIXED: &[&str] = &[
 
 /// In a script, `cluster 2` sets the number of servers.
 const STAGE: ScriptConfig = ScriptConfig {
-    default_assignments: FIXED,
+    default_setting_overrides: FIXED,
     hidden_fact_names: &["asked", "serves", "epoch"],
     ..ScriptConfig::new(&sharding::store::LAB, "servers")
 };

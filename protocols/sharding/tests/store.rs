@@ -7,7 +7,7 @@ use sim::trace::TraceRecorder;
 use sim::view::ActorStatus;
 use sim::{ActorId, Lab, RunPosition, Span, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::{assert_scan_reports_each_invariant, min_and_max_assignments};
+use tests::conformance::{assert_full_scan_detects_violations, boundary_value_assignments};
 use tests::parallel::run_seeds_in_parallel;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
@@ -31,7 +31,7 @@ fn nothing_breaks_however_shards_are_placed() {
 #[test]
 fn extreme_settings_break_nothing_and_can_be_displayed() {
     for end in
-        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(min_and_max_assignments)
+        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(boundary_value_assignments)
     {
         for set in [&[&*end][..], &["placement=ring", &end]] {
             let played = run_to_end(
@@ -195,5 +195,5 @@ fn splits_spread_the_load_but_not_a_hot_key() {
 
 #[test]
 fn a_scan_finds_a_shard_with_two_servers() {
-    assert_scan_reports_each_invariant(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
+    assert_full_scan_detects_violations(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
 }

@@ -6,7 +6,7 @@
 use crate::time::{Span, Time};
 
 /// Budgets stop growing after this much virtual time.
-const BUDGETS_STOP_GROWING_AFTER: Span = Span::secs(1_200);
+const MAX_BUDGET_GROWTH_DURATION: Span = Span::secs(1_200);
 
 /// A limit on how much of one resource a run may use, as a token bucket that refills over virtual time.
 #[derive(Clone, Copy, Debug)]
@@ -19,14 +19,14 @@ pub struct ResourceBudget {
     pub refill_per_second: u64,
     /// The period of linear growth: in each period, the capacity and the refill rate increase by their initial values. Growth
     /// stops after 20 minutes of virtual time. `None` keeps both constant.
-    pub growth_period: Option<Span>,
+    pub capacity_growth_period: Option<Span>,
 }
 
 impl ResourceBudget {
     /// Scales `amount`, an initial capacity or refill rate, by the factor by which this budget has grown at time `now`.
-    fn apply_growth(&self, amount: u64, now: Time) -> u64 {
-        let Some(period) = self.growth_period else { return amount };
-        let extra = u128::from(amount) * u128::from(now.0.min(BUDGETS_STOP_GROWING_AFTER.0))
+    fn scale_for_elapsed_time(&self, amount: u64, now: Time) -> u64 {
+        let Some(period) = self.capacity_growth_period else { return amount };
+        let extra = u128::from(amount) * u128::from(now.0.min(MAX_BUDGET_GROWTH_DURATION.0))
             / u128::from(period.0.max(1));
         amount.saturating_add(u64::try_from(extra).unwrap_or(u64::MAX))
     }
@@ -47,7 +47,7 @@ struct TokenBucket {
     resource_name: &'static str,
     /// The tokens that have been spent and not yet refilled. The unit is a billionth of a token, so that the refill over one
     /// nanosecond is a whole number.
-    spent_token_billionths: u128,
+    spent_nanotokens: u128,
     updated_at: Time,
 }
 
@@ -64,7 +64,7 @@ impl TokenBuckets {
                 || {
                     self.0.push(TokenBucket {
                         resource_name: budget.resource_name,
-                        spent_token_billionths: 0,
+                        spent_nanotokens: 0,
                         updated_at: now,
                     });
                     self.0.len() - 1
@@ -72,12 +72,12 @@ impl TokenBuckets {
             );
         let bucket = &mut self.0[index];
         let elapsed = u128::from(now.0.saturating_sub(bucket.updated_at.0));
-        let refill = elapsed * u128::from(budget.apply_growth(budget.refill_per_second, now));
-        bucket.spent_token_billionths =
-            bucket.spent_token_billionths.saturating_sub(refill).saturating_add(u128::from(amount) * second);
+        let refill = elapsed * u128::from(budget.scale_for_elapsed_time(budget.refill_per_second, now));
+        bucket.spent_nanotokens =
+            bucket.spent_nanotokens.saturating_sub(refill).saturating_add(u128::from(amount) * second);
         bucket.updated_at = now;
-        let capacity = budget.apply_growth(budget.burst_capacity, now);
-        let spent = u64::try_from(bucket.spent_token_billionths.div_ceil(second)).unwrap_or(u64::MAX);
+        let capacity = budget.scale_for_elapsed_time(budget.burst_capacity, now);
+        let spent = u64::try_from(bucket.spent_nanotokens.div_ceil(second)).unwrap_or(u64::MAX);
         BudgetBalance { available: capacity.saturating_sub(spent), capacity }
     }
 }
@@ -90,10 +90,10 @@ mod tests {
         resource_name: "flat",
         burst_capacity: 100,
         refill_per_second: 10,
-        growth_period: None,
+        capacity_growth_period: None,
     };
     const GROWING: ResourceBudget =
-        ResourceBudget { resource_name: "growing", growth_period: Some(Span::secs(10)), ..FLAT };
+        ResourceBudget { resource_name: "growing", capacity_growth_period: Some(Span::secs(10)), ..FLAT };
 
     #[test]
     fn a_budget_refills_up_to_its_capacity() {

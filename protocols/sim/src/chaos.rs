@@ -69,8 +69,8 @@ impl fmt::Display for ChaosLevel {
 
 impl ChaosLevel {
     /// Returns the probability that each fault class is enabled in a run, in basis points, and a percentage that scales the
-    /// class's mean interval between faults (see [`stream_id_and_interval_millis`]).
-    const fn fault_intensity(self) -> (u32, u64) {
+    /// class's mean interval between faults (see [`fault_class_sampling_parameters`]).
+    const fn fault_frequency_parameters(self) -> (u32, u64) {
         match self {
             ChaosLevel::None => (0, 100),
             ChaosLevel::Low => (3_500, 300),
@@ -92,13 +92,13 @@ pub struct ChaosTargets {
 }
 
 /// The point in a run at which all faults are healed, as a percentage of the run's length.
-const HEAL_AT_RUN_PERCENT: u64 = 80;
+const HEAL_TIME_PERCENT_OF_RUN: u64 = 80;
 /// The maximum number of faults per class, which bounds the plan of a very long run.
 const MAX_FAULTS_PER_CLASS: u64 = 400;
 
 /// Returns the ID that keys this fault class's own random number stream, and the base mean interval between its faults in
 /// milliseconds.
-fn stream_id_and_interval_millis(class: &FaultClass) -> (u64, u64) {
+fn fault_class_sampling_parameters(class: &FaultClass) -> (u64, u64) {
     match class {
         FaultClass::Crash => (1, 2_500),
         FaultClass::Partition => (2, 3_000),
@@ -129,17 +129,17 @@ pub fn plan_faults(
     targets: &ChaosTargets,
     end: Time,
 ) -> Vec<TimedCommand> {
-    let heal_time = Time::millis(end.0 / 1_000_000 * HEAL_AT_RUN_PERCENT / 100);
+    let heal_time = Time::millis(end.0 / 1_000_000 * HEAL_TIME_PERCENT_OF_RUN / 100);
     if level == ChaosLevel::None || faults.is_empty() || heal_time == Time::ZERO {
         return Vec::new();
     }
-    let (share, pace) = level.fault_intensity();
+    let (share, pace) = level.fault_frequency_parameters();
     let (mut commands, mut lasting, mut disabled_classes) = (Vec::new(), Vec::new(), Vec::new());
     for class in faults {
-        let (stream, gap) = stream_id_and_interval_millis(class);
+        let (stream, gap) = fault_class_sampling_parameters(class);
         let mut draw = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, stream, 0, 0);
-        if draw.random_bool_basis_points(share) {
-            FaultGenerator::new(class, targets, heal_time, draw).generate_into(
+        if draw.chance_in_basis_points(share) {
+            FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands(
                 gap * pace / 100,
                 &mut commands,
                 &mut lasting,
@@ -153,7 +153,7 @@ pub fn plan_faults(
         let pick = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, 0, 0, 0)
             .random_below(disabled_classes.len() as u64);
         let (class, gap, draw) = disabled_classes.swap_remove(pick as usize);
-        FaultGenerator::new(class, targets, heal_time, draw).generate_into(
+        FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands(
             gap * pace / 100,
             &mut commands,
             &mut lasting,
@@ -185,7 +185,7 @@ impl<'a> FaultGenerator<'a> {
     /// Generates all faults of this class for the run, on average about `mean_interval_ms` milliseconds apart (the rate varies
     /// per run). Appends their commands to `commands`, except that Byzantine faults that start after the final `heal` go to
     /// `post_heal_commands`.
-    fn generate_into(
+    fn generate_fault_commands(
         mut self,
         mean_interval_ms: u64,
         commands: &mut Vec<TimedCommand>,
@@ -197,7 +197,7 @@ impl<'a> FaultGenerator<'a> {
             mean_interval_ms * [50, 70, 100, 150, 300][self.rng.random_below(5) as usize] / 100;
         let mean_interval_ms =
             mean_interval_ms.clamp(heal_time / MAX_FAULTS_PER_CLASS, (heal_time / 3).max(1)).max(1);
-        self.choose_run_wide_faults();
+        self.make_once_per_run_choices();
         // The first fault comes within one mean interval, so an enabled class injects at least one.
         let mut at = self.rng.random_below(mean_interval_ms.min(heal_time));
         let mut left = MAX_FAULTS_PER_CLASS;
@@ -207,7 +207,7 @@ impl<'a> FaultGenerator<'a> {
             left -= 1;
         }
         commands.append(&mut self.commands);
-        if matches!(self.fault_class, FaultClass::Lies { .. }) && self.rng.random_bool_basis_points(5_000) {
+        if matches!(self.fault_class, FaultClass::Lies { .. }) && self.rng.chance_in_basis_points(5_000) {
             for liar in std::mem::take(&mut self.faulty_nodes) {
                 self.inject_byzantine_fault(self.heal_time + Span::millis(1), liar, false);
             }
@@ -222,7 +222,7 @@ impl<'a> FaultGenerator<'a> {
 
     /// Makes this fault class's once-per-run choices. A loss, duplication or reordering class may degrade all links from time
     /// zero; a Byzantine or disk-wipe class picks the nodes that it will affect.
-    fn choose_run_wide_faults(&mut self) {
+    fn make_once_per_run_choices(&mut self) {
         let share = [50, 200, 500, 1_000][self.rng.random_below(4) as usize];
         let mut quality = LinkQualityOverrides::default();
         match self.fault_class {
@@ -233,7 +233,7 @@ impl<'a> FaultGenerator<'a> {
             FaultClass::WipedDisk => return self.choose_faulty_nodes(1),
             _ => return,
         }
-        if self.rng.random_bool_basis_points(3_000) {
+        if self.rng.chance_in_basis_points(3_000) {
             self.schedule(
                 Time::ZERO,
                 Command::Link { links: LinkSelector::All, quality: Some(quality), span: None },
@@ -288,7 +288,7 @@ impl<'a> FaultGenerator<'a> {
             FaultClass::ClockDrift { limit_ppb } => self.inject_clock_drift(at, *limit_ppb),
             FaultClass::ClockStep => {
                 let far = self.pick_random(&[1i64, 10, 100, 1_000, 10_000]) * 1_000_000;
-                let nanos = if self.rng.random_bool_basis_points(5_000) { far } else { -far };
+                let nanos = if self.rng.chance_in_basis_points(5_000) { far } else { -far };
                 let who = self.random_actor_selector();
                 self.schedule(at, Command::Clock { who, change: ClockChange::Step(nanos), span: None });
             }
@@ -319,7 +319,7 @@ impl<'a> FaultGenerator<'a> {
     /// Picks a node by ID or sometimes by role, because leaders make interesting targets.
     fn random_node_selector(&mut self) -> ActorSelector {
         let roles = self.targets.roles;
-        if !roles.is_empty() && self.rng.random_bool_basis_points(3_500) {
+        if !roles.is_empty() && self.rng.chance_in_basis_points(3_500) {
             return ActorSelector::Role(self.pick_random(roles).into());
         }
         ActorSelector::Actor(self.random_node_id())
@@ -328,7 +328,7 @@ impl<'a> FaultGenerator<'a> {
     /// Like [`Self::random_node_selector`], but sometimes picks a client.
     fn random_actor_selector(&mut self) -> ActorSelector {
         let clients = u64::from(self.targets.population.clients);
-        if clients > 0 && self.rng.random_bool_basis_points(1_000) {
+        if clients > 0 && self.rng.chance_in_basis_points(1_000) {
             return ActorSelector::Actor(ActorId::client(1 + self.rng.random_below(clients) as u16));
         }
         self.random_node_selector()
@@ -356,15 +356,15 @@ impl<'a> FaultGenerator<'a> {
 
     /// Crashes one random node or, occasionally, all nodes as in a power failure. Each restarts after its own random delay.
     fn inject_crash(&mut self, at: Time) {
-        let mut down = if self.rng.random_bool_basis_points(1_500) {
+        let mut down = if self.rng.chance_in_basis_points(1_500) {
             self.initial_nodes()
         } else {
             vec![self.random_node_id()]
         };
         self.shuffle(&mut down);
         for node in down {
-            let keep = self.rng.random_bool_basis_points(2_500).then_some(0);
-            let torn = self.rng.random_bool_basis_points(1_500);
+            let keep = self.rng.chance_in_basis_points(2_500).then_some(0);
+            let torn = self.rng.chance_in_basis_points(1_500);
             self.schedule(at, Command::Crash { who: ActorSelector::Actor(node), keep, torn });
             let later = at + self.random_duration();
             self.schedule(later, Command::Restart(ActorSelector::Actor(node)));
@@ -375,7 +375,7 @@ impl<'a> FaultGenerator<'a> {
     /// three groups and adds some of the clients to them.
     fn inject_partition(&mut self, at: Time) {
         let span = Some(self.random_duration());
-        if !self.targets.roles.is_empty() && self.rng.random_bool_basis_points(2_500) {
+        if !self.targets.roles.is_empty() && self.rng.chance_in_basis_points(2_500) {
             let leader = ActorSelector::Role(self.pick_random(self.targets.roles).into());
             return self.schedule(at, Command::Cut { groups: vec![vec![leader]], span });
         }
@@ -388,10 +388,10 @@ impl<'a> FaultGenerator<'a> {
             return self.schedule(at, Command::Cut { groups, span });
         }
         // A partial partition: one node stays connected to both sides.
-        if nodes.len() > 2 && self.rng.random_bool_basis_points(2_000) {
+        if nodes.len() > 2 && self.rng.chance_in_basis_points(2_000) {
             nodes.pop();
         }
-        let sides = if nodes.len() > 3 && self.rng.random_bool_basis_points(1_500) { 3 } else { 2 };
+        let sides = if nodes.len() > 3 && self.rng.chance_in_basis_points(1_500) { 3 } else { 2 };
         let mut groups: Vec<Vec<ActorId>> = vec![Vec::new(); sides];
         for (place, node) in nodes.into_iter().enumerate() {
             // Give each side one node first, so that no side is empty.
@@ -399,7 +399,7 @@ impl<'a> FaultGenerator<'a> {
             groups[side].push(node);
         }
         for number in 1..=self.targets.population.clients {
-            if self.rng.random_bool_basis_points(3_000) {
+            if self.rng.chance_in_basis_points(3_000) {
                 let side = self.rng.random_below(sides as u64) as usize;
                 groups[side].push(ActorId::client(number));
             }
@@ -431,9 +431,9 @@ impl<'a> FaultGenerator<'a> {
 
     /// Makes links lossy, or drops the next few messages to or from one node.
     fn inject_loss(&mut self, at: Time) {
-        if self.rng.random_bool_basis_points(4_000) {
+        if self.rng.chance_in_basis_points(4_000) {
             let end = Some(self.random_node_selector());
-            let (from, to) = if self.rng.random_bool_basis_points(5_000) { (end, None) } else { (None, end) };
+            let (from, to) = if self.rng.chance_in_basis_points(5_000) { (end, None) } else { (None, end) };
             let count = self.rng.random_between(1, 6) as u32;
             return self.schedule(
                 at,
@@ -449,7 +449,7 @@ impl<'a> FaultGenerator<'a> {
 
     /// Slows links down, or delays a single message for a long time.
     fn inject_delay(&mut self, at: Time) {
-        if self.rng.random_bool_basis_points(4_000) {
+        if self.rng.chance_in_basis_points(4_000) {
             let which =
                 MessageSelector { from: None, to: Some(self.random_node_selector()), kind: None, number: 1 };
             let by = self.random_duration();
@@ -477,12 +477,12 @@ impl<'a> FaultGenerator<'a> {
     /// assumes. Half of the time, the drift is exactly at the bound.
     fn inject_clock_drift(&mut self, at: Time, limit_ppb: i64) {
         let most = limit_ppb.max(0);
-        let far = if self.rng.random_bool_basis_points(5_000) {
+        let far = if self.rng.chance_in_basis_points(5_000) {
             most
         } else {
             self.rng.random_below(most as u64 + 1) as i64
         };
-        let change = ClockChange::Drift(if self.rng.random_bool_basis_points(5_000) { far } else { -far });
+        let change = ClockChange::Drift(if self.rng.chance_in_basis_points(5_000) { far } else { -far });
         let (who, span) = (self.random_node_selector(), Some(self.random_duration()));
         self.schedule(at, Command::Clock { who, change, span });
     }
@@ -522,14 +522,14 @@ impl<'a> FaultGenerator<'a> {
         }
         let how = self.pick_random(self.targets.lies).into();
         let mut to = Vec::new();
-        if self.rng.random_bool_basis_points(5_000) {
+        if self.rng.chance_in_basis_points(5_000) {
             to = self
                 .initial_nodes()
                 .into_iter()
                 .filter(|node| *node != faulty_node)
                 .map(ActorSelector::Actor)
                 .collect();
-            to.retain(|_| self.rng.random_bool_basis_points(5_000));
+            to.retain(|_| self.rng.chance_in_basis_points(5_000));
         }
         let span = is_temporary.then(|| self.random_duration());
         self.schedule(at, Command::Lie { who: ActorSelector::Actor(faulty_node), how, to, span });

@@ -18,7 +18,7 @@ use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-pub use crate::kit::routing::{LeaderSearch, next_node, random_among, random_node};
+pub use crate::kit::routing::{LeaderSearch, next_node, random_actor_among, random_node};
 
 /// The maximum number of user requests that can wait at one client. Further ones are dropped.
 const MAX_QUEUED_REQUESTS: usize = 100;
@@ -105,16 +105,20 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     /// to wait without retrying.
     fn send(
         &mut self,
-        open: &mut OpenRequest<Self::Request>,
+        open: &mut OutstandingRequest<Self::Request>,
         is_retry: bool,
         context: &mut Context<'_, Self::Protocol>,
     ) -> Option<Span>;
 
     /// Called when the client abandons the request `open` at its deadline. Implementations typically report this with
     /// [`Context::report_fact`].
-    fn gave_up(&mut self, open: &OpenRequest<Self::Request>, context: &mut Context<'_, Self::Protocol>);
+    fn gave_up(
+        &mut self,
+        open: &OutstandingRequest<Self::Request>,
+        context: &mut Context<'_, Self::Protocol>,
+    );
 
-    /// Handles a message. For the response to the open request, call [`Client::take_request_if_current`] and then [`Client::complete_request`].
+    /// Handles a message. For the response to the open request, call [`Client::take_request_for_response`] and then [`Client::complete_request`].
     fn on_message(
         client: &mut Client<Self>,
         from: ActorId,
@@ -125,7 +129,7 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
 
 /// The request that a client has in progress.
 #[derive(Clone, Debug, Serialize)]
-pub struct OpenRequest<R> {
+pub struct OutstandingRequest<R> {
     /// The operation to perform.
     pub request: R,
     /// The request's sequence number at this client, starting at 1.
@@ -141,7 +145,7 @@ pub struct OpenRequest<R> {
 #[derive(Clone, Debug, Serialize)]
 pub struct Client<M: Requests> {
     last_request_number: u64,
-    open_request: Option<OpenRequest<M::Request>>,
+    outstanding_request: Option<OutstandingRequest<M::Request>>,
     queued_requests: VecDeque<M::Request>,
     /// The client's lab-specific state.
     pub memory: M,
@@ -151,15 +155,19 @@ impl<M: Requests> Client<M> {
     /// Creates an idle client with the lab-specific state `memory`, and schedules its first request if the generated workload is
     /// enabled.
     pub fn start(memory: M, context: &mut Context<'_, M::Protocol>) -> Self {
-        let client =
-            Self { last_request_number: 0, open_request: None, queued_requests: VecDeque::new(), memory };
+        let client = Self {
+            last_request_number: 0,
+            outstanding_request: None,
+            queued_requests: VecDeque::new(),
+            memory,
+        };
         client.schedule_next_request(context);
         client
     }
 
     /// The request in progress, if any.
-    pub fn open_request(&self) -> Option<&OpenRequest<M::Request>> {
-        self.open_request.as_ref()
+    pub fn outstanding_request(&self) -> Option<&OutstandingRequest<M::Request>> {
+        self.outstanding_request.as_ref()
     }
 
     /// The first request in the queue.
@@ -183,7 +191,7 @@ impl<M: Requests> Client<M> {
     pub fn fill_view(&self, view: &mut ActorView, format_request: impl Fn(&M::Request) -> String) {
         view.role = Some(Role { rank: RoleCategory::Client, label: "client", version: 0 });
         view.headline = "Client".to_owned();
-        match (self.open_request(), self.next_queued_request()) {
+        match (self.outstanding_request(), self.next_queued_request()) {
             (Some(open), _) => {
                 let format_request = format_request(&open.request);
                 view.add_field("asks", "request", &format_request, "asked");
@@ -204,14 +212,14 @@ impl<M: Requests> Client<M> {
         match event {
             Event::Message { from, message } => M::on_message(self, from, message, context),
             Event::Timer(timer) if timer == M::TIMERS.think => {
-                if self.open_request.is_none()
+                if self.outstanding_request.is_none()
                     && M::pace(context.settings()).think.is_some()
                     && let Some(request) = M::choose(self, context)
                 {
                     self.start_request(request, context);
                 }
             }
-            Event::Timer(timer) if timer == M::TIMERS.retry => self.send_open_request(true, context),
+            Event::Timer(timer) if timer == M::TIMERS.retry => self.send_outstanding_request(true, context),
             Event::Timer(timer) if timer == M::TIMERS.give_up => self.give_up(context),
             Event::Verb { verb, words } => {
                 if let Ok(request) = M::read(&verb, &words) {
@@ -236,16 +244,17 @@ impl<M: Requests> Client<M> {
     pub fn start_request(&mut self, request: M::Request, context: &mut Context<'_, M::Protocol>) {
         self.last_request_number += 1;
         let (id, node) = self.memory.begin(&request, context);
-        self.open_request = Some(OpenRequest { request, number: self.last_request_number, id, node });
+        self.outstanding_request =
+            Some(OutstandingRequest { request, number: self.last_request_number, id, node });
         context.cancel_timer(M::TIMERS.think);
         context.set_timer(M::TIMERS.give_up, M::pace(context.settings()).give_up);
-        self.send_open_request(false, context);
+        self.send_outstanding_request(false, context);
     }
 
     /// Sends the request in progress, if any, and restarts its retry timer. `is_retry` tells [`Requests::send`] whether the
     /// previous attempt timed out.
-    pub fn send_open_request(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) {
-        let Some(open) = &mut self.open_request else { return };
+    pub fn send_outstanding_request(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) {
+        let Some(open) = &mut self.outstanding_request else { return };
         match self.memory.send(open, is_retry, context) {
             Some(wait) => context.set_timer(M::TIMERS.retry, wait),
             None => context.cancel_timer(M::TIMERS.retry),
@@ -262,7 +271,7 @@ impl<M: Requests> Client<M> {
 
     /// If the client is idle, starts the next queued request or else schedules a generated one.
     fn start_next_request(&mut self, context: &mut Context<'_, M::Protocol>) {
-        if self.open_request.is_some() {
+        if self.outstanding_request.is_some() {
             return;
         }
         match self.queued_requests.pop_front() {
@@ -275,12 +284,12 @@ impl<M: Requests> Client<M> {
 
     /// Returns the request in progress if its sequence number is `request_number`. Otherwise, records a note that a late response is
     /// being ignored, and returns `None`.
-    pub fn open_request_if_current(
+    pub fn outstanding_request_for_response(
         &mut self,
         request_number: u64,
         context: &mut Context<'_, M::Protocol>,
-    ) -> Option<&mut OpenRequest<M::Request>> {
-        let open = self.open_request.as_mut().filter(|open| open.number == request_number);
+    ) -> Option<&mut OutstandingRequest<M::Request>> {
+        let open = self.outstanding_request.as_mut().filter(|open| open.number == request_number);
         if open.is_none() {
             context.note_decision(|| format!("ignores a late response to request {request_number}"));
         }
@@ -289,26 +298,26 @@ impl<M: Requests> Client<M> {
 
     /// Removes the open request, for a lab that matches responses to requests in its own way. The caller must then call
     /// [`Client::complete_request`].
-    pub fn take_open_request(&mut self) -> Option<OpenRequest<M::Request>> {
-        self.open_request.take()
+    pub fn take_outstanding_request(&mut self) -> Option<OutstandingRequest<M::Request>> {
+        self.outstanding_request.take()
     }
 
     /// Sends the open request to `node` instead, without counting it as a retry.
     pub fn redirect(&mut self, node: ActorId, context: &mut Context<'_, M::Protocol>) {
-        if let Some(open) = &mut self.open_request {
+        if let Some(open) = &mut self.outstanding_request {
             open.node = node;
         }
-        self.send_open_request(false, context);
+        self.send_outstanding_request(false, context);
     }
 
-    /// Like [`Client::open_request_if_current`], but removes the request. The caller must then call [`Client::complete_request`].
-    pub fn take_request_if_current(
+    /// Like [`Client::outstanding_request_for_response`], but removes the request. The caller must then call [`Client::complete_request`].
+    pub fn take_request_for_response(
         &mut self,
         request_number: u64,
         context: &mut Context<'_, M::Protocol>,
-    ) -> Option<OpenRequest<M::Request>> {
-        self.open_request_if_current(request_number, context)?;
-        self.open_request.take()
+    ) -> Option<OutstandingRequest<M::Request>> {
+        self.outstanding_request_for_response(request_number, context)?;
+        self.outstanding_request.take()
     }
 
     /// Records the response of node `responder` in the history, and moves on to the next request.
@@ -325,14 +334,14 @@ impl<M: Requests> Client<M> {
     }
 
     fn give_up(&mut self, context: &mut Context<'_, M::Protocol>) {
-        let Some(open) = self.open_request.take() else { return };
+        let Some(open) = self.outstanding_request.take() else { return };
         self.memory.gave_up(&open, context);
         context.complete_operation(open.id, M::GIVEN_UP, None, None);
         self.finish_request(context);
     }
 
     fn finish_request(&mut self, context: &mut Context<'_, M::Protocol>) {
-        self.open_request = None;
+        self.outstanding_request = None;
         context.cancel_timer(M::TIMERS.retry);
         context.cancel_timer(M::TIMERS.give_up);
         self.start_next_request(context);
@@ -361,7 +370,7 @@ pub fn parse_node(word: &str) -> Result<ActorId, String> {
 ///
 /// # Errors
 /// Fails if the target is not a node ID.
-pub fn split_target_node(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> {
+pub fn strip_target_node_argument(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> {
     let wrong = |word: &str| format!("“{}” is not a node. Use a node ID, as in “to n2”", excerpt(word));
     match args {
         [rest @ .., to, name] if matches!(&**to, "to" | "@") => {
@@ -416,11 +425,11 @@ pub fn unique_value(number: u64) -> Arc<str> {
 /// A per-client generator of [`unique_value`] values. Clients draw from disjoint sets, so no two writes in a run have the same
 /// value.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
-pub struct UniqueValues {
+pub struct UniqueValueGenerator {
     generated_count: u64,
 }
 
-impl UniqueValues {
+impl UniqueValueGenerator {
     /// Returns a number that no client in the run has been given before. `client` is the calling client and `client_count` is the
     /// number of clients, which together keep the clients' sequences disjoint.
     pub fn next_number(&mut self, client: ActorId, client_count: u16) -> u64 {
@@ -444,7 +453,7 @@ mod tests {
     #[test]
     fn clients_share_the_numbers_without_overlap() {
         let share = |client| {
-            let mut values = UniqueValues::default();
+            let mut values = UniqueValueGenerator::default();
             [(); 3].map(|()| values.next_number(ActorId::client(client), 2))
         };
         assert_eq!([share(1), share(2)], [[0, 2, 4], [1, 3, 5]]);

@@ -90,7 +90,7 @@ impl Clock {
     }
 
     /// Sets the drift from `now` on, in parts per billion, clamped to [`MAX_DRIFT_PPB`]. Neither clock jumps. Pending timers now
-    /// expire at a different true time, so call [`Clock::true_time_at_reading`] again for each.
+    /// expire at a different true time, so call [`Clock::simulated_time_of_monotonic_deadline`] again for each.
     pub fn set_drift(&mut self, now: Time, drift_ppb: i64) {
         self.reading_at_rate_change = self.monotonic_time(now);
         self.rate_changed_at = self.rate_changed_at.max(now);
@@ -105,7 +105,7 @@ impl Clock {
     /// Returns the earliest true time at which the monotonic clock reaches `deadline`, or [`Time::MAX`] if it never does. If
     /// the deadline had already passed at the last rate change, returns the time of that change.
     #[inline]
-    pub fn true_time_at_reading(&self, deadline: Time) -> Time {
+    pub fn simulated_time_of_monotonic_deadline(&self, deadline: Time) -> Time {
         let wait = deadline.since(self.reading_at_rate_change).0;
         if self.drift_ppb == 0 {
             return Time(self.rate_changed_at.0.saturating_add(wait));
@@ -132,7 +132,11 @@ mod tests {
         let clock = Clock::default();
         let now = Time::millis(1500);
         assert_eq!(
-            (clock.monotonic_time(now), clock.wall_time(now), clock.true_time_at_reading(now)),
+            (
+                clock.monotonic_time(now),
+                clock.wall_time(now),
+                clock.simulated_time_of_monotonic_deadline(now)
+            ),
             (now, now, now)
         );
         assert_eq!(clock.wall_error_nanos(now), 0);
@@ -171,7 +175,7 @@ mod tests {
         assert_eq!(clock.monotonic_time(Time::MAX), Time::MAX);
         assert_eq!(clock.wall_time(Time::MAX), Time::MAX);
         clock.set_drift(Time(1), -MAX_DRIFT_PPB);
-        assert_eq!(clock.true_time_at_reading(Time::MAX), Time::MAX);
+        assert_eq!(clock.simulated_time_of_monotonic_deadline(Time::MAX), Time::MAX);
     }
 
     proptest! {
@@ -191,7 +195,7 @@ mod tests {
                 prop_assert_eq!(clock.monotonic_time(now), shown, "a change of rate is no jump");
                 for wait in &waits {
                     let deadline = Time(shown.0 + wait);
-                    let due = clock.true_time_at_reading(deadline);
+                    let due = clock.simulated_time_of_monotonic_deadline(deadline);
                     prop_assert!(due >= now);
                     prop_assert!(clock.monotonic_time(due) >= deadline);
                     if due > now {

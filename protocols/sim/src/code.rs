@@ -26,7 +26,7 @@ struct ProgramTextAndOrigin {
     command_line_options: Vec<String>,
     /// The recorded output of an external program, which allows a replay without the program. The lab defines its encoding.
     recorded_output: Option<Box<str>>,
-    parsed_cache: OnceLock<Arc<dyn Any + Send + Sync>>,
+    cached_parsed_program: OnceLock<Arc<dyn Any + Send + Sync>>,
 }
 
 /// An error in a program, with its position.
@@ -70,7 +70,7 @@ impl ProgramSource {
             file_name,
             command_line_options,
             recorded_output,
-            parsed_cache: OnceLock::new(),
+            cached_parsed_program: OnceLock::new(),
         }))
     }
 
@@ -102,7 +102,7 @@ impl ProgramSource {
     /// Returns the parsed program, calling `parse` on first use and caching the result for all clones. There is only one cache
     /// slot, so a later call with a different type `T` parses again every time.
     pub fn parse_cached<T: Send + Sync + 'static>(&self, parse: impl Fn(&str) -> T) -> Arc<T> {
-        let made = self.0.parsed_cache.get_or_init(|| Arc::new(parse(self.text())));
+        let made = self.0.cached_parsed_program.get_or_init(|| Arc::new(parse(self.text())));
         Arc::clone(made).downcast().unwrap_or_else(|_| Arc::new(parse(self.text())))
     }
 }
@@ -124,9 +124,9 @@ impl fmt::Debug for ProgramSource {
 #[non_exhaustive]
 pub struct ProgramTimers {
     /// The distinct timer names that appear in the program as string literals.
-    pub literal_names: Vec<String>,
+    pub literal_timer_names: Vec<String>,
     /// Whether the program also sets a timer whose name is not a string literal. If so, any timer name may be valid.
-    pub has_computed_names: bool,
+    pub has_computed_timer_names: bool,
 }
 
 impl ProgramTimers {
@@ -145,9 +145,9 @@ impl ProgramTimers {
                 _ => None,
             };
             match literal {
-                Some(name) if timers.literal_names.iter().any(|known| known == name) => {}
-                Some(name) => timers.literal_names.push(name.to_owned()),
-                None => timers.has_computed_names = true,
+                Some(name) if timers.literal_timer_names.iter().any(|known| known == name) => {}
+                Some(name) => timers.literal_timer_names.push(name.to_owned()),
+                None => timers.has_computed_timer_names = true,
             }
         }
         timers
@@ -272,11 +272,14 @@ mod tests {
         let scan = |text| ProgramTimers::from_source(text, "set");
         let literal = scan(r#"set("a", 1); /* set("b", 1) */ set( "c" , 2); set("a", 3); log("d")"#);
         assert_eq!(
-            (literal.literal_names, literal.has_computed_names),
+            (literal.literal_timer_names, literal.has_computed_timer_names),
             (vec!["a".into(), "c".into()], false)
         );
         for text in ["set(NAME, 1)", r#"set("a" + b, 1)"#, "set(`a${b}`, 1)", "set"] {
-            assert!(scan(text).has_computed_names && scan(text).literal_names.is_empty(), "{text}");
+            assert!(
+                scan(text).has_computed_timer_names && scan(text).literal_timer_names.is_empty(),
+                "{text}"
+            );
         }
     }
 

@@ -13,20 +13,20 @@ pub enum FieldComparison {
     /// The two values are the same.
     Equal,
     /// The first value is a smaller number than the second, or a prefix or subset of it.
-    FirstBehind,
+    FirstValueBehind,
     /// The first value is a larger number than the second, or contains it as a prefix or subset.
-    FirstAhead,
+    FirstValueAhead,
     /// The two values have diverged: they differ, and neither is a prefix or subset of the other.
     Conflicting,
 }
 
 impl FieldComparison {
-    /// Returns the result of the same comparison with the two values swapped, so `FirstAhead` becomes `FirstBehind` and vice
+    /// Returns the result of the same comparison with the two values swapped, so `FirstValueAhead` becomes `FirstValueBehind` and vice
     /// versa.
     pub fn reverse(self) -> Self {
         match self {
-            FieldComparison::FirstBehind => FieldComparison::FirstAhead,
-            FieldComparison::FirstAhead => FieldComparison::FirstBehind,
+            FieldComparison::FirstValueBehind => FieldComparison::FirstValueAhead,
+            FieldComparison::FirstValueAhead => FieldComparison::FirstValueBehind,
             symmetric => symmetric,
         }
     }
@@ -45,9 +45,9 @@ impl FieldComparison {
 impl From<Ordering> for FieldComparison {
     fn from(ordering: Ordering) -> Self {
         match ordering {
-            Ordering::Less => FieldComparison::FirstBehind,
+            Ordering::Less => FieldComparison::FirstValueBehind,
             Ordering::Equal => FieldComparison::Equal,
-            Ordering::Greater => FieldComparison::FirstAhead,
+            Ordering::Greater => FieldComparison::FirstValueAhead,
         }
     }
 }

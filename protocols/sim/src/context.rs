@@ -6,7 +6,7 @@ use crate::code::ProgramError;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::transmission::OutgoingMessage;
 use crate::kernel::{ActorIndex, Kernel};
-use crate::protocol::storage::PayloadAndDiskStore;
+use crate::protocol::storage::ProtocolTypedStorage;
 use crate::protocol::{DecisionNote, Fact, Message, Protocol, Timer};
 use crate::random::{KeyedRng, RandomPurpose};
 use crate::rules::RuleFiring;
@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// A handler's view of the simulator: the actor's identity and all the side effects it can perform.
 pub struct Context<'a, P: Protocol> {
     kernel: &'a mut Kernel,
-    messages_and_disks: &'a mut PayloadAndDiskStore<P>,
+    payload_and_disk_store: &'a mut ProtocolTypedStorage<P>,
     settings: &'a P::Settings,
     recorder: TraceRecorder<'a>,
     actor_index: ActorIndex,
@@ -36,7 +36,7 @@ impl<'a, P: Protocol> Context<'a, P> {
     #[inline]
     pub(crate) fn new(
         kernel: &'a mut Kernel,
-        messages_and_disks: &'a mut PayloadAndDiskStore<P>,
+        payload_and_disk_store: &'a mut ProtocolTypedStorage<P>,
         settings: &'a P::Settings,
         recorder: TraceRecorder<'a>,
         actor_index: ActorIndex,
@@ -45,7 +45,7 @@ impl<'a, P: Protocol> Context<'a, P> {
     ) -> Self {
         Self {
             kernel,
-            messages_and_disks,
+            payload_and_disk_store,
             settings,
             recorder,
             actor_index,
@@ -87,7 +87,7 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Returns a new, independent random number generator.
     pub fn new_rng(&mut self) -> KeyedRng {
-        self.kernel.actor_rng(self.actor_index, RandomPurpose::ActorHandler)
+        self.kernel.actor_rng(self.actor_index, RandomPurpose::ProtocolChoice)
     }
 
     /// Sends a message. A message to this actor itself has no latency.
@@ -127,9 +127,9 @@ impl<P: Protocol> Context<'_, P> {
         };
         let (first, second) = self.kernel.send(&outgoing, &mut self.recorder);
         if let Some(copy) = second {
-            self.messages_and_disks.store_message_at_handle(copy, message.clone());
+            self.payload_and_disk_store.store_message_at_handle(copy, message.clone());
         }
-        self.messages_and_disks.store_message_at_handle(first, message);
+        self.payload_and_disk_store.store_message_at_handle(first, message);
     }
 
     /// Sets a timer to fire when `after` has elapsed on this actor's monotonic clock. A pending timer is rescheduled.
@@ -157,19 +157,19 @@ impl<P: Protocol> Context<'_, P> {
     /// Writes to the disk. The write is guaranteed to survive a crash only once a later sync has completed.
     pub fn write(&mut self, write: P::Write) {
         if self.kernel.try_accept_disk_write(self.actor_index) {
-            self.messages_and_disks.disk_mut(self.actor_index).write(write);
+            self.payload_and_disk_store.disk_mut(self.actor_index).write(write);
         }
     }
 
     /// Starts an fsync of all writes so far. [`crate::Event::Synced`] reports its completion.
     pub fn sync(&mut self) -> SyncId {
-        let written = self.messages_and_disks.disk_mut(self.actor_index).total_write_count();
+        let written = self.payload_and_disk_store.disk_mut(self.actor_index).total_write_count();
         self.kernel.start_sync(self.actor_index, written, self.handler_processing_time, self.current_event)
     }
 
     /// Returns the disk's current contents, including unsynced writes.
     pub fn disk_contents(&mut self) -> &P::Durable {
-        self.messages_and_disks.disk_mut(self.actor_index).contents_with_unsynced()
+        self.payload_and_disk_store.disk_mut(self.actor_index).contents_with_unsynced()
     }
 
     /// Simulates `span` of processing time, multiplied by any slowdown. The handler's later effects are delayed by it, and
@@ -181,16 +181,16 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Reports that this handler used as much real CPU time as `event_equivalents` typical events. A caller that simulates a
     /// limited number of events at a time can then stop earlier and stay responsive. The run's outcome is not affected.
-    pub fn report_cpu_cost(&mut self, event_equivalents: u64) {
-        self.kernel.extra_cpu_cost_in_events =
-            self.kernel.extra_cpu_cost_in_events.saturating_add(event_equivalents);
+    pub fn report_real_cpu_cost(&mut self, event_equivalents: u64) {
+        self.kernel.extra_cpu_event_equivalents =
+            self.kernel.extra_cpu_event_equivalents.saturating_add(event_equivalents);
     }
 
     /// Deducts `amount` from a resource budget that all nodes share, and returns the remaining balance. Spend 0 to read the
     /// balance. The budget is not enforced: the caller decides what happens when nothing is left.
-    pub fn spend_budget(&mut self, budget: &ResourceBudget, amount: u64) -> BudgetBalance {
+    pub fn spend_shared_resource_budget(&mut self, budget: &ResourceBudget, amount: u64) -> BudgetBalance {
         let now = self.kernel.now();
-        self.kernel.remaining_resource_budgets.spend(budget, amount, now)
+        self.kernel.remaining_program_budgets.spend(budget, amount, now)
     }
 
     /// The [heap memory](Message::heap_bytes) of all undelivered messages in the cluster. This is for enforcing resource
@@ -241,10 +241,10 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Records which lines of a learner's program ran, by attaching their numbers to the latest [rule firing](Self::rule) of the
     /// current event. Does nothing if this event has no recorded firing.
-    pub fn record_executed_lines(&mut self, lines: Vec<u32>) {
+    pub fn record_executed_program_lines(&mut self, lines: Vec<u32>) {
         let last = self.kernel.rule_firings.as_mut().and_then(|firings| firings.last_mut());
         if let Some(firing) = last.filter(|firing| firing.event == self.current_event) {
-            firing.program_lines = lines;
+            firing.executed_program_line_numbers = lines;
         }
     }
 
@@ -282,7 +282,7 @@ impl<P: Protocol> Context<'_, P> {
         input: impl IntoIterator<Item = Value>,
         label: String,
     ) -> OperationId {
-        let operation = self.kernel.record_invocation(self.actor_index, function);
+        let operation = self.kernel.record_operation_invocation(self.actor_index, function);
         let event = self.current_event;
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             let process = self.kernel.history_process_id(self.actor_index);
@@ -318,7 +318,7 @@ impl<P: Protocol> Context<'_, P> {
         answered_by: Option<ActorId>,
     ) {
         let output: SmallVec<[Value; 1]> = output.into_iter().collect();
-        self.kernel.record_completion(
+        self.kernel.record_operation_completion(
             self.actor_index,
             operation,
             outcome,
@@ -370,7 +370,7 @@ fn push_rule_firing(
             rule_id,
             explanation,
             source_location,
-            program_lines: Vec::new(),
+            executed_program_line_numbers: Vec::new(),
         });
     }
     if let Some(notes) = recorder.notes.as_deref_mut() {

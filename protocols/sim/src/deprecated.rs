@@ -14,14 +14,14 @@ macro_rules! aliases {
     (client) => { derive::renamed! {
         use Timers => ClientTimers;
         struct Pace => RequestPacing;
-        use Open => OpenRequest;
+        use Open => OutstandingRequest;
         fn piece(word: &str) -> String => excerpt;
         fn node(word: &str) -> Result<ActorId, String> => parse_node;
-        fn addressee(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> => split_target_node;
+        fn addressee(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<ActorId>), String> => strip_target_node_argument;
         fn can_be_asked(node: Option<ActorId>, accepting_nodes: RangeInclusive<u16>) -> Result<(), String> => check_target_node;
         fn unique(number: u64) -> Arc<str> => unique_value;
         impl<M: Requests> Client<M> {
-            fn open(&self) -> Option<&OpenRequest<M::Request>> => open_request;
+            fn open(&self) -> Option<&OutstandingRequest<M::Request>> => outstanding_request;
             fn next(&self) -> Option<&M::Request> => next_queued_request;
             fn queued(&self) -> u64 => queued_count;
             fn number(&self) -> u64 => last_request_number;
@@ -29,9 +29,9 @@ macro_rules! aliases {
             fn handle(&mut self, event: Event<M::Protocol>, context: &mut Context<'_, M::Protocol>) => handle_event;
             fn first(&mut self, request: M::Request) => push_request_to_front;
             fn ask(&mut self, request: M::Request, context: &mut Context<'_, M::Protocol>) => start_request;
-            fn send(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) => send_open_request;
-            fn asked(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<&mut OpenRequest<M::Request>> => open_request_if_current;
-            fn take(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<OpenRequest<M::Request>> => take_request_if_current;
+            fn send(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) => send_outstanding_request;
+            fn asked(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<&mut OutstandingRequest<M::Request>> => outstanding_request_for_response;
+            fn take(&mut self, number: u64, context: &mut Context<'_, M::Protocol>) -> Option<OutstandingRequest<M::Request>> => take_request_for_response;
             fn complete(&mut self, id: OperationId, outcome: OperationOutcome, output: impl IntoIterator<Item = Value>, responder: ActorId, context: &mut Context<'_, M::Protocol>) => complete_request;
         }
     } };
@@ -45,7 +45,7 @@ macro_rules! aliases {
             fn error(&self, now: Time) -> i64 => wall_error_nanos;
             const fn drift(&self) -> i64 => drift_ppb;
             fn step(&mut self, nanos: i64) => step_wall_clock;
-            fn true_at(&self, deadline: Time) -> Time => true_time_at_reading;
+            fn true_at(&self, deadline: Time) -> Time => simulated_time_of_monotonic_deadline;
         }
     } };
     (code) => { derive::renamed! {
@@ -65,8 +65,8 @@ macro_rules! aliases {
         use check => validate_command;
         use check_in => validate_command_in_run;
         use BadCommand => CommandError;
-        use MAX_BANDWIDTH => MAX_BYTES_PER_SECOND;
-        use MAX_COUNT => MAX_MESSAGE_COUNT;
+        use MAX_BANDWIDTH => MAX_LINK_BYTES_PER_SECOND;
+        use MAX_COUNT => MAX_COUNT_ARGUMENT;
         use MAX_FACTOR => MAX_SLOWDOWN_FACTOR;
         use MAX_GROUPS => MAX_PARTITION_GROUPS;
         use MAX_NAMES => MAX_ACTORS_PER_COMMAND;
@@ -98,7 +98,7 @@ macro_rules! aliases {
             fn timer_is_set(&self, timer: P::Timer) -> bool => is_timer_set;
             fn stored(&mut self) -> &P::Durable => disk_contents;
             fn work(&mut self, span: Span) => simulate_processing_time;
-            fn took(&mut self, event_equivalents: u64) => report_cpu_cost;
+            fn took(&mut self, event_equivalents: u64) => report_real_cpu_cost;
             fn fact(&mut self, fact: P::Fact) => report_fact;
             fn note(&mut self, text: impl FnOnce() -> String) => note_decision;
             fn require(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool => assert_or_abort;
@@ -137,10 +137,10 @@ macro_rules! aliases {
         use Sentence => LazyFactDescription;
         struct Facts => FactLog;
         impl FactLog {
-            fn from(&self, event: EventId) -> usize => first_index_at_or_after;
+            fn from(&self, event: EventId) -> usize => first_fact_index_from_event;
             fn of(&self, event: EventId) -> crate::paged_vec::Iter<'_, FactLog> => iter_for_event;
             fn next_that_matters(&self, from: usize) -> Option<usize> => next_significant_fact_index;
-            fn last_that_matters(&self, before: usize) -> Option<usize> => previous_significant_index;
+            fn last_that_matters(&self, before: usize) -> Option<usize> => previous_significant_fact_index;
             fn weight(&self) -> u64 => size_bytes;
         }
     } };
@@ -148,14 +148,14 @@ macro_rules! aliases {
         struct Line => PlotSeries;
         use Quantity => PlottedQuantity;
         struct Curve => ReferenceCurve;
-        use Ours => FigureMethod;
+        use Ours => FigureReproductionMethod;
         struct Setting => CurveScenario;
         use Summary => Statistic;
         impl PlottedQuantity {
             Answered => SuccessRate;
             Unanswered => FailureRate;
             Asked => RequestRate;
-            Version => RoleTermOrView;
+            Version => TermOrViewNumber;
         }
     } };
     (ids) => { derive::renamed! { use NotAnActor => ParseActorIdError; } };
@@ -194,7 +194,7 @@ macro_rules! aliases {
         use Measure => MeasureSpec;
         use Mode => InvariantMode;
         use Verb => CommandSpec;
-        impl StopReason { Reached => ReachedTargetTime; Budget => EventLimit; Quiet => NoMoreEvents; }
+        impl StopReason { Reached => ReachedTargetTime; Budget => EventLimitReached; Quiet => NoMoreEvents; }
     } };
     (lab::info) => { derive::renamed! {
         impl LabDescription { const NONE: LabDescription => EMPTY; }
@@ -262,7 +262,7 @@ macro_rules! aliases {
         impl RecoveryInfo { fn first_number(&self) -> u64 => first_request_number; }
         impl<'a, P: Protocol> Cluster<'a, P> {
             fn state(&self, id: ActorId) -> Option<&P::Actor> => actor_state;
-            fn clocks(&self, id: ActorId) -> Option<(Time, Time)> => monotonic_and_wall_time;
+            fn clocks(&self, id: ActorId) -> Option<(Time, Time)> => clock_readings;
         }
     } };
     (protocol::monitor) => { derive::renamed! {
@@ -270,7 +270,7 @@ macro_rules! aliases {
             fn at(actor_clock: Time, reference_clock: Option<Time>) -> Self => with_clocks;
             fn clock(&self) -> Time => actor_monotonic_time;
             fn reference(&self) -> Option<Time> => reference_clock_time;
-            fn in_a_whole(self, is_healthy: bool) -> Self => with_cluster_healthy;
+            fn in_a_whole(self, is_cluster_fault_free: bool) -> Self => with_cluster_healthy;
             fn whole(&self) -> bool => is_cluster_healthy;
             fn broken(&mut self, invariant: impl Place, sentence: String) => violation;
             fn all_broken(&self) -> impl Iterator<Item = (usize, &str)> => all_violations;
@@ -290,9 +290,9 @@ macro_rules! aliases {
         use Purpose => RandomPurpose;
         struct Draw => KeyedRng;
         impl RandomPurpose {
-            SecondLatency => DuplicateLatency;
+            SecondLatency => DuplicateCopyLatency;
             Bend => MessageTampering;
-            Handler => ActorHandler;
+            Handler => ProtocolChoice;
             Latency => MessageLatency;
             Loss => MessageLoss;
             Duplicate => MessageDuplication;
@@ -305,7 +305,7 @@ macro_rules! aliases {
             fn word(&mut self) -> u64 => random_u64;
             fn below(&mut self, bound: u64) -> u64 => random_below;
             fn between(&mut self, low: u64, high: u64) -> u64 => random_between;
-            fn chance(&mut self, basis_points: u32) -> bool => random_bool_basis_points;
+            fn chance(&mut self, basis_points: u32) -> bool => chance_in_basis_points;
             fn unit(&mut self) -> f64 => random_fraction;
         }
     } };
@@ -330,7 +330,7 @@ macro_rules! aliases {
         use Rank => RoleCategory;
         struct Lane => TimelineLane;
         struct Band => ActorStatePeriod;
-        use BandState => TimelineState;
+        use BandState => TimelineActorState;
         use ArrowEnd => MessageOutcome;
         struct Arrow => MessageArrow;
         struct Arrows => MessageArrows;
@@ -363,7 +363,7 @@ macro_rules! aliases {
         use Facts => FactLog;
         impl EventKind { Start => ActorStarted; Synced => DiskSynced; Verb => LabCommand; }
         impl CausalLinksBlock<'_> {
-            fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => self_contained_event_mask;
+            fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => internally_caused_event_mask;
         }
         impl ActorSet {
             fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_for;
@@ -376,7 +376,7 @@ macro_rules! aliases {
         }
         impl Trace {
             fn weight(&self) -> u64 => size_bytes;
-            fn facts_before<'a>(&'a self, event: EventId, name: &'a str) -> impl Iterator<Item = FactRecord<'a>> => named_facts_at_or_before;
+            fn facts_before<'a>(&'a self, event: EventId, name: &'a str) -> impl Iterator<Item = FactRecord<'a>> => facts_by_name_up_to;
         }
         impl<'a> TraceRecorder<'a> {
             fn silent() -> Self => discarding;
@@ -419,7 +419,7 @@ macro_rules! aliases {
             fn detail(self, detail: impl Into<Arc<str>>) -> Self => with_tooltip;
         }
     } };
-    (world) => { derive::renamed! { use Stores => PayloadAndDiskStore; } };
+    (world) => { derive::renamed! { use Stores => ProtocolTypedStorage; } };
 }
 
 pub(crate) use aliases;

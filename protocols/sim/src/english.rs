@@ -24,7 +24,7 @@ pub fn plural(noun: &str) -> String {
 }
 
 /// A list in prose: "n1", "n1 and n2", "n1, n2 and n3". Empty if there are no items.
-pub fn join_and(items: impl IntoIterator<Item = impl Display>) -> String {
+pub fn join_as_prose_list(items: impl IntoIterator<Item = impl Display>) -> String {
     join_strings_with_and(items.into_iter().map(|item| item.to_string()).collect())
 }
 
@@ -59,7 +59,7 @@ pub fn with_indefinite_article(noun: &str) -> String {
 
 /// Formats the result that a client received for use in a sentence, by putting it in quotation marks. The text `nothing` stands
 /// for an absent value and becomes "an empty result".
-pub fn quote_result(text: &str) -> String {
+pub fn quote_client_result(text: &str) -> String {
     if text == "nothing" { "an empty result".to_owned() } else { format!("“{text}”") }
 }
 
@@ -87,7 +87,10 @@ mod tests {
 
     #[test]
     fn lists_ordinals_articles_and_capitals() {
-        assert_eq!([join_and([1]), join_and([1, 2]), join_and([1, 2, 3])], ["1", "1 and 2", "1, 2 and 3"]);
+        assert_eq!(
+            [join_as_prose_list([1]), join_as_prose_list([1, 2]), join_as_prose_list([1, 2, 3])],
+            ["1", "1 and 2", "1, 2 and 3"]
+        );
         assert_eq!([2, 4, 11, 21, 22, 103].map(ordinal), ["second", "4th", "11th", "21st", "22nd", "103rd"]);
         assert_eq!(["acceptor", "user"].map(with_indefinite_article), ["an acceptor", "a user"]);
         assert_eq!(["the leader", "n1 leads", ""].map(capitalized), ["The leader", "n1 leads", ""]);

@@ -39,27 +39,27 @@ pub struct FactRecord<'a> {
 impl<'a> FactRecord<'a> {
     /// The fact as a value of the lab's own type `F`. Returns `None` for the kernel's own facts.
     pub fn downcast<F: Fact>(&self) -> Option<&'a F> {
-        let FactStorage::ProtocolFact(column, index) = self.values.storage else { return None };
+        let FactContentsRef::ProtocolFact(column, index) = self.values.storage else { return None };
         column.as_any_ref().downcast_ref::<TypedFactColumn<F>>()?.facts.get(index)
     }
 
     /// Whether this is the kernel's record that the actor crashed.
     pub fn is_crash(&self) -> bool {
-        matches!(self.values.storage, FactStorage::KernelSentence(_)) && self.name == "crashed"
+        matches!(self.values.storage, FactContentsRef::KernelSentence(_)) && self.name == "crashed"
     }
 }
 
 /// A fact's values, computed on first access. Dereferences to a slice of [`Value`]s.
 #[derive(Clone)]
 pub struct LazyFactValues<'a> {
-    storage: FactStorage<'a>,
+    storage: FactContentsRef<'a>,
     cache: OnceCell<SmallVec<[Value; 3]>>,
 }
 
 /// A fact's description, formatted on first access. Dereferences to a string.
 #[derive(Clone)]
 pub struct LazyFactDescription<'a> {
-    fact_storage: FactStorage<'a>,
+    fact_storage: FactContentsRef<'a>,
     actor: ActorId,
     cache: OnceCell<String>,
 }
@@ -67,7 +67,7 @@ pub struct LazyFactDescription<'a> {
 /// Where a fact's contents are stored: at an index in the list of protocol facts or, if the kernel reported the fact, in a
 /// ready-made sentence.
 #[derive(Clone, Copy)]
-enum FactStorage<'a> {
+enum FactContentsRef<'a> {
     ProtocolFact(&'a dyn FactColumn, usize),
     KernelSentence(&'a str),
 }
@@ -76,8 +76,8 @@ impl Deref for LazyFactValues<'_> {
     type Target = [Value];
     fn deref(&self) -> &[Value] {
         self.cache.get_or_init(|| match self.storage {
-            FactStorage::ProtocolFact(column, at) => column.fact_values_at(at),
-            FactStorage::KernelSentence(_) => SmallVec::new(),
+            FactContentsRef::ProtocolFact(column, at) => column.fact_values_at(at),
+            FactContentsRef::KernelSentence(_) => SmallVec::new(),
         })
     }
 }
@@ -86,8 +86,10 @@ impl Deref for LazyFactDescription<'_> {
     type Target = str;
     fn deref(&self) -> &str {
         match self.fact_storage {
-            FactStorage::ProtocolFact(column, at) => self.cache.get_or_init(|| column.fact_sentence_at(at, self.actor)),
-            FactStorage::KernelSentence(text) => text,
+            FactContentsRef::ProtocolFact(column, at) => {
+                self.cache.get_or_init(|| column.fact_sentence_at(at, self.actor))
+            }
+            FactContentsRef::KernelSentence(text) => text,
         }
     }
 }
@@ -173,10 +175,10 @@ impl FactLog {
         let storage_index = storage_index as usize;
         let (name, storage) = if is_kernel_fact {
             let (name, sentence) = self.kernel_facts.get(storage_index)?;
-            (*name, FactStorage::KernelSentence(sentence))
+            (*name, FactContentsRef::KernelSentence(sentence))
         } else {
             let column = self.protocol_facts.as_deref()?;
-            (column.fact_name_at(storage_index), FactStorage::ProtocolFact(column, storage_index))
+            (column.fact_name_at(storage_index), FactContentsRef::ProtocolFact(column, storage_index))
         };
         let values = LazyFactValues { storage, cache: OnceCell::new() };
         let sentence = LazyFactDescription { fact_storage: storage, actor, cache: OnceCell::new() };
@@ -248,20 +250,20 @@ impl FactLog {
     }
 
     /// Returns the number of leading facts whose time satisfies `is_early_enough`, by binary search.
-    pub(crate) fn partition_point_by_time(&self, is_early_enough: &dyn Fn(Time) -> bool) -> usize {
+    pub(crate) fn count_leading_facts_by_time(&self, is_early_enough: &dyn Fn(Time) -> bool) -> usize {
         partition_point(&self.metadata, |index| is_early_enough(index.at))
     }
 
     /// Returns the index of the first fact at or after an event.
-    pub fn first_index_at_or_after(&self, event: EventId) -> usize {
+    pub fn first_fact_index_from_event(&self, event: EventId) -> usize {
         partition_point(&self.metadata, |index| u64::from(index.event_index) < event.0)
     }
 
     /// Iterates over the facts of one event.
     pub fn iter_for_event(&self, event: EventId) -> crate::paged_vec::Iter<'_, FactLog> {
         self.range(
-            self.first_index_at_or_after(event)
-                ..self.first_index_at_or_after(EventId(event.0.saturating_add(1))),
+            self.first_fact_index_from_event(event)
+                ..self.first_fact_index_from_event(EventId(event.0.saturating_add(1))),
         )
     }
 
@@ -271,7 +273,7 @@ impl FactLog {
     }
 
     /// Returns the index of the last significant fact (see [`FactRecord::matters`]) before index `before`.
-    pub fn previous_significant_index(&self, before: usize) -> Option<usize> {
+    pub fn previous_significant_fact_index(&self, before: usize) -> Option<usize> {
         (0..before.min(self.len())).rev().find(|index| self.is_significant(*index))
     }
 
@@ -452,8 +454,8 @@ mod tests {
             from = place + 1;
         }
         assert_eq!(forward, mattering);
-        assert_eq!(facts.previous_significant_index(usize::MAX), mattering.last().copied());
-        assert_eq!(facts.previous_significant_index(mattering[3]), Some(mattering[2]));
+        assert_eq!(facts.previous_significant_fact_index(usize::MAX), mattering.last().copied());
+        assert_eq!(facts.previous_significant_fact_index(mattering[3]), Some(mattering[2]));
     }
 
     #[test]

@@ -42,7 +42,7 @@ pub enum PlottedQuantity {
     /// percentile.
     Latency(u16),
     /// The term, view or epoch of each node's current role.
-    RoleTermOrView,
+    TermOrViewNumber,
     /// One numeric value of a fact, as last reported by each actor.
     Fact {
         /// The fact's name.
@@ -73,7 +73,7 @@ pub struct Figure {
     /// derived from a formula or are our own; [`crate::Protocol::CURVE_SOURCES`] says which.
     pub published: &'static [ReferenceCurve],
     /// How the simulated curves, which are compared with the reference curves, are computed.
-    pub ours: FigureMethod,
+    pub ours: FigureReproductionMethod,
     /// A description, for users, of how far the tests allow our results to deviate from the reference values, such as `medians
     /// within a quarter`.
     pub tolerance: &'static str,
@@ -129,7 +129,7 @@ pub type CurvePoint = (usize, f64, f64);
 
 /// How Potholes computes its own version of a published figure.
 #[derive(Clone, Copy, Debug)]
-pub enum FigureMethod {
+pub enum FigureReproductionMethod {
     /// The cumulative distribution of a per-run measure over many seeds, with one curve for each entry of `settings` and the
     /// fraction of runs on the vertical axis. A run without a value, such as one that ends before a leader is elected, counts as
     /// infinite.

@@ -11,22 +11,22 @@ use std::str::FromStr;
 pub struct ActorId(u16);
 
 /// The bit that is set in a client's ID.
-const CLIENT_BIT: u16 = 0x8000;
+const CLIENT_ID_FLAG: u16 = 0x8000;
 
 impl ActorId {
     /// The `number`-th node, from 1.
     pub const fn node(number: u16) -> Self {
-        Self(number & !CLIENT_BIT)
+        Self(number & !CLIENT_ID_FLAG)
     }
 
     /// The `number`-th client, from 1.
     pub const fn client(number: u16) -> Self {
-        Self(number | CLIENT_BIT)
+        Self(number | CLIENT_ID_FLAG)
     }
 
     /// Whether this is a client.
     pub const fn is_client(self) -> bool {
-        self.0 & CLIENT_BIT != 0
+        self.0 & CLIENT_ID_FLAG != 0
     }
 
     /// Whether this is a node.
@@ -36,7 +36,7 @@ impl ActorId {
 
     /// The number in the ID, such as 3 for `n3` or `c3`.
     pub const fn number(self) -> u16 {
-        self.0 & !CLIENT_BIT
+        self.0 & !CLIENT_ID_FLAG
     }
 
     /// The inverse of [`ActorId::raw`].
@@ -81,7 +81,7 @@ impl FromStr for ActorId {
             return Err(wrong());
         }
         match digits.parse::<u16>() {
-            Ok(number) if (1..CLIENT_BIT).contains(&number) => {
+            Ok(number) if (1..CLIENT_ID_FLAG).contains(&number) => {
                 Ok(if client { Self::client(number) } else { Self::node(number) })
             }
             _ => Err(wrong()),

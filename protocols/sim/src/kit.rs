@@ -32,13 +32,13 @@ mod showing;
 mod slots;
 
 pub use crate::english::{
-    capitalized, join_and, ordinal, plural, pluralize, quote_result, with_indefinite_article,
+    capitalized, join_as_prose_list, ordinal, plural, pluralize, quote_client_result, with_indefinite_article,
 };
 pub use charts::points_with_index_as_x;
 pub use defaults::{LabSettings, NoFacts, NoMonitor, TickTimer};
 pub use experiment::Experiment;
 pub use faults::ToleratedFaults;
-pub use lists::{join_or, join_with};
+pub use lists::{join_or_fallback, join_with};
 pub use measures::{IntervalTracker, Samples, percent};
 
 /// Settings that many labs share. To use one, name a field after it and give its default, as in `#[common(10ms)]`.
@@ -46,14 +46,14 @@ pub mod common {
     use crate::parameter::Parameter;
     use crate::time::Span;
 
-    const MAX_LATENCY_SETTING: Span = Span::secs(10);
+    const MAX_CONFIGURABLE_LATENCY: Span = Span::secs(10);
 
     /// The minimum one-way network latency.
     pub const LATENCY_MIN: Parameter = Parameter::span(
         "latency_min",
         Span::millis(2),
         Span::ZERO,
-        MAX_LATENCY_SETTING,
+        MAX_CONFIGURABLE_LATENCY,
         "The shortest time that a message takes to arrive.",
     );
     /// The maximum one-way network latency.
@@ -61,7 +61,7 @@ pub mod common {
         "latency_max",
         Span::millis(8),
         Span::ZERO,
-        MAX_LATENCY_SETTING,
+        MAX_CONFIGURABLE_LATENCY,
         "The longest time that a message takes to arrive.",
     );
     /// The minimum duration of a disk sync.
@@ -69,7 +69,7 @@ pub mod common {
         "sync_min",
         Span::millis(1),
         Span::ZERO,
-        MAX_LATENCY_SETTING,
+        MAX_CONFIGURABLE_LATENCY,
         "The shortest time that a disk takes to sync.",
     );
     /// The maximum duration of a disk sync.
@@ -77,7 +77,7 @@ pub mod common {
         "sync_max",
         Span::millis(4),
         Span::ZERO,
-        MAX_LATENCY_SETTING,
+        MAX_CONFIGURABLE_LATENCY,
         "The longest time that a disk takes to sync.",
     );
     /// A node's processing time per event.
@@ -217,7 +217,7 @@ pub fn abort_on_disk_failure<P: Protocol>(is_disk_full: bool, context: &mut Cont
 
 /// Returns the low 32 bits of a request or lease number, which is the part shown to users. The high 32 bits count the node's
 /// restarts; see [`RecoveryInfo::first_request_number`](crate::RecoveryInfo::first_request_number).
-pub fn strip_incarnation(number: u64) -> u64 {
+pub fn strip_incarnation_bits(number: u64) -> u64 {
     number & u64::from(u32::MAX)
 }
 

@@ -52,7 +52,7 @@ pub enum StopReason {
     /// The run reached the position that the caller asked for.
     ReachedTargetTime,
     /// The limit on the number of events was reached.
-    EventLimit,
+    EventLimitReached,
     /// No events remain.
     NoMoreEvents,
     /// The run cannot continue, because of a million events at one instant or too many messages in flight. The text
@@ -134,7 +134,7 @@ pub trait Running: Send {
         0
     }
     /// Compares two nodes' states field by field, and returns each field's numeric ID with the result. The list is empty if
-    /// either node is down. Returns `None` if the lab does not define [`Protocol::COMPARE`].
+    /// either node is down. Returns `None` if the lab does not define [`Protocol::NODE_COMPARATOR`].
     fn compare_nodes(&self, _first: ActorId, _second: ActorId) -> Option<Vec<(u64, FieldComparison)>> {
         None
     }

@@ -100,7 +100,7 @@ impl LinkProfile {
 
     /// Whether the link only delays messages: it has no loss, duplication, reordering, bandwidth limit or in-order delivery.
     #[inline]
-    pub(crate) fn has_latency_only(&self) -> bool {
+    pub(crate) fn only_delays_messages(&self) -> bool {
         (self.loss | self.duplicate | self.reorder) == 0 && self.bandwidth.is_none() && !self.stream
     }
 }

@@ -173,7 +173,10 @@ impl<L: List> ExactSizeIterator for Iter<'_, L> {}
 impl<L: List> FusedIterator for Iter<'_, L> {}
 
 /// Returns the index of the first item that does not satisfy `predicate`, like [`slice::partition_point`].
-pub(crate) fn partition_point<'a, L: List>(list: &'a L, mut predicate: impl FnMut(L::Item<'a>) -> bool) -> usize {
+pub(crate) fn partition_point<'a, L: List>(
+    list: &'a L,
+    mut predicate: impl FnMut(L::Item<'a>) -> bool,
+) -> usize {
     let (mut low, mut high) = (0, list.count());
     while low < high {
         let middle = low + (high - low) / 2;

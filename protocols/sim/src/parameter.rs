@@ -160,7 +160,10 @@ impl Parameter {
 
     /// Records the defaults that the parameter had in earlier revisions of the lab, so that saved runs keep their meaning. Each
     /// pair is `(revision, old_default)`: `(2, off)` means that the default was off before revision 2.
-    pub const fn with_earlier_defaults(mut self, defaults_by_revision: &'static [(u32, ParameterValue)]) -> Self {
+    pub const fn with_earlier_defaults(
+        mut self,
+        defaults_by_revision: &'static [(u32, ParameterValue)],
+    ) -> Self {
         self.earlier = defaults_by_revision;
         self
     }
@@ -292,7 +295,7 @@ impl Parameters {
 
     /// Returns these parameters set up to accept the aliases in `names`, as well as IDs, wherever a parameter or a value is
     /// parsed from text.
-    pub fn with_names(self, names: DisplayNames) -> Self {
+    pub fn with_name_aliases(self, names: DisplayNames) -> Self {
         Self { names, ..self }
     }
 

@@ -1,8 +1,9 @@
 //! The names that most of a lab's files need: `use sim::prelude::*;`.
 
-pub use crate::client::{Client, OpenRequest, Requests};
+pub use crate::client::{Client, OutstandingRequest, Requests};
 pub use crate::kit::{
-    TickTimer, ToleratedFaults, UnsyncedWrites, join_and, join_or, join_with, percent, pluralize,
+    TickTimer, ToleratedFaults, UnsyncedWrites, join_as_prose_list, join_or_fallback, join_with, percent,
+    pluralize,
 };
 pub use crate::lab::{ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, LabDescription, Quorum};
 pub use crate::ordered::{SortedMap, SortedSet};

@@ -116,7 +116,7 @@ impl<'a, P: Protocol> Cluster<'a, P> {
     }
 
     /// The current readings of an actor's monotonic clock and wall clock.
-    pub fn monotonic_and_wall_time(&self, id: ActorId) -> Option<(Time, Time)> {
+    pub fn clock_readings(&self, id: ActorId) -> Option<(Time, Time)> {
         let (_, clock) = self.clocks.iter().find(|(actor, _)| *actor == id)?;
         Some((clock.monotonic_time(self.now), clock.wall_time(self.now)))
     }
@@ -173,7 +173,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// Compares two running nodes field by field, so that the search for failures can recognise new states. Without this, the
     /// search compares the fields of their [views](Protocol::view).
-    const COMPARE: Option<crate::compare::NodeComparator<Self::Actor>> = None;
+    const NODE_COMPARATOR: Option<crate::compare::NodeComparator<Self::Actor>> = None;
 
     /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     fn parameters() -> &'static [Parameter] {
@@ -259,7 +259,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
     /// Returns the timer that the program running on `actor` calls `name`, if there is one. The `fire` command uses this to find
     /// it.
-    fn program_timer(_actor: &Self::Actor, _name: &str) -> Option<Self::Timer> {
+    fn find_program_timer(_actor: &Self::Actor, _name: &str) -> Option<Self::Timer> {
         None
     }
     /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
@@ -377,7 +377,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// Returns the reason why the user cannot make `client` send requests, for example because it simulates a service. Returns
     /// `None` if the user can.
-    fn sends_no_requests(_settings: &Self::Settings, _client: ActorId) -> Option<String> {
+    fn reason_client_cannot_request(_settings: &Self::Settings, _client: ActorId) -> Option<String> {
         None
     }
 

@@ -32,7 +32,7 @@ pub const fn finalize_hash(mut hash: u64) -> u64 {
 #[repr(u64)]
 pub enum RandomPurpose {
     /// The protocol's own random choices, which its handlers draw from [`Context::new_rng`](crate::Context::new_rng).
-    ActorHandler = 1,
+    ProtocolChoice = 1,
     /// Latency of a message.
     MessageLatency,
     /// Whether a message is lost.
@@ -40,7 +40,7 @@ pub enum RandomPurpose {
     /// Whether a message is duplicated.
     MessageDuplication,
     /// The network latency of the extra copy of a duplicated message.
-    DuplicateLatency,
+    DuplicateCopyLatency,
     /// Whether a message is reordered, and its extra delay.
     MessageReordering,
     /// How long a disk sync (fsync) takes.
@@ -68,9 +68,9 @@ impl RandomPurpose {
 /// For each [`RandomPurpose`], the hash of the run's seed and that purpose. Every [`KeyedRng`] key starts from one of these
 /// hashes, so they are computed only once.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct RngKeyPrefixes([u64; RandomPurpose::COUNT]);
+pub(crate) struct SeedHashByPurpose([u64; RandomPurpose::COUNT]);
 
-impl RngKeyPrefixes {
+impl SeedHashByPurpose {
     pub fn new(seed: u64) -> Self {
         let mut keys = [0; RandomPurpose::COUNT];
         for (key, purpose) in keys.iter_mut().zip(1..) {
@@ -138,7 +138,7 @@ impl KeyedRng {
 
     /// Returns true with a probability of `basis_points` in 10,000.
     #[inline]
-    pub fn random_bool_basis_points(&mut self, basis_points: u32) -> bool {
+    pub fn chance_in_basis_points(&mut self, basis_points: u32) -> bool {
         basis_points > 0 && self.random_below(10_000) < u64::from(basis_points)
     }
 
@@ -179,7 +179,7 @@ mod tests {
     #[test]
     fn a_range_is_the_upper_half_of_a_word_times_its_length() {
         for time in 0..20_000 {
-            let draw = KeyedRng::new(3, RandomPurpose::ActorHandler, 1, time, 0);
+            let draw = KeyedRng::new(3, RandomPurpose::ProtocolChoice, 1, time, 0);
             let bound = 1 + { draw }.random_u64() % 1_000_000_007;
             let expected = ((u128::from({ draw }.random_u64()) * u128::from(bound)) >> 64) as u64;
             assert_eq!({ draw }.random_range(0..bound), expected);
@@ -194,7 +194,7 @@ mod tests {
         let first = |a, b, c, d| KeyedRng::new(a, RandomPurpose::MessageLatency, b, c, d).random_u64();
         let base = first(1, 2, 3, 4);
         assert_eq!(base, first(1, 2, 3, 4));
-        let keys = RngKeyPrefixes::new(1);
+        let keys = SeedHashByPurpose::new(1);
         assert_eq!(base, keys.rng_for(RandomPurpose::MessageLatency, 2, 3, 4).random_u64());
         assert_eq!(
             keys.rng_for(RandomPurpose::Workload, 2, 3, 4),

@@ -113,7 +113,7 @@ impl Roster {
     }
 
     /// Returns the name of an actor's kind followed by its ID, such as `consumer n5`.
-    pub fn kind_name_and_id(&self, actor: ActorId) -> String {
+    pub fn kind_prefixed_id(&self, actor: ActorId) -> String {
         format!("{} {actor}", self.kind_of(actor).name)
     }
 
@@ -155,7 +155,7 @@ mod tests {
         let cast = Roster::default().with_kind("broker", ActorIcon::Log, &node_ids(1, 3));
         let cast = cast.with_kind("controller", ActorIcon::Controller, &node_ids(3, 1));
         let labels =
-            [node_ids(2, 3), client_ids(1)].concat().into_iter().map(|actor| cast.kind_name_and_id(actor));
+            [node_ids(2, 3), client_ids(1)].concat().into_iter().map(|actor| cast.kind_prefixed_id(actor));
         assert_eq!(labels.collect::<Vec<_>>(), ["broker n2", "controller n3", "node n4", "client c1"]);
     }
 

@@ -14,7 +14,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sites {
     members_by_site: Vec<(Arc<str>, Vec<ActorId>)>,
-    extra_latencies: Vec<([Arc<str>; 2], Span)>,
+    added_latency_by_site_pair: Vec<([Arc<str>; 2], Span)>,
 }
 
 impl Sites {
@@ -49,7 +49,7 @@ impl Sites {
             let [one, other] = ends;
             (&**one, &**other) == (from, to) || (&**one, &**other) == (to, from)
         };
-        self.extra_latencies.iter().find(is).map_or(Span::ZERO, |(_, by)| *by)
+        self.added_latency_by_site_pair.iter().find(is).map_or(Span::ZERO, |(_, by)| *by)
     }
 
     /// Makes `members` the only members of a site, removing them from other sites. Returns true if anything changed.
@@ -66,8 +66,8 @@ impl Sites {
         }
         self.members_by_site.push((Arc::clone(name), members));
         self.members_by_site.retain(|(_, there)| !there.is_empty());
-        let Self { members_by_site, extra_latencies } = self;
-        extra_latencies
+        let Self { members_by_site, added_latency_by_site_pair } = self;
+        added_latency_by_site_pair
             .retain(|(ends, _)| ends.iter().all(|end| members_by_site.iter().any(|(name, _)| name == end)));
         true
     }
@@ -82,9 +82,10 @@ impl Sites {
                 if !known || self.latency_between(one, other) == latency {
                     continue;
                 }
-                self.extra_latencies.retain(|(ends, _)| !(ends.contains(one) && ends.contains(other)));
+                self.added_latency_by_site_pair
+                    .retain(|(ends, _)| !(ends.contains(one) && ends.contains(other)));
                 if latency > Span::ZERO {
-                    self.extra_latencies.push(([Arc::clone(one), Arc::clone(other)], latency));
+                    self.added_latency_by_site_pair.push(([Arc::clone(one), Arc::clone(other)], latency));
                 }
                 changed = true;
             }

@@ -176,12 +176,12 @@ pub struct ActorStatePeriod {
     /// The event that started it.
     pub event: EventId,
     /// The actor's state during the period.
-    pub state: TimelineState,
+    pub state: TimelineActorState,
 }
 
 /// An actor's state on the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TimelineState {
+pub enum TimelineActorState {
     /// The actor is running in this role.
     Role(Role),
     /// The actor is running, but has not reported a role yet.
@@ -276,10 +276,10 @@ struct PackedMessageArrow {
     message_kind_index: u16,
     /// Four fields of [`MessageArrow`] in one byte. From the lowest bit: 3 bits for the outcome (`end`), 3 for the sender's role
     /// category (`rank`), 1 for whether it is a request (`asks`) and 1 for whether it is background traffic (`routine`).
-    outcome_role_and_flags: u8,
+    bit_packed_fields: u8,
 }
 
-const MESSAGE_OUTCOMES_BY_CODE: [MessageOutcome; 8] = [
+const MESSAGE_OUTCOMES_BY_DISCRIMINANT: [MessageOutcome; 8] = [
     MessageOutcome::InFlight,
     MessageOutcome::Delivered,
     MessageOutcome::LostOnLink,
@@ -289,7 +289,7 @@ const MESSAGE_OUTCOMES_BY_CODE: [MessageOutcome; 8] = [
     MessageOutcome::QueueFull,
     MessageOutcome::NeverSent,
 ];
-const ROLE_CATEGORIES_BY_CODE: [RoleCategory; 5] = [
+const ROLE_CATEGORIES_BY_DISCRIMINANT: [RoleCategory; 5] = [
     RoleCategory::Leader,
     RoleCategory::Candidate,
     RoleCategory::Follower,
@@ -309,7 +309,7 @@ impl From<MessageArrow> for PackedMessageArrow {
             from: arrow.from,
             to: arrow.to,
             message_kind_index: arrow.kind,
-            outcome_role_and_flags: arrow.end as u8 | (arrow.rank as u8) << 3 | asks,
+            bit_packed_fields: arrow.end as u8 | (arrow.rank as u8) << 3 | asks,
         }
     }
 }
@@ -317,7 +317,7 @@ impl From<MessageArrow> for PackedMessageArrow {
 impl From<PackedMessageArrow> for MessageArrow {
     #[inline]
     fn from(packed: PackedMessageArrow) -> Self {
-        let flags = usize::from(packed.outcome_role_and_flags);
+        let flags = usize::from(packed.bit_packed_fields);
         Self {
             sent: packed.sent_at,
             ended: packed.ended_at,
@@ -326,10 +326,13 @@ impl From<PackedMessageArrow> for MessageArrow {
             from: packed.from,
             to: packed.to,
             kind: packed.message_kind_index,
-            end: MESSAGE_OUTCOMES_BY_CODE[flags & 7],
+            end: MESSAGE_OUTCOMES_BY_DISCRIMINANT[flags & 7],
             asks: flags & 1 << 6 != 0,
             routine: flags & 1 << 7 != 0,
-            rank: ROLE_CATEGORIES_BY_CODE.get(flags >> 3 & 7).copied().unwrap_or(RoleCategory::Follower),
+            rank: ROLE_CATEGORIES_BY_DISCRIMINANT
+                .get(flags >> 3 & 7)
+                .copied()
+                .unwrap_or(RoleCategory::Follower),
         }
     }
 }
@@ -339,7 +342,7 @@ impl From<PackedMessageArrow> for MessageArrow {
 pub struct MessageArrows {
     packed_arrows: PagedVec<PackedMessageArrow>,
     /// The index of the first arrow of each kind.
-    first_arrow_index_by_kind: Vec<u32>,
+    first_arrow_by_message_kind: Vec<u32>,
 }
 
 list!(MessageArrows, MessageArrow);
@@ -361,7 +364,7 @@ impl MessageArrows {
     /// Appends an arrow.
     #[inline(always)]
     pub fn push(&mut self, arrow: MessageArrow) {
-        if usize::from(arrow.kind) >= self.first_arrow_index_by_kind.len() {
+        if usize::from(arrow.kind) >= self.first_arrow_by_message_kind.len() {
             self.register_message_kind(arrow.kind);
         }
         self.packed_arrows.push(arrow.into());
@@ -369,7 +372,7 @@ impl MessageArrows {
 
     #[cold]
     fn register_message_kind(&mut self, kind: u16) {
-        self.first_arrow_index_by_kind.resize(usize::from(kind) + 1, self.packed_arrows.len() as u32);
+        self.first_arrow_by_message_kind.resize(usize::from(kind) + 1, self.packed_arrows.len() as u32);
     }
 
     /// Records a message's outcome. Returns the time it was sent, or `None` if there is no such arrow.
@@ -383,15 +386,15 @@ impl MessageArrows {
     ) -> Option<Time> {
         let arrow = self.packed_arrows.get_mut(usize::try_from(id.0).ok()?)?;
         (arrow.ended_at, arrow.end_event) = (at, narrow_id_to_u32(event.0));
-        arrow.outcome_role_and_flags = arrow.outcome_role_and_flags & !7 | outcome as u8;
+        arrow.bit_packed_fields = arrow.bit_packed_fields & !7 | outcome as u8;
         Some(arrow.sent_at)
     }
 
     /// Keeps the first `len` arrows and discards the rest.
     pub fn truncate(&mut self, len: usize) {
         self.packed_arrows.truncate(len);
-        let kinds = self.first_arrow_index_by_kind.partition_point(|first| (*first as usize) < len);
-        self.first_arrow_index_by_kind.truncate(kinds);
+        let kinds = self.first_arrow_by_message_kind.partition_point(|first| (*first as usize) < len);
+        self.first_arrow_by_message_kind.truncate(kinds);
     }
 
     pub(crate) fn size_bytes(&self) -> u64 {
@@ -564,16 +567,22 @@ impl TimelineData {
 
     /// Restores the message arrows to their state just before `first_undone_event`, at time `rewind_time`. Only the first `arrow_count` arrows and
     /// their message kinds are kept. Messages that were delivered or lost at or after `first_undone_event` are in flight again.
-    pub(crate) fn rewind_arrows(&mut self, arrow_count: usize, first_undone_event: EventId, rewind_time: Time) {
+    pub(crate) fn rewind_arrows(
+        &mut self,
+        arrow_count: usize,
+        first_undone_event: EventId,
+        rewind_time: Time,
+    ) {
         self.arrows.truncate(arrow_count);
-        self.kinds.truncate(self.arrows.first_arrow_index_by_kind.len());
+        self.kinds.truncate(self.arrows.first_arrow_by_message_kind.len());
         let first_undone_event = narrow_id_to_u32(first_undone_event.0);
         for index in self.arrow_indices_between(rewind_time, Time::MAX) {
             let Some(arrow) = self.arrows.packed_arrows.get_mut(index) else { break };
-            if arrow.outcome_role_and_flags & 7 != MessageOutcome::InFlight as u8 && arrow.end_event >= first_undone_event
+            if arrow.bit_packed_fields & 7 != MessageOutcome::InFlight as u8
+                && arrow.end_event >= first_undone_event
             {
                 (arrow.ended_at, arrow.end_event) = (Time::MAX, u32::MAX);
-                arrow.outcome_role_and_flags &= !7;
+                arrow.bit_packed_fields &= !7;
             }
         }
     }
@@ -617,8 +626,8 @@ mod tests {
     fn arrows_come_back_as_they_were_put_in() {
         assert_eq!(size_of::<PackedMessageArrow>(), 32);
         let mut all = Vec::new();
-        for (at, end) in (0u64..).zip(MESSAGE_OUTCOMES_BY_CODE) {
-            for (kind, rank) in (0u16..).zip(ROLE_CATEGORIES_BY_CODE) {
+        for (at, end) in (0u64..).zip(MESSAGE_OUTCOMES_BY_DISCRIMINANT) {
+            for (kind, rank) in (0u16..).zip(ROLE_CATEGORIES_BY_DISCRIMINANT) {
                 all.push(MessageArrow {
                     sent: Time(at),
                     ended: if end == MessageOutcome::InFlight { Time::MAX } else { Time(at + 5) },

@@ -40,7 +40,7 @@ impl EventKind {
     /// A fixed number that identifies the variant. It goes into the hash of a run's trace and into `PackedEvent`, so it must
     /// not change.
     #[inline]
-    pub(crate) fn stable_code(self) -> u64 {
+    pub(crate) fn stable_variant_tag(self) -> u64 {
         match self {
             EventKind::ActorStarted => 1,
             EventKind::Deliver(_) => 2,
@@ -103,13 +103,14 @@ impl CausalLinksBlock<'_> {
     /// Returns `None` if any of those events may have been caused from outside `actors`. That can be ruled out only for message
     /// deliveries, disk syncs, and timers that are the first event at their virtual time.
     #[inline]
-    pub fn self_contained_event_mask(&self, actors: &ActorSet) -> Option<u64> {
+    pub fn internally_caused_event_mask(&self, actors: &ActorSet) -> Option<u64> {
         // Check every event, to avoid branching.
         let (mut word, mut sure) = (0, true);
         for (bit, event) in self.packed_events.iter().enumerate() {
             let within = actors.is_member_by_actor_id[usize::from(event.raw_actor_id)];
             word |= u64::from(within) << bit;
-            sure &= !within | actors.has_whole_bucket[usize::from(event.bucket_of_triggering_actor)];
+            sure &=
+                !within | actors.contains_whole_hash_bucket[usize::from(event.triggering_actor_hash_bucket)];
         }
         sure.then_some(word)
     }
@@ -121,7 +122,7 @@ pub struct ActorSet {
     /// Membership, indexed by raw actor ID.
     is_member_by_actor_id: Vec<bool>,
     /// For each [`actor_hash_bucket`], whether the set contains every actor in that bucket.
-    has_whole_bucket: [bool; 256],
+    contains_whole_hash_bucket: [bool; 256],
     /// For each value of [`actor_hash_bucket`], how many of the run's actors hash to it and are not in the set.
     non_member_count_by_bucket: [u16; 256],
 }
@@ -135,7 +136,7 @@ impl ActorSet {
             .for_each(|actor| non_member_count_by_bucket[usize::from(actor_hash_bucket(actor))] += 1);
         Self {
             is_member_by_actor_id: vec![false; usize::from(u16::MAX) + 1],
-            has_whole_bucket: [false; 256],
+            contains_whole_hash_bucket: [false; 256],
             non_member_count_by_bucket,
         }
     }
@@ -151,7 +152,7 @@ impl ActorSet {
         if !std::mem::replace(&mut self.is_member_by_actor_id[usize::from(actor.raw())], true) {
             let name = usize::from(actor_hash_bucket(actor));
             self.non_member_count_by_bucket[name] = self.non_member_count_by_bucket[name].saturating_sub(1);
-            self.has_whole_bucket[name] = self.non_member_count_by_bucket[name] == 0;
+            self.contains_whole_hash_bucket[name] = self.non_member_count_by_bucket[name] == 0;
         }
     }
 }
@@ -163,7 +164,7 @@ fn actor_hash_bucket(actor: ActorId) -> u8 {
 }
 
 /// A value that [`actor_hash_bucket`] never returns. It marks an event whose cause cannot be attributed to a single actor.
-const BUCKET_FOR_NO_ACTOR: u8 = 0;
+const UNATTRIBUTED_CAUSE_BUCKET: u8 = 0;
 
 /// The stored form of an [`EventRecord`], half its size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -177,9 +178,9 @@ struct PackedEvent {
     /// The [`ActorId::raw`] value of the actor that handled the event, or 0 if no actor did.
     raw_actor_id: u16,
     kind_tag: u8,
-    /// The [`actor_hash_bucket`] of the actor whose event triggered this one, or [`BUCKET_FOR_NO_ACTOR`] if this event may have
+    /// The [`actor_hash_bucket`] of the actor whose event triggered this one, or [`UNATTRIBUTED_CAUSE_BUCKET`] if this event may have
     /// another cause, such as a command.
-    bucket_of_triggering_actor: u8,
+    triggering_actor_hash_bucket: u8,
 }
 
 impl PackedEvent {
@@ -197,15 +198,15 @@ impl PackedEvent {
 }
 
 /// The value that a [`PackedEvent`] holds in place of a timer ID that does not fit in 32 bits. The real ID is in
-/// [`EventLog::wide_timer_ids_by_event`].
-const WIDE_TIMER_MARKER: u32 = u32::MAX;
+/// [`EventLog::overflow_timer_ids_by_event`].
+const TIMER_ID_OVERFLOW_MARKER: u32 = u32::MAX;
 
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EventLog {
     packed_events: PagedVec<PackedEvent>,
     /// The packed timers that need more than 32 bits, sorted by event index.
-    wide_timer_ids_by_event: Vec<(u32, u64)>,
+    overflow_timer_ids_by_event: Vec<(u32, u64)>,
 }
 
 list!(EventLog, EventRecord);
@@ -271,20 +272,21 @@ impl EventLog {
             previous_event: narrow_id_to_u32(record.previous.0),
             event_kind_payload,
             raw_actor_id: record.actor.map_or(0, ActorId::raw),
-            kind_tag: record.kind.stable_code() as u8,
-            bucket_of_triggering_actor: self.hash_bucket_of_triggering_actor(record),
+            kind_tag: record.kind.stable_variant_tag() as u8,
+            triggering_actor_hash_bucket: self.hash_bucket_of_triggering_actor(record),
         });
     }
 
     /// Returns the [`actor_hash_bucket`] of the actor that triggered `record`, the event about to be appended. Returns
-    /// [`BUCKET_FOR_NO_ACTOR`] if the event may have another cause. For example, a command may have started an actor, or fired a
+    /// [`UNATTRIBUTED_CAUSE_BUCKET`] if the event may have another cause. For example, a command may have started an actor, or fired a
     /// timer that is not the first event at its virtual time.
     #[inline]
     fn hash_bucket_of_triggering_actor(&self, record: EventRecord) -> u8 {
         let plain = match record.kind {
             EventKind::Deliver(_) | EventKind::DiskSynced => true,
             EventKind::Timer(_) => {
-                let before = self.packed_events.len().checked_sub(1).and_then(|last| self.packed_events.get(last));
+                let before =
+                    self.packed_events.len().checked_sub(1).and_then(|last| self.packed_events.get(last));
                 before.is_none_or(|before| before.at != record.at)
             }
             _ => false,
@@ -294,40 +296,42 @@ impl EventLog {
         let actor = trigger.map_or(record.actor, |trigger| {
             (trigger.raw_actor_id != 0).then(|| ActorId::from_raw(trigger.raw_actor_id))
         });
-        actor.filter(|_| plain && record.actor.is_some()).map_or(BUCKET_FOR_NO_ACTOR, actor_hash_bucket)
+        actor.filter(|_| plain && record.actor.is_some()).map_or(UNATTRIBUTED_CAUSE_BUCKET, actor_hash_bucket)
     }
 
     #[inline]
     fn pack_timer_id(&mut self, timer_id: u64) -> u32 {
         let narrow = narrow_id_to_u32(timer_id);
-        if narrow == WIDE_TIMER_MARKER {
-            self.store_wide_timer_id(timer_id);
+        if narrow == TIMER_ID_OVERFLOW_MARKER {
+            self.store_overflow_timer_id(timer_id);
         }
         narrow
     }
 
     #[cold]
-    fn store_wide_timer_id(&mut self, timer_id: u64) {
-        self.wide_timer_ids_by_event.push((self.packed_events.len() as u32, timer_id));
+    fn store_overflow_timer_id(&mut self, timer_id: u64) {
+        self.overflow_timer_ids_by_event.push((self.packed_events.len() as u32, timer_id));
     }
 
     fn unpack_timer_id(&self, index: usize, payload: u32) -> u64 {
-        if payload != WIDE_TIMER_MARKER {
+        if payload != TIMER_ID_OVERFLOW_MARKER {
             return payload.into();
         }
-        let found = self.wide_timer_ids_by_event.binary_search_by_key(&(index as u32), |(event, _)| *event);
-        found.map_or(u64::MAX, |at| self.wide_timer_ids_by_event[at].1)
+        let found =
+            self.overflow_timer_ids_by_event.binary_search_by_key(&(index as u32), |(event, _)| *event);
+        found.map_or(u64::MAX, |at| self.overflow_timer_ids_by_event[at].1)
     }
 
     /// Keeps the first `len` events and discards the rest.
     pub fn truncate(&mut self, len: usize) {
         self.packed_events.truncate(len);
-        self.wide_timer_ids_by_event
-            .truncate(self.wide_timer_ids_by_event.partition_point(|(event, _)| (*event as usize) < len));
+        self.overflow_timer_ids_by_event
+            .truncate(self.overflow_timer_ids_by_event.partition_point(|(event, _)| (*event as usize) < len));
     }
 
     fn size_bytes(&self) -> u64 {
-        self.packed_events.size_bytes() + (self.wide_timer_ids_by_event.capacity() * size_of::<(u32, u64)>()) as u64
+        self.packed_events.size_bytes()
+            + (self.overflow_timer_ids_by_event.capacity() * size_of::<(u32, u64)>()) as u64
     }
 }
 
@@ -391,23 +395,23 @@ impl Trace {
     }
 
     /// Iterates over the facts called `name` that were reported during or before `event`, newest first.
-    pub fn named_facts_at_or_before<'a>(
+    pub fn facts_by_name_up_to<'a>(
         &'a self,
         event: EventId,
         name: &'a str,
     ) -> impl Iterator<Item = FactRecord<'a>> {
-        let end = self.facts.first_index_at_or_after(EventId(event.0.saturating_add(1)));
+        let end = self.facts.first_fact_index_from_event(EventId(event.0.saturating_add(1)));
         self.facts.range(..end).rev().filter(move |fact| fact.name == name)
     }
 
     /// Discards everything from event `event_count` on and makes `end` the timeline's end time, so that a new branch of the run
-    /// can continue from there. `message_count` is the number of messages that had left their senders by then. The caller must
+    /// can continue from there. `allocated_message_id_count` is the number of messages that had left their senders by then. The caller must
     /// supply it, because a message that waited for a disk sync or was duplicated by a command leaves later than the event that
     /// sent it.
     pub fn truncate(&mut self, event_count: EventId, message_count: MessageId, end: Time) {
         let before = |event: EventId| event < event_count;
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
-        self.facts.truncate(self.facts.first_index_at_or_after(event_count));
+        self.facts.truncate(self.facts.first_fact_index_from_event(event_count));
         self.violations.truncate(self.violations.partition_point(|v| before(v.event)));
         self.history.truncate(self.history.partition_point(|(event, _)| before(*event)));
         let story = &mut self.story;
@@ -494,16 +498,16 @@ mod tests {
         push(3, Some(n(1)), EventKind::Timer(5), 0);
         let three = push(3, Some(n(2)), EventKind::DiskSynced, 1);
         let mut actors = ActorSet::empty_for([1, 2, 256].map(n));
-        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), Some(0));
+        assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), Some(0));
         actors.insert(n(2));
-        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), None, "n2 heard of n1");
+        assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), None, "n2 heard of n1");
         actors.insert(n(1));
-        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), None, "or of n256");
+        assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), None, "or of n256");
         actors.insert(n(256));
-        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), Some(0b1111));
+        assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), Some(0b1111));
         let second = push(3, Some(n(1)), EventKind::Timer(6), 2);
         assert_eq!(
-            second.causal_links_block(0).self_contained_event_mask(&actors),
+            second.causal_links_block(0).internally_caused_event_mask(&actors),
             None,
             "a command may be behind it"
         );
@@ -520,7 +524,7 @@ mod tests {
             EventKind::Deliver(MessageId(7)),
             EventKind::Timer(3),
             EventKind::Timer(u64::MAX),
-            EventKind::Timer(WIDE_TIMER_MARKER.into()),
+            EventKind::Timer(TIMER_ID_OVERFLOW_MARKER.into()),
             EventKind::DiskSynced,
             EventKind::DiskFailed,
             EventKind::Command(9),

@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 use sim::command::{
     ActorSelector, ClockChange, Command, CommandError, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
-    MAX_BYTES_PER_SECOND, MAX_MESSAGE_COUNT, MAX_SLOWDOWN_FACTOR, MessageSelector, TimedCommand,
+    MAX_COUNT_ARGUMENT, MAX_LINK_BYTES_PER_SECOND, MAX_SLOWDOWN_FACTOR, MessageSelector, TimedCommand,
     parse_command, parse_timed_command,
 };
 use sim::random::{KeyedRng, RandomPurpose};
@@ -64,13 +64,13 @@ fn links() -> impl Strategy<Value = LinkSelector> {
 }
 
 fn message() -> impl Strategy<Value = MessageSelector> {
-    (prop::option::of(one()), prop::option::of(one()), prop::option::of(name()), 1..=MAX_MESSAGE_COUNT)
+    (prop::option::of(one()), prop::option::of(one()), prop::option::of(name()), 1..=MAX_COUNT_ARGUMENT)
         .prop_map(|(from, to, kind, number)| MessageSelector { from, to, kind, number })
 }
 
 fn quality() -> impl Strategy<Value = LinkQualityOverrides> {
     let share = || prop::option::of(0u32..=10_000);
-    (prop::option::of(span()), share(), share(), share(), prop::option::of(0..=MAX_BYTES_PER_SECOND))
+    (prop::option::of(span()), share(), share(), share(), prop::option::of(0..=MAX_LINK_BYTES_PER_SECOND))
         .prop_map(|(delay, loss, duplicate, reorder, bandwidth)| LinkQualityOverrides {
             delay,
             loss,
@@ -129,7 +129,7 @@ fn fault() -> impl Strategy<Value = Command> {
             other => other,
         }),
         prop::option::of(cut()).prop_map(|cut| Command::Mend(cut.map(Box::new))),
-        (who(), prop::option::of(0..=MAX_MESSAGE_COUNT), any::<bool>())
+        (who(), prop::option::of(0..=MAX_COUNT_ARGUMENT), any::<bool>())
             .prop_map(|(who, keep, torn)| Command::Crash { who, keep, torn }),
         who().prop_map(Command::Restart),
         (who(), lasting()).prop_map(|(who, span)| Command::Pause { who, span }),
@@ -156,7 +156,7 @@ fn fault() -> impl Strategy<Value = Command> {
 fn by_hand() -> impl Strategy<Value = Command> {
     prop_oneof![
         message().prop_map(Command::Drop),
-        (1..=MAX_MESSAGE_COUNT, message()).prop_map(|(count, which)| Command::DropNext {
+        (1..=MAX_COUNT_ARGUMENT, message()).prop_map(|(count, which)| Command::DropNext {
             count,
             which: MessageSelector { number: 1, ..which }
         }),
@@ -463,7 +463,7 @@ fn parsing_never_panics() {
         let mut bytes = Vec::new();
         for _ in 0..draw.random_below(9) {
             bytes.extend(words[draw.random_below(words.len() as u64) as usize].bytes());
-            bytes.extend(draw.random_bool_basis_points(8_000).then_some(b' '));
+            bytes.extend(draw.chance_in_basis_points(8_000).then_some(b' '));
         }
         for _ in 0..draw.random_below(4) {
             let at = draw.random_below(bytes.len() as u64 + 1) as usize;

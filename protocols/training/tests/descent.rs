@@ -2,7 +2,7 @@
 
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -37,7 +37,7 @@ fn a_busy_sole_worker_does_not_time_out() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["mean_of_means=on"], &["as on one machine"]);
+    assert_full_scan_detects_violations(&LAB, &["mean_of_means=on"], &["as on one machine"]);
 }
 
 /// The invariants that break while c1 requests 15 training steps over slow links.

@@ -6,7 +6,7 @@ use tests::script::{ScriptConfig, assert_script_outputs_match};
 
 /// Fixed network and disk latencies, and no load. `cluster 3` sets the number of workers.
 const DESCENT: ScriptConfig = ScriptConfig {
-    default_assignments: &[
+    default_setting_overrides: &[
         "load=off",
         "clients=2",
         "latency_min=5ms",

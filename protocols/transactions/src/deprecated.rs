@@ -77,7 +77,7 @@ macro_rules! aliases {
         impl Account {
             fn both(household: u32) -> [Account; 2] => of_household;
             fn pair(self) -> u32 => household;
-            fn first_name(self) -> &'static str => name_without_suffix;
+            fn first_name(self) -> &'static str => holder_name_without_number;
             fn read(text: &str) -> Result<Self, String> => parse;
         }
     } };
@@ -87,7 +87,7 @@ macro_rules! aliases {
         fn by_hand(operation: &OperationRecord) -> Option<String> => to_user_command;
         impl HouseholdWorkload {
             fn choose(&self, mix: WorkloadMix, draw: KeyedRng) -> TransactionRequest => random_transaction;
-            fn next(&mut self, client: ActorId, mix: WorkloadMix) => assign_next_request_name;
+            fn next(&mut self, client: ActorId, mix: WorkloadMix) => name_next_transaction;
             fn done(&mut self, order: &TransactionRequest, values_read: &[(Account, LedgerEntries)], mix: WorkloadMix) -> (Vec<Value>, String) => record_success;
             fn refused(&mut self, order: &TransactionRequest, balance: Coins, values_read: &[(Account, LedgerEntries)], mix: WorkloadMix) -> (Vec<Value>, String) => record_insufficient_funds;
         }
@@ -101,10 +101,10 @@ macro_rules! aliases {
             fn pay(from: Account, to: Account, amount: Coins) -> Self => transfer;
             fn only_looks(&self) -> bool => is_read_only;
             fn booking(&self, account: Account, name: &Arc<str>) -> Option<LedgerEntry> => entry_appended_to;
-            fn lacks(&self, values_read: &SortedMap<Account, LedgerEntries>, opening: Coins) -> Option<Coins> => overdrawn_balance;
+            fn lacks(&self, values_read: &SortedMap<Account, LedgerEntries>, opening: Coins) -> Option<Coins> => lowest_insufficient_balance;
             fn read(verb: &str, args: &[Arc<str>]) -> Result<Self, String> => parse;
             fn steps(&self, name: &Arc<str>, values_read: Option<&[(Account, LedgerEntries)]>) -> Vec<Value> => to_history_ops;
-            fn reads(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> => to_read_ops;
+            fn reads(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> => to_history_read_ops;
             fn command(steps: &[Value]) -> Option<(&'static str, String)> => command_from_history_ops;
         }
     } };
@@ -116,7 +116,7 @@ macro_rules! aliases {
     (percolator) => { sim::renamed! {
         use stamp => timestamp;
         impl Timer {
-            Again => ResendOrRetry;
+            Again => ResendOrEndBackoff;
             Think => ClientNextRequest;
             Retry => ClientRetry;
             GiveUp => ClientGiveUp;
@@ -233,7 +233,7 @@ macro_rules! aliases {
         use Contents => OutboxPayload;
         use Stage => OrderStage;
         use Ending => OrderOutcome;
-        use Change => ParticipantChange;
+        use Change => ParticipantStateChange;
         use Record => LogRecord;
         struct Entry => AtomicLogWrite;
         struct Open => OpenOrder;
@@ -254,7 +254,7 @@ macro_rules! aliases {
     } };
     (saga::order) => { sim::renamed! {
         use Show => TheatreShow;
-        const MOST_SHOWS: u8 => MAX_SHOWS;
+        const MOST_SHOWS: u8 => MAX_THEATRE_SHOWS;
         struct Item => Purchase;
         use Wanted => ShopRequest;
         use Step => SagaStep;
@@ -271,7 +271,7 @@ macro_rules! aliases {
             Pay => PaySeller;
             fn shard(self, item: &Purchase, branches: &AccountPlacement) -> ActorId => executing_shard;
         }
-        impl IdempotencyKey { fn verb(self) -> &'static str => step_verb; }
+        impl IdempotencyKey { fn verb(self) -> &'static str => short_action_name; }
     } };
     (saga::outbox) => { sim::renamed! {
         impl Outbox {
@@ -299,7 +299,7 @@ macro_rules! aliases {
         impl Timer {
             Stand => ElectionTimeout;
             Beat => Heartbeat;
-            Pass => CommitWaitOrReadDue;
+            Pass => TimestampWaitEnded;
             Think => ClientNextRequest;
             Retry => ClientRetry;
             GiveUp => ClientGiveUp;
@@ -324,8 +324,8 @@ macro_rules! aliases {
     (spanner::invariants) => { sim::renamed! {
         impl Invariant {
             Atomic => Atomicity;
-            Stays => SnapshotsAreStable;
-            Rise => TimestampsIncrease;
+            Stays => SnapshotReadsAreRepeatable;
+            Rise => WriteTimestampsIncrease;
             Waits => SometimesSafeTimeWait;
             Inherited => SometimesLeaderInheritsPreparedTransaction;
             Wounded => SometimesWoundWaitAbort;
@@ -342,9 +342,9 @@ macro_rules! aliases {
             fn on_stored(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) => on_append_ack;
             fn on_lacks(&mut self, from: ActorId, first_missing: u64) => on_missing_records;
             fn beat(&mut self, base: &ReplicaCore, context: &mut Context<'_>) => send_heartbeat;
-            fn on_wanted(&mut self, request: Message, base: &mut ReplicaCore, context: &mut Context<'_>) => on_leader_request;
-            fn rang(&mut self) => on_wake_timer;
-            fn go_on(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) => make_progress;
+            fn on_wanted(&mut self, request: Message, base: &mut ReplicaCore, context: &mut Context<'_>) => on_transaction_message;
+            fn rang(&mut self) => on_timestamp_wait_timer;
+            fn go_on(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) => perform_pending_leader_work;
         }
     } };
     (spanner::log) => { sim::renamed! {
@@ -358,7 +358,7 @@ macro_rules! aliases {
         }
     } };
     (spanner::message) => { sim::renamed! {
-        use Cells => AccountValues;
+        use Cells => LedgerEntriesByAccount;
         use Answer => AttemptResponse;
         struct Wish => CommitRequest;
         impl AttemptResponse { Held => LocksReleased; }
@@ -378,7 +378,7 @@ macro_rules! aliases {
             fn append(&mut self, record: LogRecord, context: &mut Context<'_>) => append_record;
             fn apply(&mut self, chosen_count: u64, is_leader: bool, context: &mut Context<'_>) => apply_chosen_records;
             fn look(&mut self, reader: PendingRead, context: &mut Context<'_>) => serve_or_queue_read;
-            fn answer(&mut self, context: &mut Context<'_>) => serve_safe_reads;
+            fn answer(&mut self, context: &mut Context<'_>) => serve_reads_within_safe_time;
             fn comes(&self, context: &Context<'_>) -> Option<sim::Span> => time_until_read_servable;
             fn waiting(&self) -> usize => pending_read_count;
         }
@@ -403,7 +403,7 @@ macro_rules! aliases {
         }
     } };
     (spanner::transaction_manager) => { sim::renamed! {
-        struct Term => BallotAndLease;
+        struct Term => LeaderTerm;
         use Phase => TransactionPhase;
         struct Open => OpenTransaction;
         struct Manager => TransactionManager;
@@ -411,7 +411,7 @@ macro_rules! aliases {
         impl OpenTransaction { fn claim(&self) -> &LockSet => lock_set; }
         impl TransactionManager {
             fn open(&self) -> impl Iterator<Item = (&TransactionAttempt, &OpenTransaction)> => open_transactions;
-            fn go_on(&mut self, term: BallotAndLease, base: &mut ReplicaCore, context: &mut Context<'_>) -> Option<Span> => advance_all;
+            fn go_on(&mut self, term: LeaderTerm, base: &mut ReplicaCore, context: &mut Context<'_>) -> Option<Span> => advance_open_transactions;
         }
     } };
     (spanner::txn) => { sim::renamed! {
@@ -446,7 +446,7 @@ macro_rules! aliases {
         }
     } };
     (two_phase::fact) => { sim::renamed! {
-        impl AbortCause { Idle => PrepareTimedOut; Again => ExecutionLost; Patience => TimedOutInDoubt; }
+        impl AbortCause { Idle => PrepareTimedOut; Again => PrepareForLostWork; Patience => TimedOutInDoubt; }
     } };
     (two_phase::invariants) => { sim::renamed! {
         impl Invariant {
@@ -481,7 +481,7 @@ macro_rules! aliases {
         struct Locks => LockTable;
         impl AcquireResult { Held => Granted; }
         impl LockTable {
-            fn restore(&mut self, account: Account, claim: LockRequest) => grant_unchecked;
+            fn restore(&mut self, account: Account, claim: LockRequest) => grant_without_conflict_check;
             fn release(&mut self, id: TransactionId) => release_all;
         }
     } };
@@ -520,14 +520,14 @@ macro_rules! aliases {
             fn disk(&self) -> &WriteAheadLog<TransactionLog> => write_ahead_log;
             fn tasks(&self) -> &SortedMap<TransactionId, ParticipantTransaction> => transactions;
             fn orphaned_lock(&self) -> Option<(Account, TransactionId)> => find_orphaned_lock;
-            fn held_up(&self) -> (u64, u64) => in_doubt_and_waiting_counts;
+            fn held_up(&self) -> (u64, u64) => blocked_transaction_counts;
         }
     } };
     (two_phase::transaction) => { sim::renamed! {
         struct Age => WaitDiePriority;
         use Part => ParticipantOperation;
         fn parts(order: BankRequest, branches: &AccountPlacement) -> SortedMap<ActorId, ParticipantOperation> => split_by_shard;
-        impl TransactionId { fn version(self) -> u64 => log_colour_index; }
+        impl TransactionId { fn version(self) -> u64 => log_record_colour_index; }
         impl ParticipantOperation { Read => ReadAllAccounts; fn writes(self) -> bool => is_write; }
     } };
 }

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-const PLACEHOLDER_NAME: Name = Name::reworded("", "");
+const EMPTY_FILLER_NAME: Name = Name::reworded("", "");
 
 /// The total number of entries in `tables`.
 pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {
@@ -14,7 +14,7 @@ pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {
 
 /// Concatenates `tables` into one array. `N` must equal their [`total_name_count`].
 pub(crate) const fn concat_name_tables<const N: usize>(mut tables: &[&[Name]]) -> [Name; N] {
-    let mut all = [PLACEHOLDER_NAME; N];
+    let mut all = [EMPTY_FILLER_NAME; N];
     let mut filled = 0;
     while let [first, rest @ ..] = tables {
         let mut index = 0;
@@ -30,7 +30,7 @@ pub(crate) const fn concat_name_tables<const N: usize>(mut tables: &[&[Name]]) -
 
 /// Builds the display names for inspector fields whose title is simply their ID, such as the account field "ann".
 pub(crate) const fn field_names_from_ids<const N: usize>(ids: [&'static str; N]) -> [Name; N] {
-    let mut all = [PLACEHOLDER_NAME; N];
+    let mut all = [EMPTY_FILLER_NAME; N];
     let mut index = 0;
     while index < N {
         all[index] = Name::field(ids[index], ids[index]);

@@ -115,7 +115,8 @@ impl<'a> SequenceDiagram<'a> {
     ) -> Swimlanes {
         let (past, now) = (self.trace_so_far, diagram_time_range(self.trace_so_far).1);
         let first = self.actor_activity_times.first().map_or(now, |(at, _)| *at);
-        let last = self.actor_activity_times.last().filter(|_| !is_transaction_running).map_or(now, |(at, _)| *at);
+        let last =
+            self.actor_activity_times.last().filter(|_| !is_transaction_running).map_or(now, |(at, _)| *at);
         let (mut from, mut to) = (first, last);
         let period = (Time(first.0.saturating_sub(Span::millis(500).0)), last + Span::millis(200));
         for (message, kind) in past.messages(period) {
@@ -123,7 +124,9 @@ impl<'a> SequenceDiagram<'a> {
             else {
                 continue;
             };
-            let Some(arrow_label) = arrow_label(kind).filter(|_| self.is_relevant_message(&message)) else {
+            let Some(arrow_label) =
+                arrow_label(kind).filter(|_| self.is_message_part_of_transaction(&message))
+            else {
                 continue;
             };
             let (text, style, ended) = match message.end {
@@ -165,7 +168,7 @@ impl<'a> SequenceDiagram<'a> {
 
     /// Whether `message` belongs in the diagram, because it was sent or delivered at a time when its sender or receiver took a
     /// step in the transaction. A message that waited for a disk sync also counts as sent when the sync was requested.
-    fn is_relevant_message(&self, message: &sim::timeline_data::MessageArrow) -> bool {
+    fn is_message_part_of_transaction(&self, message: &sim::timeline_data::MessageArrow) -> bool {
         let events = &self.trace_so_far.trace().events;
         let synced =
             events.get(message.sent_by.0 as usize).filter(|event| event.kind == EventKind::DiskSynced);

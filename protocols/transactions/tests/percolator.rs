@@ -5,7 +5,7 @@ use sim::command::parse_timed_command;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Time};
 use testkit::pick_by_test_depth;
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
@@ -135,7 +135,7 @@ fn changing_the_commit_mode_loses_no_response() {
 
 #[test]
 fn a_scan_finds_write_skew() {
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(
         &LAB,
         &["isolation=snapshot", "think=50ms"],
         &["no household is overdrawn"],

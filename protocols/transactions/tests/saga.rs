@@ -1,6 +1,6 @@
 //! Tests sagas under every fault that they claim to tolerate.
 
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::assert_guarantees_hold_under_chaos;
 use transactions::saga::LAB;
 
@@ -17,8 +17,8 @@ fn nothing_breaks_where_orders_are_often_cancelled() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["no_keys=on"], &["a step happens once", "conservation"]);
-    assert_scan_reports_each_invariant(
+    assert_full_scan_detects_violations(&LAB, &["no_keys=on"], &["a step happens once", "conservation"]);
+    assert_full_scan_detects_violations(
         &LAB,
         &["undo_without_key=on"],
         &["a step happens once", "conservation"],

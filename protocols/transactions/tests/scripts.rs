@@ -17,7 +17,7 @@ const FIXED: &[&str] = &[
 
 /// In a script, `cluster 3` sets the number of shards.
 const TWO_PHASE: ScriptConfig = ScriptConfig {
-    default_assignments: FIXED,
+    default_setting_overrides: FIXED,
     hidden_fact_names: &["asked", "held-up"],
     ..ScriptConfig::new(&transactions::two_phase::LAB, "shards")
 };
@@ -34,7 +34,7 @@ const PERCOLATOR: ScriptConfig =
 
 /// In a script, `cluster 2` sets the number of groups.
 const SPANNER: ScriptConfig = ScriptConfig {
-    default_assignments: FIXED,
+    default_setting_overrides: FIXED,
     hidden_fact_names: &["asked", "shows"],
     ..ScriptConfig::new(&transactions::spanner::LAB, "groups")
 };

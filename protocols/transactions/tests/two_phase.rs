@@ -2,7 +2,7 @@
 
 use sim::chaos::ChaosLevel;
 use sim::{ActorId, Lab, Time};
-use tests::conformance::assert_scan_reports_each_invariant;
+use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -30,7 +30,7 @@ fn nothing_breaks_under_contention() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_reports_each_invariant(&LAB, &["abort_in_doubt=on"], &["atomic", "conservation"]);
+    assert_full_scan_detects_violations(&LAB, &["abort_in_doubt=on"], &["atomic", "conservation"]);
 }
 
 /// The times at which a node recorded facts with this name, in a run without background load.

@@ -112,7 +112,7 @@ impl WorkloadClient {
     }
 
     /// Makes the client never write 0, which some programs return for an unwritten key.
-    pub fn without_zero_writes(self) -> Self {
+    pub fn never_writing_value_zero(self) -> Self {
         Self { generated_value_count: self.generated_value_count.max(1), ..self }
     }
 
@@ -133,7 +133,7 @@ impl WorkloadClient {
                 WorkloadRequest::add_to_set_or_counter(self.workload, rng.random_range(0_i64..5).into())
             }
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
-                WorkloadRequest::read_all()
+                WorkloadRequest::read_whole_object()
             }
             Workload::LinKv => self.next_register_request(rng),
             Workload::Election => WorkloadRequest::query_leader(),
@@ -160,8 +160,8 @@ impl WorkloadClient {
 
     /// Like [`WorkloadClient::next_request`], but one `lin-kv` request in 16 is a compare-and-set that expects the value 0,
     /// whatever the client has read. Half of those go to a key that is not in use yet. With
-    /// [`WorkloadClient::without_zero_writes`], no key ever holds 0, so a correct node rejects them all.
-    pub fn next_request_or_blind_cas<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
+    /// [`WorkloadClient::never_writing_value_zero`], no key ever holds 0, so a correct node rejects them all.
+    pub fn next_request_or_failing_cas<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
             return self.next_request(rng);
         }
@@ -176,7 +176,7 @@ impl WorkloadClient {
         match self.workload {
             Workload::Kafka if self.next_poll_offset_by_log.is_empty() => Some(self.assign_logs_request()),
             Workload::Kafka => Some(self.poll_logs_request()),
-            workload => workload.has_final_reads().then(WorkloadRequest::read_all),
+            workload => workload.has_final_reads().then(WorkloadRequest::read_whole_object),
         }
     }
 
@@ -186,7 +186,7 @@ impl WorkloadClient {
         let first = !std::mem::replace(&mut self.has_started_final_reads, true);
         match self.workload {
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
-                first.then(WorkloadRequest::read_all)
+                first.then(WorkloadRequest::read_whole_object)
             }
             Workload::Kafka if first && self.next_poll_offset_by_log.is_empty() => {
                 self.has_more_to_poll = true;
@@ -223,15 +223,16 @@ impl WorkloadClient {
         request: &WorkloadRequest,
         body: &Value,
     ) -> Result<RequestOutcome, String> {
-        self.handle_response_hashable(request, body).map_err(|error| crate::reword_error(&error))
+        self.handle_response_with_stable_errors(request, body)
+            .map_err(|error| crate::stable_error_to_display_text(&error))
     }
 
     /// Like [`WorkloadClient::handle_response`], but returns errors in a fixed wording that is the same in every release, so that
     /// the text can be hashed.
     ///
     /// # Errors
-    /// If the reply is malformed. Pass the text through [`reword_error`](crate::reword_error) before showing it.
-    pub fn handle_response_hashable(
+    /// If the reply is malformed. Pass the text through [`stable_error_to_display_text`](crate::stable_error_to_display_text) before showing it.
+    pub fn handle_response_with_stable_errors(
         &mut self,
         request: &WorkloadRequest,
         body: &Value,

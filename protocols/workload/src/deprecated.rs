@@ -10,7 +10,7 @@ macro_rules! aliases {
         }
         impl WorkloadClient {
             fn with(workload: Workload, client_index: u16, client_count: u16, options: WorkloadOptions) -> Self => with_options;
-            fn without_zero(self) -> Self => without_zero_writes;
+            fn without_zero(self) -> Self => never_writing_value_zero;
             fn ask<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest => next_request;
             fn last(&mut self) -> Option<WorkloadRequest> => next_final_read;
             fn is_behind(&self, log_ends: &LogEndOffsets) -> bool => has_unpolled_messages;
@@ -46,7 +46,7 @@ macro_rules! aliases {
         }
     } };
     (topology) => { derive::renamed! {
-        impl Topology { Total => FullMesh; fn body(self, names: &[String]) -> Value => message_body; }
+        impl Topology { Total => FullMesh; fn body(self, names: &[String]) -> Value => topology_message_body; }
     } };
 }
 

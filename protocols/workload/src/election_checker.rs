@@ -12,7 +12,10 @@ pub struct LeaderByTerm(BTreeMap<i64, Arc<str>>);
 impl LeaderByTerm {
     /// Records the leader and term in `output`, the result of a `leader` request. If an earlier response named a different leader
     /// for that term, returns `(term, this leader, earlier leader)`.
-    pub fn record_or_find_conflict<'a>(&mut self, output: &'a [Value]) -> Option<(i64, &'a str, Arc<str>)> {
+    pub fn record_leader_returning_conflict<'a>(
+        &mut self,
+        output: &'a [Value],
+    ) -> Option<(i64, &'a str, Arc<str>)> {
         let [Value::String(leader), term] = output else { return None };
         let term = term.as_i64()?;
         let first = self.0.entry(term).or_insert_with(|| leader.as_str().into());
@@ -28,8 +31,11 @@ mod tests {
     fn a_second_leader_in_a_term_is_a_conflict() {
         let mut leaders = LeaderByTerm::default();
         for (leader, term) in [("n1".into(), 1), (Value::Null, 1), ("n1".into(), 1), ("n2".into(), 2)] {
-            assert_eq!(leaders.record_or_find_conflict(&[leader, term.into()]), None);
+            assert_eq!(leaders.record_leader_returning_conflict(&[leader, term.into()]), None);
         }
-        assert_eq!(leaders.record_or_find_conflict(&["n3".into(), 1.into()]), Some((1, "n3", "n1".into())));
+        assert_eq!(
+            leaders.record_leader_returning_conflict(&["n3".into(), 1.into()]),
+            Some((1, "n3", "n1".into()))
+        );
     }
 }

@@ -17,7 +17,7 @@ pub enum LogAnomaly {
     /// A poll returns a message that no client sent to that log.
     FabricatedMessage,
     /// A node lists a committed offset that no client committed.
-    FabricatedCommit,
+    FabricatedCommittedOffset,
     /// A poll returns a message although the request that sent it definitely failed.
     AbortedRead,
     /// A poll returns an offset below the requested one.
@@ -157,7 +157,7 @@ impl KafkaLogChecker {
                     "{node} told {client} that log {log} is committed up to offset {offset}, but no client \
                      committed that offset"
                 );
-                (LogAnomaly::FabricatedCommit, sentence)
+                (LogAnomaly::FabricatedCommittedOffset, sentence)
             })
         })
     }
@@ -331,7 +331,7 @@ mod tests {
         let polled = |pairs: Value| json!({"msgs": {"a": pairs}});
         for (words, body, rule) in [
             ("poll a 2", polled(json!([[2, 99]])), LogAnomaly::FabricatedMessage),
-            ("list_committed_offsets a", json!({"offsets": {"a": 7}}), LogAnomaly::FabricatedCommit),
+            ("list_committed_offsets a", json!({"offsets": {"a": 7}}), LogAnomaly::FabricatedCommittedOffset),
             ("poll a 2", polled(json!([[2, 12]])), LogAnomaly::AbortedRead),
             ("poll a 1", polled(json!([[0, 10], [1, 11]])), LogAnomaly::PolledBelowRequestedOffset),
             ("poll a 0", polled(json!([[1, 11], [0, 10]])), LogAnomaly::OutOfOrder),

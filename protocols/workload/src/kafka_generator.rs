@@ -14,9 +14,9 @@ use serde_json::Value;
 use crate::{WorkloadOptions, WorkloadRequest};
 
 /// On average, one operation in this many changes the set of logs that the client polls.
-const OPS_PER_LOG_ASSIGNMENT: u32 = 64;
+const MEAN_OPS_BETWEEN_CONSUMER_REASSIGNMENTS: u32 = 64;
 /// When a client is assigned new logs to poll, one time in this many it also gets every log that has unpolled messages.
-const ASSIGNMENTS_PER_FULL_CATCH_UP: u32 = 3;
+const REASSIGNMENTS_PER_BACKLOG_POLL: u32 = 3;
 
 /// A log that the generator still sends messages to, because it has not yet been retired.
 #[derive(Clone, Copy, Debug)]
@@ -44,7 +44,7 @@ pub struct KafkaGenerator {
 pub struct KafkaConsumer {
     next_offset_by_log: BTreeMap<String, i64>,
     /// For each log, the offset that the end-of-run polls must reach. A log is removed once they have reached it.
-    target_offset_by_log: BTreeMap<String, i64>,
+    final_poll_target_offsets: BTreeMap<String, i64>,
 }
 
 impl KafkaGenerator {
@@ -68,9 +68,9 @@ impl KafkaGenerator {
         // The number of trailing zeros is geometrically distributed.
         let rank = rng.next_u64().trailing_zeros() as usize % self.active_logs.len();
         let log = &mut self.active_logs[rank];
-        if rng.random_range(0..OPS_PER_LOG_ASSIGNMENT) == 0 {
+        if rng.random_range(0..MEAN_OPS_BETWEEN_CONSUMER_REASSIGNMENTS) == 0 {
             let mut logs = BTreeSet::from([log.log_key.to_string()]);
-            if rng.random_range(0..ASSIGNMENTS_PER_FULL_CATCH_UP) == 0 {
+            if rng.random_range(0..REASSIGNMENTS_PER_BACKLOG_POLL) == 0 {
                 let is_unpolled =
                     |(log, end): &(&String, &i64)| self.max_polled_offset_by_log.get(*log) < Some(*end);
                 logs.extend(
@@ -94,7 +94,7 @@ impl KafkaGenerator {
 
     /// Records the results of a successful request. If it was a poll that returned messages, this returns the request that
     /// commits their offsets, which the client must send next as part of the same operation.
-    pub fn record_and_maybe_commit_offsets(
+    pub fn record_result_returning_offset_commit(
         &mut self,
         consumer: &mut KafkaConsumer,
         request: &WorkloadRequest,
@@ -112,7 +112,7 @@ impl KafkaGenerator {
             }
             // [["send", log, [offset, message]]]
             "send" => {
-                advance_offset(
+                raise_offset_to(
                     &mut self.max_acked_offset_by_log,
                     results[0][1].as_str()?,
                     results[0][2][0].as_i64()?,
@@ -128,11 +128,11 @@ impl KafkaGenerator {
                     let is_known = consumer.next_offset_by_log.contains_key(log)
                         || self.max_acked_offset_by_log.contains_key(log);
                     let Some(highest) = offsets.max().filter(|_| is_known) else { continue };
-                    advance_offset(&mut consumer.next_offset_by_log, log, highest.saturating_add(1));
-                    advance_offset(&mut self.max_polled_offset_by_log, log, highest);
+                    raise_offset_to(&mut consumer.next_offset_by_log, log, highest.saturating_add(1));
+                    raise_offset_to(&mut self.max_polled_offset_by_log, log, highest);
                     polled.insert(log.clone(), highest);
                 }
-                consumer.target_offset_by_log.retain(|log, end| polled.get(log) < Some(&*end));
+                consumer.final_poll_target_offsets.retain(|log, end| polled.get(log) < Some(&*end));
                 (!polled.is_empty()).then(|| WorkloadRequest::commit_offsets(&polled))
             }
             _ => None,
@@ -141,19 +141,19 @@ impl KafkaGenerator {
 
     /// Returns a consumer for the final polls. It reads every log from offset 0 to the highest offset seen so far.
     pub fn consumer_for_final_polls(&self) -> KafkaConsumer {
-        let mut target_offset_by_log = self.max_acked_offset_by_log.clone();
+        let mut final_poll_target_offsets = self.max_acked_offset_by_log.clone();
         for (log, end) in &self.max_polled_offset_by_log {
-            advance_offset(&mut target_offset_by_log, log, *end);
+            raise_offset_to(&mut final_poll_target_offsets, log, *end);
         }
-        let next_offset_by_log = target_offset_by_log.keys().map(|log| (log.clone(), 0)).collect();
-        KafkaConsumer { next_offset_by_log, target_offset_by_log }
+        let next_offset_by_log = final_poll_target_offsets.keys().map(|log| (log.clone(), 0)).collect();
+        KafkaConsumer { next_offset_by_log, final_poll_target_offsets }
     }
 }
 
 impl KafkaConsumer {
     /// Whether a consumer from [`KafkaGenerator::consumer_for_final_polls`] has reached the end of every log.
     pub fn has_caught_up(&self) -> bool {
-        self.target_offset_by_log.is_empty()
+        self.final_poll_target_offsets.is_empty()
     }
 
     /// Returns the next final poll, or `None` once the consumer has caught up.
@@ -162,7 +162,7 @@ impl KafkaConsumer {
     }
 }
 
-fn advance_offset(offsets: &mut BTreeMap<String, i64>, log: &str, offset: i64) {
+fn raise_offset_to(offsets: &mut BTreeMap<String, i64>, log: &str, offset: i64) {
     let known = offsets.entry(log.to_owned()).or_insert(offset);
     *known = offset.max(*known);
 }

@@ -65,7 +65,7 @@ pub use request::WorkloadRequest;
 pub use response::RequestOutcome;
 pub use service::MaelstromService;
 pub use topology::Topology;
-pub use wording::reword_error;
+pub use wording::stable_error_to_display_text;
 
 /// The service that a cluster must implement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

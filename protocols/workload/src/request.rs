@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{RequestOutcome, Workload, truncate};
 
 /// The maximum number of arguments in a request that the user types.
-const MAX_ARGUMENTS: u16 = 200;
+const MAX_USER_REQUEST_ARGUMENTS: u16 = 200;
 
 /// A client request.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -58,9 +58,9 @@ impl WorkloadRequest {
                 usage_text(workload)
             )
         };
-        if arguments.len() > usize::from(MAX_ARGUMENTS) {
+        if arguments.len() > usize::from(MAX_USER_REQUEST_ARGUMENTS) {
             return Err(format!(
-                "a request can have at most {MAX_ARGUMENTS} arguments, but this request has {}",
+                "a request can have at most {MAX_USER_REQUEST_ARGUMENTS} arguments, but this request has {}",
                 arguments.len()
             ));
         }
@@ -75,7 +75,7 @@ impl WorkloadRequest {
                 let delta = delta.parse::<i64>().ok().filter(|delta| workload == W::PnCounter || *delta >= 0);
                 Self::add_to_set_or_counter(workload, delta.ok_or_else(wrong)?.into())
             }
-            (W::Broadcast | W::GSet | W::PnCounter | W::GCounter, "read", []) => Self::read_all(),
+            (W::Broadcast | W::GSet | W::PnCounter | W::GCounter, "read", []) => Self::read_whole_object(),
             (W::LinKv, "read", [key]) => Self::read_key(parse_value(key)),
             (W::LinKv, "write", [key, new]) => Self::write(parse_value(key), parse_value(new)),
             (W::LinKv, "cas", [key, from, to]) => {
@@ -165,7 +165,7 @@ impl WorkloadRequest {
         Self::new("add", vec![value], body)
     }
 
-    pub(crate) fn read_all() -> Self {
+    pub(crate) fn read_whole_object() -> Self {
         Self::new("read", Vec::new(), json!({"type": "read"}))
     }
 

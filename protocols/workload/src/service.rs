@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::truncate;
 
 /// How many of the most recent versions of the store `seq-kv` may serve a read from. This bounds how stale a read can be.
-const SEQ_KV_VERSION_WINDOW: u64 = 32;
+const SEQ_KV_READABLE_VERSION_COUNT: u64 = 32;
 /// A store's default capacity, in bytes.
 const DEFAULT_STORE_CAPACITY_BYTES: u64 = 64 << 20;
 
@@ -33,14 +33,14 @@ pub struct MaelstromService {
 
 /// A stored value, with the size of the request that wrote it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-struct ValueWithRequestSize {
+struct StoredValue {
     value: Value,
     size_bytes: u64,
 }
 
 #[derive(Clone, Debug, Serialize)]
 enum ServiceState {
-    Linearizable(BTreeMap<String, ValueWithRequestSize>),
+    Linearizable(BTreeMap<String, StoredValue>),
     SequentiallyConsistent(MultiVersionStore),
     LastWriteWins { replicas: [LwwReplica; 2] },
     TimestampOracle(u64),
@@ -50,21 +50,21 @@ enum ServiceState {
 #[derive(Clone, Debug, Default, Serialize)]
 struct MultiVersionStore {
     latest_version: u64,
-    versions_by_key: BTreeMap<String, Vec<(u64, ValueWithRequestSize)>>,
+    versions_by_key: BTreeMap<String, Vec<(u64, StoredValue)>>,
     /// The latest version that each caller has seen.
     version_seen_by_caller: BTreeMap<String, u64>,
 }
 
 impl MultiVersionStore {
-    fn value_at_version(&self, key: &str, version: u64) -> Option<&ValueWithRequestSize> {
+    fn value_at_version(&self, key: &str, version: u64) -> Option<&StoredValue> {
         let values = self.versions_by_key.get(key)?;
         values.iter().rev().find(|(since, _)| *since <= version).map(|(_, value)| value)
     }
 
     /// Writes a new version. Returns the bytes freed by discarding values that no read can see any more.
-    fn put_returning_freed_bytes(&mut self, key: String, value: ValueWithRequestSize) -> u64 {
+    fn put_returning_freed_bytes(&mut self, key: String, value: StoredValue) -> u64 {
         self.latest_version += 1;
-        let oldest = self.latest_version.saturating_sub(SEQ_KV_VERSION_WINDOW - 1);
+        let oldest = self.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
         let values = self.versions_by_key.entry(key).or_default();
         values.push((self.latest_version, value));
         let unseen = values.partition_point(|(since, _)| *since <= oldest).saturating_sub(1);
@@ -76,14 +76,14 @@ impl MultiVersionStore {
 #[derive(Clone, Debug, Default, Serialize)]
 struct LwwReplica {
     clock: u64,
-    values_by_key: BTreeMap<String, (u64, ValueWithRequestSize)>,
+    values_by_key: BTreeMap<String, (u64, StoredValue)>,
     /// The keys written since the other replica last merged from this one.
     unmerged_keys: BTreeSet<String>,
 }
 
 impl LwwReplica {
     /// Stores a value, and returns the change in size in bytes.
-    fn put_returning_size_delta(&mut self, key: String, timestamp: u64, value: ValueWithRequestSize) -> i64 {
+    fn put_returning_size_delta(&mut self, key: String, timestamp: u64, value: StoredValue) -> i64 {
         let more = value.size_bytes as i64;
         let before = self.values_by_key.insert(key, (timestamp, value));
         more - before.map_or(0, |(_, before)| before.size_bytes as i64)
@@ -91,7 +91,7 @@ impl LwwReplica {
 
     /// Merges in the writes that `other` has accepted since the last merge. The higher timestamp wins, and `other` wins ties.
     /// Returns the change in this replica's size, in bytes.
-    fn merge_from(&mut self, other: &mut LwwReplica) -> i64 {
+    fn merge_returning_size_delta(&mut self, other: &mut LwwReplica) -> i64 {
         self.clock = self.clock.max(other.clock);
         let mut grew = 0;
         for key in std::mem::take(&mut other.unmerged_keys) {
@@ -105,7 +105,7 @@ impl LwwReplica {
 }
 
 /// The effect of a request on a key: the new value, if any, and the response.
-type KeyRequestOutcome = (Option<Value>, Value);
+type NewValueWithResponse = (Option<Value>, Value);
 
 impl MaelstromService {
     /// The names of the services, in the order of [`MaelstromService::all_services`].
@@ -141,7 +141,7 @@ impl MaelstromService {
 
     /// The first `limit` keys, as JSON, with their latest values. For `lww-kv`, these are the values on its first replica.
     pub fn entries(&self, limit: usize) -> Vec<(&str, &Value)> {
-        let entries: Box<dyn Iterator<Item = (&String, &ValueWithRequestSize)>> = match &self.state {
+        let entries: Box<dyn Iterator<Item = (&String, &StoredValue)>> = match &self.state {
             ServiceState::Linearizable(keys) => Box::new(keys.iter()),
             ServiceState::SequentiallyConsistent(states) => Box::new(
                 states.versions_by_key.iter().filter_map(|(key, values)| Some((key, &values.last()?.1))),
@@ -162,18 +162,19 @@ impl MaelstromService {
     /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. A stored value counts against the
     /// store's capacity (64 MB by default) with the length of the request's JSON.
     pub fn handle_request<R: Rng>(&mut self, caller: &str, body: &Value, rng: &mut R) -> Value {
-        self.handle_request_with_size(caller, body, body.to_string().len() as u64, rng)
+        self.handle_request_with_value_size(caller, body, body.to_string().len() as u64, rng)
     }
 
     /// Like [`MaelstromService::handle_request`], but a value that the request stores counts as `value_size_bytes` bytes.
-    pub fn handle_request_with_size<R: Rng>(
+    pub fn handle_request_with_value_size<R: Rng>(
         &mut self,
         caller: &str,
         body: &Value,
         value_size_bytes: u64,
         rng: &mut R,
     ) -> Value {
-        if self.stored_bytes.saturating_add(value_size_bytes) > self.capacity_bytes && body["type"] != "read" {
+        if self.stored_bytes.saturating_add(value_size_bytes) > self.capacity_bytes && body["type"] != "read"
+        {
             return error_body(
                 11,
                 format!("{} is full. Its capacity is {} MB", self.name, self.capacity_bytes >> 20),
@@ -181,7 +182,7 @@ impl MaelstromService {
         }
         let key = body["key"].to_string();
         let name = self.name;
-        let held = |value: Value| ValueWithRequestSize { value, size_bytes: value_size_bytes };
+        let held = |value: Value| StoredValue { value, size_bytes: value_size_bytes };
         match &mut self.state {
             ServiceState::TimestampOracle(next) => {
                 if body["type"] != "ts" {
@@ -203,7 +204,7 @@ impl MaelstromService {
                 reply
             }
             ServiceState::SequentiallyConsistent(states) => {
-                let oldest = states.latest_version.saturating_sub(SEQ_KV_VERSION_WINDOW - 1);
+                let oldest = states.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
                 let last = states.version_seen_by_caller.get(caller).copied().unwrap_or(0).max(oldest);
                 let state = rng.random_range(last..=states.latest_version);
                 let current = states.value_at_version(&key, state);
@@ -218,7 +219,8 @@ impl MaelstromService {
                 if !is_stored_value_unchanged(new.as_ref(), current)
                     && let Some(new) = new
                 {
-                    self.stored_bytes = self.stored_bytes + value_size_bytes - states.put_returning_freed_bytes(key, held(new));
+                    self.stored_bytes = self.stored_bytes + value_size_bytes
+                        - states.put_returning_freed_bytes(key, held(new));
                 }
                 states.version_seen_by_caller.insert(caller.to_owned(), states.latest_version);
                 reply
@@ -227,8 +229,8 @@ impl MaelstromService {
                 let (from, to) = (rng.random_range(0..2_u32), rng.random_range(0..2_u32));
                 let [one, other] = replicas;
                 let mut grew = match (from, to) {
-                    (0, 1) => other.merge_from(one),
-                    (1, 0) => one.merge_from(other),
+                    (0, 1) => other.merge_returning_size_delta(one),
+                    (1, 0) => one.merge_returning_size_delta(other),
                     _ => 0,
                 };
                 let copy = if rng.random_range(0..2) == 0 { one } else { other };
@@ -250,7 +252,7 @@ impl MaelstromService {
 }
 
 /// Whether storing `new` would leave the `current` value as it is. `new` is `None` for a request that writes nothing.
-fn is_stored_value_unchanged(new: Option<&Value>, current: Option<&ValueWithRequestSize>) -> bool {
+fn is_stored_value_unchanged(new: Option<&Value>, current: Option<&StoredValue>) -> bool {
     new.is_none_or(|new| current.is_some_and(|current| current.value == *new))
 }
 
@@ -276,8 +278,8 @@ fn error_body(code: u32, text: impl Into<String>) -> Value {
 fn evaluate_key_value_request(
     service_name: &str,
     body: &Value,
-    current: Option<&ValueWithRequestSize>,
-) -> KeyRequestOutcome {
+    current: Option<&StoredValue>,
+) -> NewValueWithResponse {
     let current = current.map(|held| &held.value);
     let has = |field: &str| body.get(field).is_some();
     let absent = || (None, error_body(20, "key does not exist"));

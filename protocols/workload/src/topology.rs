@@ -55,9 +55,10 @@ impl Topology {
     }
 
     /// Returns the body of the `topology` message, without `msg_id`.
-    pub fn message_body(self, node_names: &[String]) -> Value {
+    pub fn topology_message_body(self, node_names: &[String]) -> Value {
         let node_count = u16::try_from(node_names.len()).unwrap_or(u16::MAX);
-        let named = |others: Vec<u16>| others.iter().map(|other| json!(node_names[usize::from(*other)])).collect();
+        let named =
+            |others: Vec<u16>| others.iter().map(|other| json!(node_names[usize::from(*other)])).collect();
         let pairs = node_names.iter().cloned().zip(self.neighbours(node_count).into_iter().map(named));
         json!({"type": "topology", "topology": pairs.collect::<Map<String, Value>>()})
     }
@@ -115,6 +116,6 @@ mod tests {
     fn the_topology_message_uses_node_names() {
         let names = ["n0".to_owned(), "n1".to_owned()];
         let body = json!({"type": "topology", "topology": {"n0": ["n1"], "n1": ["n0"]}});
-        assert_eq!(Topology::Grid.message_body(&names), body);
+        assert_eq!(Topology::Grid.topology_message_body(&names), body);
     }
 }

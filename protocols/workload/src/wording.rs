@@ -31,9 +31,9 @@ const ERROR_REWORDINGS: &[(&str, &str)] = &[
         "“txn” must have the same number of operations as the request ({1}), but it has {2}"),
 ];
 
-/// Returns the display wording of an error from [`WorkloadClient::handle_response_hashable`](crate::WorkloadClient::handle_response_hashable).
+/// Returns the display wording of an error from [`WorkloadClient::handle_response_with_stable_errors`](crate::WorkloadClient::handle_response_with_stable_errors).
 /// Any other text is returned unchanged.
-pub fn reword_error(text: &str) -> String {
+pub fn stable_error_to_display_text(text: &str) -> String {
     let reworded = ERROR_REWORDINGS
         .iter()
         .find_map(|(stable, shown)| fill_template(shown, &match_pattern_placeholders(text, stable)?));

@@ -5,15 +5,15 @@
 //! because a protocol without snapshots does more work as its log grows.
 
 use super::Context;
-use super::lang::{EventLimits, format_bytes};
-use super::limits::{INITIAL_LIMITS, KB, MB};
+use super::lang::{PerEventLimits, format_bytes};
+use super::limits::{EVENT_LIMITS_AT_RUN_START, KB, MB};
 use super::settings::Settings;
 use sim::Span;
 use sim::budget::ResourceBudget;
 
 /// The virtual time over which the step and bytes-sent budgets and the per-event limits grow by their initial value. They double
 /// after one period and triple after two.
-const LIMIT_GROWTH_PERIOD: Span = Span::secs(120);
+const BUDGET_GROWTH_PERIOD: Span = Span::secs(120);
 /// The most memory that one event may ever allocate, in bytes. The per-event limit grows during a run, but not beyond this.
 const MAX_ALLOCATED_BYTES_PER_EVENT: u64 = 256 * MB;
 /// The number of interpreter steps in the token bucket that all nodes share, at the start of a run.
@@ -51,10 +51,10 @@ impl RunBudgets {
             resource_name,
             burst_capacity,
             refill_per_second,
-            growth_period: None,
+            capacity_growth_period: None,
         };
         let growing = |resource_name, burst_capacity, refill_per_second| ResourceBudget {
-            growth_period: Some(LIMIT_GROWTH_PERIOD),
+            capacity_growth_period: Some(BUDGET_GROWTH_PERIOD),
             ..flat(resource_name, burst_capacity, refill_per_second)
         };
         let steps_per_second = node_count * (300_000 + 150_000 * node_count + request_steps);
@@ -72,16 +72,16 @@ impl RunBudgets {
     ///
     /// # Errors
     /// Fails with a message for the user if the run's step budget is exhausted.
-    pub fn event_limits(&self, context: &mut Context<'_>) -> Result<EventLimits, String> {
-        let balance = context.spend_budget(&self.step_budget, 0);
+    pub fn event_limits(&self, context: &mut Context<'_>) -> Result<PerEventLimits, String> {
+        let balance = context.spend_shared_resource_budget(&self.step_budget, 0);
         if balance.available == 0 {
             return Err(OUT_OF_STEPS_ERROR.to_owned());
         }
         // Whole multiples keep the numbers in error messages round.
         let factor =
             1 + (balance.capacity - INITIAL_STEP_BUDGET + INITIAL_STEP_BUDGET / 2) / INITIAL_STEP_BUDGET;
-        let EventLimits { max_steps, max_allocated_bytes, max_value_bytes } = INITIAL_LIMITS;
-        Ok(EventLimits {
+        let PerEventLimits { max_steps, max_allocated_bytes, max_value_bytes } = EVENT_LIMITS_AT_RUN_START;
+        Ok(PerEventLimits {
             max_steps: max_steps * factor,
             max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_ALLOCATED_BYTES_PER_EVENT),
             max_value_bytes: max_value_bytes * factor,
@@ -89,19 +89,19 @@ impl RunBudgets {
     }
 
     pub fn charge_steps(&self, steps: u64, context: &mut Context<'_>) -> Result<(), String> {
-        let is_spent = context.spend_budget(&self.step_budget, steps).available == 0;
+        let is_spent = context.spend_shared_resource_budget(&self.step_budget, steps).available == 0;
         if is_spent { Err(OUT_OF_STEPS_ERROR.to_owned()) } else { Ok(()) }
     }
 
     pub fn charge_message(&self, bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
-        if context.spend_budget(&self.message_budget, 1).available == 0 {
+        if context.spend_shared_resource_budget(&self.message_budget, 1).available == 0 {
             return Err(format!(
                 "message storm: the nodes keep sending more than {} messages per second. Does each message trigger \
                  several more? Forward only what is new",
                 self.message_budget.refill_per_second
             ));
         }
-        if context.spend_budget(&self.bytes_sent, bytes).available == 0 {
+        if context.spend_shared_resource_budget(&self.bytes_sent, bytes).available == 0 {
             return Err("too many bytes sent: the nodes' messages are larger than this run allows. Send only what the \
                         receiver lacks"
                 .to_owned());
@@ -118,12 +118,12 @@ impl RunBudgets {
     /// Whether the nodes may send more messages: the budget for bytes sent is not exhausted, and the bytes in flight are within
     /// their limit.
     pub fn can_send(&self, context: &mut Context<'_>) -> bool {
-        context.spend_budget(&self.bytes_sent, 0).available > 0
+        context.spend_shared_resource_budget(&self.bytes_sent, 0).available > 0
             && context.bytes_in_flight() <= MAX_BYTES_IN_FLIGHT
     }
 
     pub fn charge_reply(&self, heap_bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
-        if context.spend_budget(&self.reply_bytes_budget, heap_bytes).available == 0 {
+        if context.spend_shared_resource_budget(&self.reply_bytes_budget, heap_bytes).available == 0 {
             let limit = format_bytes(self.reply_bytes_budget.refill_per_second);
             return Err(format!("too many bytes sent: replies to clients keep exceeding {limit} per second"));
         }
@@ -132,7 +132,7 @@ impl RunBudgets {
 
     pub fn charge_log_line(&self, text: &str, context: &mut Context<'_>) -> Result<(), String> {
         let bytes = LOG_LINE_OVERHEAD_BYTES + text.len() as u64;
-        if context.spend_budget(&self.log_bytes_budget, bytes).available == 0 {
+        if context.spend_shared_resource_budget(&self.log_bytes_budget, bytes).available == 0 {
             let limit = format_bytes(self.log_bytes_budget.refill_per_second);
             return Err(format!("too much output: log and print keep exceeding {limit} per second"));
         }
@@ -140,7 +140,7 @@ impl RunBudgets {
     }
 
     /// How many bytes one node may have written and not yet synced.
-    pub fn max_unsynced_bytes(&self, limits: &EventLimits) -> u64 {
+    pub fn max_unsynced_bytes(&self, limits: &PerEventLimits) -> u64 {
         limits.max_value_bytes * 24 / self.node_count.max(3)
     }
 }

@@ -3,8 +3,8 @@
 use super::fact::{Fact, SharedRequest};
 use super::message::Message;
 use super::settings::Settings;
-use super::value_conversion::hash_stable_summary;
-use super::{Context, LearnerProtocol, Timer};
+use super::value_conversion::summarize_json_for_trace;
+use super::{Context, Timer, UserProgramProtocol};
 use serde_json::Value as Json;
 use sim::client::{ClientTimers, RequestPacing, excerpt};
 use sim::prelude::*;
@@ -13,7 +13,7 @@ use workload::{RequestOutcome, WorkloadRequest};
 
 /// Roughly how many values all clients together write before they switch to only reading, in the workloads that limit writes.
 /// This keeps lists readable and cheap to copy.
-const TARGET_TOTAL_WRITES: u64 = 600;
+const APPROX_MAX_WRITES_PER_RUN: u64 = 600;
 
 /// The requests that a user can send manually. The workload determines which of them apply.
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
@@ -112,12 +112,12 @@ pub(super) fn request_label(request: &WorkloadRequest) -> String {
     let input = match (request.function, request.input.as_slice()) {
         // The history records these requests as steps. Skip each step's first element, which names the operation.
         ("send" | "poll", [Json::Array(steps)]) => {
-            steps.iter().filter_map(Json::as_array).flatten().skip(1).map(hash_stable_summary).collect()
+            steps.iter().filter_map(Json::as_array).flatten().skip(1).map(summarize_json_for_trace).collect()
         }
         ("assign" | "commit_offsets", _) => Vec::new(),
         // A read has no value yet, so only its key is shown.
         ("txn", steps) => vec![join_with(steps.iter().map(format_txn_step), ", ")],
-        (_, input) => input.iter().map(hash_stable_summary).collect(),
+        (_, input) => input.iter().map(summarize_json_for_trace).collect(),
     };
     join_with(std::iter::once(request.function.to_owned()).chain(key).chain(input), " ")
 }
@@ -125,7 +125,7 @@ pub(super) fn request_label(request: &WorkloadRequest) -> String {
 /// Formats one step of a transaction, such as `append 1 7`, `r 1` or `r 1 [7]`.
 fn format_txn_step(step: &Json) -> String {
     let parts = step.as_array().into_iter().flatten().filter(|part| !part.is_null());
-    join_with(parts.map(hash_stable_summary), " ")
+    join_with(parts.map(summarize_json_for_trace), " ")
 }
 
 /// A short label for a response, such as `ok`, `7` or `at 3`.
@@ -139,7 +139,7 @@ fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
             pluralize(count as u64, "message")
         }
         ("txn", _) => join_with(output.iter().map(format_txn_step), ", "),
-        (_, Some(value)) => hash_stable_summary(value),
+        (_, Some(value)) => summarize_json_for_trace(value),
     }
 }
 
@@ -156,7 +156,7 @@ fn json_to_value(json: &Json) -> Value {
 }
 
 impl Requests for WorkloadClient {
-    type Protocol = LearnerProtocol;
+    type Protocol = UserProgramProtocol;
     type Request = PlannedRequest;
 
     const TIMERS: ClientTimers<Timer> = ClientTimers {
@@ -198,10 +198,11 @@ impl Requests for WorkloadClient {
             return generator.next_read_only_request().map(|read| PlannedRequest::Own(Arc::new(read)));
         }
         // Switch to reads after enough writes, so that lists stay readable and cheap to copy at every event.
-        let is_enough = client.last_request_number() * u64::from(settings.clients) >= 2 * TARGET_TOTAL_WRITES;
+        let is_enough =
+            client.last_request_number() * u64::from(settings.clients) >= 2 * APPROX_MAX_WRITES_PER_RUN;
         // A course's command reaches that number within seconds, and only a set's replies keep growing.
         let is_limited = settings.program.external.is_none() || settings.workload.is_set_workload();
-        let own = match settings.workload.read_only_request() {
+        let own = match settings.workload.read_only_command_words() {
             [verb, words @ ..] if is_enough && is_limited => {
                 WorkloadRequest::parse(settings.workload.workload(), verb, words).ok()?
             }
@@ -230,7 +231,7 @@ impl Requests for WorkloadClient {
         // An exported history needs a poll's offsets to tell a seek from a consumer that goes backwards.
         let offsets = question.body.get("offsets").filter(|_| question.function == "poll");
         let input: Vec<Value> = question.input.iter().chain(offsets).map(json_to_value).collect();
-        let shown = super::names::display_wording(&request_label(&question)).into_owned();
+        let shown = super::names::trace_text_for_display(&request_label(&question)).into_owned();
         let id = context.invoke_operation(question.function, &question.key, input, shown);
         self.pending_request = Some(question);
         (id, ActorId::node((context.me().number() - 1) % context.node_count().max(1) + 1))
@@ -238,7 +239,7 @@ impl Requests for WorkloadClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<PlannedRequest>,
+        open: &mut OutstandingRequest<PlannedRequest>,
         _: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -250,17 +251,17 @@ impl Requests for WorkloadClient {
         None
     }
 
-    fn gave_up(&mut self, _: &OpenRequest<PlannedRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, _: &OutstandingRequest<PlannedRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: self.pending_request_label() });
     }
 
     fn on_message(client: &mut Client<Self>, node: ActorId, message: Message, context: &mut Context<'_>) {
         let Some(number) = message.in_reply_to() else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let text = client.memory.pending_request_label();
         let Some(question) = client.memory.pending_request.take() else { return };
         let body = Json::Object((*message.body).clone());
-        let answer = client.memory.generator.handle_response_hashable(&question, &body);
+        let answer = client.memory.generator.handle_response_with_stable_errors(&question, &body);
         let is_indefinite = matches!(answer, Ok(RequestOutcome::Unknown(..)));
         client.memory.last_reply = Some(ReceivedReply { body: message.body, is_indefinite });
         let (outcome, output) = match answer {

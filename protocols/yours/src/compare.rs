@@ -11,7 +11,7 @@ use sim::random::mix_word;
 const MAX_COMPARED_FIELDS: usize = 24;
 /// The maximum number of nested values examined when one field of two nodes' states is compared. Arrays are compared from the
 /// end, where replicas usually differ.
-const MAX_COMPARED_VALUES: u32 = 400;
+const MAX_VALUES_COMPARED_PER_FIELD: u32 = 400;
 
 /// Compares the state (`this`) of two nodes field by field. For each field that both have, returns a hash that identifies the
 /// field, and whether `first` is ahead, behind, equal or in conflict.
@@ -30,10 +30,11 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
                 let words = hash_of(ours.as_str()).wrapping_add(hash_of(theirs.as_str()));
                 relations.push((mix_word(field, words), ours.cmp(theirs).into()));
             }
-            _ => relations.push((field, compare_values(ours, theirs, &mut { MAX_COMPARED_VALUES }))),
+            _ => relations
+                .push((field, compare_value_progress(ours, theirs, &mut { MAX_VALUES_COMPARED_PER_FIELD }))),
         }
         // The numbers in an array's last entry, such as a log entry's term, are compared as fields of their own.
-        if let (Some(ours), Some(theirs)) = (last_map_in_array(ours), last_map_in_array(theirs)) {
+        if let (Some(ours), Some(theirs)) = (last_array_item_as_map(ours), last_array_item_as_map(theirs)) {
             let number = |(name, value): (&rhai::ImmutableString, &Value)| {
                 let relation = value.as_int()?.cmp(&theirs.get(name)?.as_int()?).into();
                 Some((mix_word(field, hash_of(name.as_str())), relation))
@@ -45,17 +46,17 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
 }
 
 /// Returns the last item of `value` if `value` is an array that ends in a map, such as the latest entry of a log.
-fn last_map_in_array(value: &Value) -> Option<&Map> {
+fn last_array_item_as_map(value: &Value) -> Option<&Map> {
     let Value::Array(array) = value else { return None };
     array.get(array.len().checked_sub(1)?)?.as_map()
 }
 
-fn compare_values(first: &Value, second: &Value, comparisons_left: &mut u32) -> FieldComparison {
+fn compare_value_progress(first: &Value, second: &Value, comparisons_left: &mut u32) -> FieldComparison {
     *comparisons_left = comparisons_left.saturating_sub(1);
     match (first, second) {
         (Value::Unit, Value::Unit) => FieldComparison::Equal,
-        (Value::Unit, _) => FieldComparison::FirstBehind,
-        (_, Value::Unit) => FieldComparison::FirstAhead,
+        (Value::Unit, _) => FieldComparison::FirstValueBehind,
+        (_, Value::Unit) => FieldComparison::FirstValueAhead,
         (Value::Int(first), Value::Int(second)) => first.cmp(second).into(),
         (Value::Bool(first), Value::Bool(second)) => first.cmp(second).into(),
         (Value::Str(first), Value::Str(second)) if first == second => FieldComparison::Equal,
@@ -64,18 +65,20 @@ fn compare_values(first: &Value, second: &Value, comparisons_left: &mut u32) -> 
                 if *comparisons_left == 0 {
                     break;
                 }
-                if compare_values(&first[index], &second[index], comparisons_left) != FieldComparison::Equal {
+                if compare_value_progress(&first[index], &second[index], comparisons_left)
+                    != FieldComparison::Equal
+                {
                     return FieldComparison::Conflicting;
                 }
             }
             first.len().cmp(&second.len()).into()
         }
-        (Value::Map(first), Value::Map(second)) => compare_maps(first, second, comparisons_left),
+        (Value::Map(first), Value::Map(second)) => compare_map_progress(first, second, comparisons_left),
         _ => FieldComparison::Conflicting,
     }
 }
 
-fn compare_maps(first: &Map, second: &Map, comparisons_left: &mut u32) -> FieldComparison {
+fn compare_map_progress(first: &Map, second: &Map, comparisons_left: &mut u32) -> FieldComparison {
     let (mut relation, mut shared) = (FieldComparison::Equal, 0);
     for (key, value) in first.iter() {
         if *comparisons_left == 0 {
@@ -83,9 +86,10 @@ fn compare_maps(first: &Map, second: &Map, comparisons_left: &mut u32) -> FieldC
         }
         let other = second.get(key);
         shared += usize::from(other.is_some());
-        relation = relation.combine(compare_values(value, other.unwrap_or(&Value::Unit), comparisons_left));
+        relation =
+            relation.combine(compare_value_progress(value, other.unwrap_or(&Value::Unit), comparisons_left));
     }
-    if shared < second.keys().len() { relation.combine(FieldComparison::FirstBehind) } else { relation }
+    if shared < second.keys().len() { relation.combine(FieldComparison::FirstValueBehind) } else { relation }
 }
 
 #[cfg(test)]
@@ -96,16 +100,16 @@ mod tests {
     #[test]
     fn prefixes_and_subsets_are_behind_and_other_differences_conflict() {
         for (first, second, expected) in [
-            (json!([1, 2]), json!([1, 2, 3]), FieldComparison::FirstBehind),
+            (json!([1, 2]), json!([1, 2, 3]), FieldComparison::FirstValueBehind),
             (json!([1, 4]), json!([1, 2, 3]), FieldComparison::Conflicting),
-            (json!({"a": 1}), json!({"a": 2, "b": 1}), FieldComparison::FirstBehind),
+            (json!({"a": 1}), json!({"a": 2, "b": 1}), FieldComparison::FirstValueBehind),
             (json!({"a": 3}), json!({"a": 2, "b": 1}), FieldComparison::Conflicting),
             (json!([{"a": "x"}]), json!([{"a": "x"}]), FieldComparison::Equal),
-            (json!(null), json!("n1"), FieldComparison::FirstBehind),
+            (json!(null), json!("n1"), FieldComparison::FirstValueBehind),
         ] {
             let (first, second) = (Value::from_json(&first), Value::from_json(&second));
-            assert_eq!(compare_values(&first, &second, &mut 100), expected, "{first:?} {second:?}");
-            assert_eq!(compare_values(&second, &first, &mut 100), expected.reverse());
+            assert_eq!(compare_value_progress(&first, &second, &mut 100), expected, "{first:?} {second:?}");
+            assert_eq!(compare_value_progress(&second, &first, &mut 100), expected.reverse());
         }
     }
 }

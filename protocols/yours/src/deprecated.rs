@@ -8,7 +8,7 @@ macro_rules! aliases {
         struct Asker => WorkloadClient;
     } };
     (crate) => { sim::renamed! {
-        use Written => LearnerProtocol;
+        use Written => UserProgramProtocol;
         use Disk => JsonDisk;
         struct Write => JsonDiskWrite;
         use turn => host_api;
@@ -16,7 +16,7 @@ macro_rules! aliases {
     } };
     (host_api) => { sim::renamed! {
         use Deed => SideEffect;
-        struct Done => LocatedEffect;
+        struct Done => SideEffectWithLine;
         struct Turn => HandlerContext;
         use Tag => RhaiContextTag;
         const WORDS: &[(&str, &str)] => API_REFERENCE;
@@ -48,28 +48,28 @@ macro_rules! aliases {
         }
     } };
     (program) => { sim::renamed! {
-        const STEPS: u64 => INITIAL_STEP_LIMIT;
+        const STEPS: u64 => STEP_LIMIT_AT_RUN_START;
         impl Program {
             fn read(text: &str) -> Result<Self, ProgramError> => parse;
             fn check(text: &str) -> Result<(), ProgramError> => validate;
-            fn run(&self, handler: &'static str, argument: Dynamic, state: &mut Dynamic, turn: HandlerContext) -> (Vec<LocatedEffect>, Result<(), ProgramError>) => run_standalone;
-            fn steps(&self) -> u64 => last_run_steps;
-            fn word(&self, word: &str) -> Option<&'static str> => find_interned;
+            fn run(&self, handler: &'static str, argument: Dynamic, state: &mut Dynamic, turn: HandlerContext) -> (Vec<SideEffectWithLine>, Result<(), ProgramError>) => run_handler_outside_simulation;
+            fn steps(&self) -> u64 => last_standalone_call_steps;
+            fn word(&self, word: &str) -> Option<&'static str> => find_interned_source_word;
         }
     } };
     (settings) => { sim::renamed! {
         use Task => WorkloadKind;
         use Ready => ParsedProgram;
-        fn with_mistakes(program: &str, potholes: &Potholes) -> String => with_potholes_applied;
+        fn with_mistakes(program: &str, potholes: &Potholes) -> String => inject_enabled_bugs;
         impl WorkloadKind {
             fn is_set(self) -> bool => is_set_workload;
             fn is_sum(self) -> bool => is_counter_workload;
-            fn look(self) -> &'static [&'static str] => read_only_request;
+            fn look(self) -> &'static [&'static str] => read_only_command_words;
             fn program(self) -> &'static str => built_in_source;
         }
         impl Settings {
-            fn is_patient(&self) -> bool => is_timeout_sufficient;
-            fn settles(&self) -> bool => has_time_to_converge;
+            fn is_patient(&self) -> bool => is_client_timeout_sufficient;
+            fn settles(&self) -> bool => is_convergence_time_sufficient;
             fn recovery(&self) -> Span => max_recovery_time;
         }
     } };

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 
 /// Returns the display wording of an error, with its hint. Any other text, such as one that a program has thrown, is returned
 /// unchanged.
-pub(super) fn error_display_text(text: &str) -> Cow<'_, str> {
+pub(super) fn reword_error_with_hint(text: &str) -> Cow<'_, str> {
     let wording = DisplayNames::new(ERROR_REWORDINGS).current_wording(text);
     let Some(hint) = runtime::hint_for_error(text) else { return wording };
     // A specific hint replaces the general advice about variables and unset values.
@@ -22,7 +22,7 @@ pub(super) fn error_display_text(text: &str) -> Cow<'_, str> {
 }
 
 /// Returns the phrase " at line N of its program" for an error message. It is empty for line 0, which external programs report.
-pub(super) fn location_phrase(line: u32) -> String {
+pub(super) fn at_program_line_phrase(line: u32) -> String {
     if line == 0 { String::new() } else { format!(" at line {line} of its program") }
 }
 
@@ -33,7 +33,7 @@ pub(super) fn syntax_error_for_display(source: &str, error: &ProgramError) -> Pr
 
 /// Returns a copy of `error` whose text is reworded for users.
 pub(super) fn error_for_display(error: &ProgramError) -> ProgramError {
-    ProgramError { text: error_display_text(&error.text).into_owned(), ..*error }
+    ProgramError { text: reword_error_with_hint(&error.text).into_owned(), ..*error }
 }
 
 /// Maps the fixed error texts to the wording that users see. The first entry that matches is used. A wording cannot contain

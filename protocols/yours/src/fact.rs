@@ -1,9 +1,9 @@
 //! The facts that nodes and clients report. They feed the monitor, the timeline, measures and lesson conditions.
 
-use super::names::display_wording;
+use super::names::trace_text_for_display;
 use super::{
     errors,
-    value_conversion::{display_summary, fits_in_label},
+    value_conversion::{fits_in_label, summarize_json_for_display},
 };
 use serde_json::Value as Json;
 use sim::kit::ordinal;
@@ -51,36 +51,36 @@ pub enum Fact {
     #[says("{me} logs “{text}”")]
     Says { text: Arc<str>, line: u32 },
     /// An error in the program stopped the node. `line` is 0 for an external program.
-    #[says("{me} stops{}: {}", errors::location_phrase(*line), errors::error_display_text(text))]
+    #[says("{me} stops{}: {}", errors::at_program_line_phrase(*line), errors::reword_error_with_hint(text))]
     #[matters]
     Fails { line: u32, text: Arc<str> },
     /// A client sent the request `question` to `node`. `text` is the request's short label.
-    #[says("{me} sends the request “{}” to {node}", display_wording(text))]
+    #[says("{me} sends the request “{}” to {node}", trace_text_for_display(text))]
     #[values(text, node)]
     Asked { text: Arc<str>, node: ActorId, question: SharedRequest },
     /// A request succeeded. `text` and `answer` are short labels for the request and its result, and `output` is the result.
     #[says(
         "{node} responds to {me}'s request “{}” with {}",
-        display_wording(text),
+        trace_text_for_display(text),
         describe_result(answer, question, output)
     )]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, question: SharedRequest, output: Arc<[Json]> },
     /// A node responded to the request labelled `text` with the error `why`. The request may still have taken effect.
-    #[says("{node} responds to {me}'s request “{}” with the error “{why}”", display_wording(text))]
+    #[says("{node} responds to {me}'s request “{}” with the error “{why}”", trace_text_for_display(text))]
     #[matters]
     Refused { text: Arc<str>, why: Arc<str>, node: ActorId },
     /// The response to the request labelled `text` is malformed or does not match the request. `why` explains how.
     #[says(
         "{node} sends an invalid response to {me}'s request “{}”: {}",
-        display_wording(text),
-        workload::reword_error(why)
+        trace_text_for_display(text),
+        workload::stable_error_to_display_text(why)
     )]
     #[matters]
     Nonsense { text: Arc<str>, why: Arc<str>, node: ActorId },
     /// The request labelled `text` timed out.
-    #[says("{me}'s request “{}” times out, so its outcome is unknown", display_wording(text))]
+    #[says("{me}'s request “{}” times out, so its outcome is unknown", trace_text_for_display(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }
@@ -95,6 +95,6 @@ fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) ->
         ("txn", _) | (_, None | Some(Json::String(_))) => format!("“{summary}”"),
         (_, Some(Json::Array(items))) if !fits_in_label(items) => pluralize(items.len() as u64, "item"),
         (_, Some(Json::Object(map))) => pluralize(map.len() as u64, "entry"),
-        (_, Some(value)) => display_summary(value),
+        (_, Some(value)) => summarize_json_for_display(value),
     }
 }

@@ -1,7 +1,9 @@
 //! Implements the functions that [`super::host_api::API_REFERENCE`] lists.
 
 use super::host_api::{HandlerContext, SideEffect};
-use super::lang::{EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded, throw_text};
+use super::lang::{
+    EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded_error, throw_text,
+};
 use super::storage::{WriteKind, WriteRecord};
 use super::value_conversion::{ProgramValue, describe_value, to_json, truncate_chars};
 use rhai::Position;
@@ -15,12 +17,12 @@ type MessageBody = serde_json::Map<String, Json>;
 /// The maximum number of messages, timer changes, disk operations and output lines that handling one event may produce.
 const MAX_EFFECTS_PER_EVENT: usize = 1_000;
 /// The maximum timer delay in milliseconds (one hour).
-const MAX_TIMER_MS: i64 = 3_600_000;
+const MAX_TIMER_DELAY_MS: i64 = 3_600_000;
 /// The longest line that `print` writes, in characters.
 const MAX_PRINTED_CHARS: usize = 2_000;
 /// Sending this many bytes of a message costs one step of the program's computation budget, to cover converting, hashing and
 /// delivering them.
-const SENT_BYTES_PER_STEP: u64 = 16;
+const SENT_BYTES_PER_BUDGET_STEP: u64 = 16;
 
 /// The name and argument count of each function through which a program uses its node, such as `send` and `set_timer`.
 pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
@@ -96,25 +98,29 @@ impl Host for NodeHost<'_> {
             ("now", []) => return Some(self.require_context(meter, 1).map(|turn| Int(turn.now))),
             ("nodes" | "others", []) => return Some(self.node_names(name == "nodes", meter)),
             ("random", [Int(upper_bound)]) => return Some(self.random_below(*upper_bound, meter)),
-            ("send", [Str(to), message @ Value::Map(_)]) => self.send_effect(to, message, meter),
-            ("reply", [Value::Map(request)]) => self.reply_effect(request, &Map::default().into(), meter),
-            ("reply", [Value::Map(request), body @ Value::Map(_)]) => self.reply_effect(request, body, meter),
+            ("send", [Str(to), message @ Value::Map(_)]) => self.build_send_effect(to, message, meter),
+            ("reply", [Value::Map(request)]) => {
+                self.build_reply_effect(request, &Map::default().into(), meter)
+            }
+            ("reply", [Value::Map(request), body @ Value::Map(_)]) => {
+                self.build_reply_effect(request, body, meter)
+            }
             ("fail", [Value::Map(request), code @ Int(_), text @ Str(_)]) => {
                 let fields = [("code", code.clone()), ("text", text.clone()), ("type", "error".into())];
-                self.reply_effect(request, &Map::from_fields(fields).into(), meter)
+                self.build_reply_effect(request, &Map::from_fields(fields).into(), meter)
             }
-            ("set_timer", [Str(name), Int(after @ 0..=MAX_TIMER_MS)]) => copy_name_and_charge(name, meter)
+            ("set_timer", [Str(name), Int(after @ 0..=MAX_TIMER_DELAY_MS)]) => copy_name_metered(name, meter)
                 .map(|name| HostEffect::SetTimer { name, delay: Span::millis(after.unsigned_abs()) }),
             ("set_timer", [Str(_), Int(after)]) => {
-                throw_text(&format!("a timer waits 0 to {MAX_TIMER_MS} milliseconds, not {after}"))
+                throw_text(&format!("a timer waits 0 to {MAX_TIMER_DELAY_MS} milliseconds, not {after}"))
             }
             ("cancel_timer", [Str(name)]) => {
-                copy_name_and_charge(name, meter).map(|name| HostEffect::CancelTimer { name })
+                copy_name_metered(name, meter).map(|name| HostEffect::CancelTimer { name })
             }
-            ("write", [Str(key), value]) => write_effect(key, value, WriteKind::Replace, meter),
-            ("disk_append", [Str(key), item]) => write_effect(key, item, WriteKind::Append, meter),
+            ("write", [Str(key), value]) => build_write_effect(key, value, WriteKind::Replace, meter),
+            ("disk_append", [Str(key), item]) => build_write_effect(key, item, WriteKind::Append, meter),
             ("disk_truncate", [Str(key), Int(length @ 0..)]) => {
-                write_effect(key, &Value::Unit, WriteKind::Truncate(length.unsigned_abs()), meter)
+                build_write_effect(key, &Value::Unit, WriteKind::Truncate(length.unsigned_abs()), meter)
             }
             ("flush", []) => Ok(HostEffect::Sync),
             ("log", [value]) => meter.charge_steps(50).map(|()| HostEffect::Log(describe_value(value))),
@@ -136,7 +142,11 @@ impl<'a> NodeHost<'a> {
         Self { event_context, effects: Vec::new(), bytes_sent: 0 }
     }
 
-    fn require_context(&mut self, meter: &mut ResourceMeter, steps_to_charge: u64) -> EvalResult<&mut HandlerContext> {
+    fn require_context(
+        &mut self,
+        meter: &mut ResourceMeter,
+        steps_to_charge: u64,
+    ) -> EvalResult<&mut HandlerContext> {
         meter.charge_steps(steps_to_charge)?;
         let Some(turn) = self.event_context.as_deref_mut() else {
             return throw_text("outside of functions there is no node that could do this");
@@ -153,7 +163,7 @@ impl<'a> NodeHost<'a> {
     ) -> EvalResult {
         self.require_context(meter, 20)?;
         if self.effects.len() >= MAX_EFFECTS_PER_EVENT {
-            return limit_exceeded(format!(
+            return limit_exceeded_error(format!(
                 "more than {MAX_EFFECTS_PER_EVENT} messages, timers, writes and lines of output for one event"
             ));
         }
@@ -177,26 +187,26 @@ impl<'a> NodeHost<'a> {
 
     /// Converts a message, or one of its fields, to JSON. Charges `meter` for the work, and counts the bytes against the event's
     /// limit on bytes sent.
-    fn serialize_and_charge(&mut self, value: &Value, meter: &mut ResourceMeter) -> EvalResult<Json> {
+    fn serialize_metered(&mut self, value: &Value, meter: &mut ResourceMeter) -> EvalResult<Json> {
         let bytes = value.size().bytes;
         self.bytes_sent += bytes;
         let limit = meter.limits().max_value_bytes;
         if self.bytes_sent > limit {
             let limit = format_bytes(limit);
-            return limit_exceeded(format!("too many bytes sent: one event may send at most {limit}"));
+            return limit_exceeded_error(format!("too many bytes sent: one event may send at most {limit}"));
         }
-        meter.charge_steps(bytes / SENT_BYTES_PER_STEP)?;
+        meter.charge_steps(bytes / SENT_BYTES_PER_BUDGET_STEP)?;
         to_json(value).or_else(|reason| throw_text(&reason))
     }
 
     fn serialize_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<MessageBody> {
-        match self.serialize_and_charge(message, meter)? {
+        match self.serialize_metered(message, meter)? {
             Json::Object(body) => Ok(body),
             _ => throw_text("a message is a map: #{ type: \"hello\" }"),
         }
     }
 
-    fn send_effect(
+    fn build_send_effect(
         &mut self,
         to: &str,
         message: &Value,
@@ -205,7 +215,7 @@ impl<'a> NodeHost<'a> {
         let count = self.require_context(meter, 1)?.nodes;
         let size_bytes = message.size().bytes;
         if let Some(name) = workload::MaelstromService::NAMES.into_iter().find(|name| *name == to) {
-            let body = self.serialize_typed_body(message, meter)?;
+            let body = self.serialize_body_requiring_type(message, meter)?;
             return Ok(HostEffect::CallService { name, body, size_bytes });
         }
         let exists = |id: &ActorId| id.is_client() || id.number() <= count;
@@ -214,11 +224,15 @@ impl<'a> NodeHost<'a> {
             return throw_text(&format!("there is no “{to}”: nodes are n1 to n{count}"));
         };
         let cached_value = to.is_node().then(|| message.clone());
-        let body = self.serialize_typed_body(message, meter)?;
+        let body = self.serialize_body_requiring_type(message, meter)?;
         Ok(HostEffect::Send { to, body, size_bytes, cached_value })
     }
 
-    fn serialize_typed_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<MessageBody> {
+    fn serialize_body_requiring_type(
+        &mut self,
+        message: &Value,
+        meter: &mut ResourceMeter,
+    ) -> EvalResult<MessageBody> {
         let body = self.serialize_body(message, meter)?;
         if !body.get("type").is_some_and(Json::is_string) {
             return throw_text("a message says what it is: #{ type: \"hello\" }");
@@ -228,7 +242,7 @@ impl<'a> NodeHost<'a> {
 
     /// Builds the effect that sends `response` to the sender of `request`. A response without a `type` gets the request's type
     /// plus `_ok`, such as `read_ok`.
-    fn reply_effect(
+    fn build_reply_effect(
         &mut self,
         request: &Map,
         response: &Value,
@@ -243,9 +257,9 @@ impl<'a> NodeHost<'a> {
         let mut body = self.serialize_body(response, meter)?;
         if !body.contains_key("type") {
             let kind = format!("{}_ok", text("type").unwrap_or_default());
-            body.insert("type".to_owned(), self.serialize_and_charge(&kind.as_str().into(), meter)?);
+            body.insert("type".to_owned(), self.serialize_metered(&kind.as_str().into(), meter)?);
         }
-        body.insert("in_reply_to".to_owned(), self.serialize_and_charge(id, meter)?);
+        body.insert("in_reply_to".to_owned(), self.serialize_metered(id, meter)?);
         Ok(HostEffect::Send { to, body, size_bytes: self.bytes_sent - before, cached_value: None })
     }
 }
@@ -262,12 +276,12 @@ pub(crate) fn actor_id_value(actor: ActorId) -> Value {
 
 /// Copies the name of a timer or a disk key. Charges `meter` in proportion to the name's length, because it may later be compared
 /// with up to a hundred other names.
-fn copy_name_and_charge(name: &str, meter: &mut ResourceMeter) -> EvalResult<Arc<str>> {
+fn copy_name_metered(name: &str, meter: &mut ResourceMeter) -> EvalResult<Arc<str>> {
     meter.charge_steps(name.len() as u64 / 4)?;
     Ok(name.into())
 }
 
-fn write_effect(
+fn build_write_effect(
     key: &str,
     value: &Value,
     kind: WriteKind,
@@ -279,7 +293,7 @@ fn write_effect(
     // The disk keeps a copy, and compares it with the previous one.
     meter.charge_copy(value)?;
     meter.charge_steps(value.size().bytes / 256)?;
-    let key = copy_name_and_charge(key, meter)?;
+    let key = copy_name_metered(key, meter)?;
     let value = ProgramValue(value.with_chars_as_strings(meter)?);
     Ok(HostEffect::Write(WriteRecord { key, value, kind }))
 }

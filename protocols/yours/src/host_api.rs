@@ -2,7 +2,7 @@
 
 use super::host::{self, HostEffect, NodeHost};
 use super::lang::{self, Host, ResourceMeter};
-use super::limits::INITIAL_LIMITS;
+use super::limits::EVENT_LIMITS_AT_RUN_START;
 use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
 use serde_json::Value as Json;
 use sim::random::KeyedRng;
@@ -29,7 +29,7 @@ pub enum SideEffect {
 
 /// A side effect, with the line of the program that caused it.
 #[derive(Clone, Debug)]
-pub struct LocatedEffect {
+pub struct SideEffectWithLine {
     pub line: u32,
     /// The side effect itself.
     pub deed: SideEffect,
@@ -47,7 +47,7 @@ pub struct HandlerContext {
     /// The random number generator behind `random()`.
     pub draw: KeyedRng,
     /// The side effects that the program has requested so far, in order.
-    pub done: Vec<LocatedEffect>,
+    pub done: Vec<SideEffectWithLine>,
     /// Whether the program has called any host function. Until it has, its result cannot depend on the node or the time.
     pub was_used: bool,
 }
@@ -170,8 +170,8 @@ fn call_host_function(
     let mut turn = tag.as_ref().map(|tag| tag.0.lock().unwrap_or_else(PoisonError::into_inner));
     let mut host = NodeHost::new(turn.as_deref_mut());
     let arguments: Vec<_> = arguments.iter().map(|argument| lang::from_dynamic(argument)).collect();
-    let outcome = host.call(name, &arguments, position, &mut ResourceMeter::new(INITIAL_LIMITS));
-    let done = to_located_effects(host.effects);
+    let outcome = host.call(name, &arguments, position, &mut ResourceMeter::new(EVENT_LIMITS_AT_RUN_START));
+    let done = to_side_effects_with_lines(host.effects);
     if let Some(turn) = &mut turn {
         turn.done.extend(done);
     }
@@ -182,9 +182,9 @@ fn call_host_function(
     }
 }
 
-pub(crate) fn to_located_effects(effects: Vec<(u32, HostEffect)>) -> Vec<LocatedEffect> {
+pub(crate) fn to_side_effects_with_lines(effects: Vec<(u32, HostEffect)>) -> Vec<SideEffectWithLine> {
     let effects = effects.into_iter();
-    effects.filter_map(|(line, it)| Some(LocatedEffect { line, deed: it.into_side_effect()? })).collect()
+    effects.filter_map(|(line, it)| Some(SideEffectWithLine { line, deed: it.into_side_effect()? })).collect()
 }
 
 crate::deprecated::aliases!(host_api);

@@ -83,12 +83,12 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = Vec::from_iter(consistency.map(|name| GuaranteeClaim::always(name, &faults)));
     // Claim eventual guarantees only if the settings give the nodes time to converge.
     let is_due = |invariant: &&Invariant| {
-        settings.has_time_to_converge() || !Invariant::ONCE_MENDED.contains(&invariant.name())
+        settings.is_convergence_time_sufficient() || !Invariant::ONCE_MENDED.contains(&invariant.name())
     };
-    let served = settings.is_timeout_sufficient().then_some(&RequestsServedAfterHealing);
+    let served = settings.is_client_timeout_sufficient().then_some(&RequestsServedAfterHealing);
     let own = own.iter().chain(served).filter(is_due).chain(&[ValidResponses, NoProgramError]);
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
-    if settings.is_timeout_sufficient() {
+    if settings.is_client_timeout_sufficient() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));
     }
     claims

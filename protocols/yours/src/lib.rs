@@ -74,7 +74,7 @@ pub use storage::{Storage, WriteRecord};
 
 /// The protocol whose nodes run the learner's program.
 #[derive(Clone, Debug)]
-pub struct LearnerProtocol;
+pub struct UserProgramProtocol;
 
 /// The contents of a node's disk as JSON values by key, as returned by [`Storage::to_json`].
 pub type JsonDisk = SortedMap<Arc<str>, Arc<serde_json::Value>>;
@@ -114,11 +114,11 @@ pub enum Timer {
     roles = ["leader"],
     parse_verb = WorkloadClient::read
 )]
-impl Protocol for LearnerProtocol {
+impl Protocol for UserProgramProtocol {
     type Durable = Storage;
     type Write = WriteRecord;
 
-    const COMPARE: Option<sim::compare::NodeComparator<Actor>> = Some(compare::compare_node_states);
+    const NODE_COMPARATOR: Option<sim::compare::NodeComparator<Actor>> = Some(compare::compare_node_states);
 
     fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         lab::setting_warnings(&Settings::read(parameters))
@@ -146,7 +146,7 @@ impl Protocol for LearnerProtocol {
         Some(ProgramTimers::from_source(parameters.code().map_or(built_in, |code| code.text()), "set_timer"))
     }
 
-    fn program_timer(actor: &Actor, name: &str) -> Option<Timer> {
+    fn find_program_timer(actor: &Actor, name: &str) -> Option<Timer> {
         let Actor::Node(node) = actor else { return None };
         node.timer_named(name)
     }
@@ -190,7 +190,7 @@ impl Protocol for LearnerProtocol {
         workload::WorkloadRequest::parse(settings.workload.workload(), verb, &words).err()
     }
 
-    fn sends_no_requests(settings: &Settings, client: ActorId) -> Option<String> {
+    fn reason_client_cannot_request(settings: &Settings, client: ActorId) -> Option<String> {
         let name = settings.service_name_of(client)?;
         Some(format!("{client} is the {name} service, which sends no requests. Use a client instead"))
     }

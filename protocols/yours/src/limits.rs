@@ -1,14 +1,14 @@
 //! The resource limits that do not depend on a run's settings. [`super::budgets`] has those that do.
 
-use super::lang::EventLimits;
+use super::lang::PerEventLimits;
 
 pub(crate) const KB: u64 = 1 << 10;
 pub(crate) const MB: u64 = 1 << 20;
 
 /// The step and memory limits for handling one event at the start of a run. They grow with the run's step budget.
-pub(crate) const INITIAL_LIMITS: EventLimits =
-    EventLimits { max_steps: 500_000, max_allocated_bytes: 128 * MB, max_value_bytes: 4 * MB };
+pub(crate) const EVENT_LIMITS_AT_RUN_START: PerEventLimits =
+    PerEventLimits { max_steps: 500_000, max_allocated_bytes: 128 * MB, max_value_bytes: 4 * MB };
 /// The steps charged for handling an event, in addition to the program's own steps.
-pub(crate) const OVERHEAD_STEPS_PER_EVENT: u64 = 60;
+pub(crate) const OVERHEAD_INTERPRETER_STEPS_PER_EVENT: u64 = 60;
 /// The maximum size of each service's contents, in bytes.
 pub(crate) const SERVICE_CAPACITY_BYTES: u64 = 32 * MB;

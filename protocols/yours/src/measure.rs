@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::from_definite_responses(trace, end);
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
 
     /// Requests per second that got a definite response.
     answered in "1/s" = answers.successes_per_second();
@@ -19,13 +19,13 @@ sim::measures! {
     /// The 99th percentile of the time from a request to its response.
     latency_99 in "ms" = answers.latency_percentile_ms(99);
     /// The average number of messages between nodes, and between nodes and services, per client request.
-    messages = internal_message_count(trace) as f64 / trace.story.operations.len() as f64;
+    messages = server_to_server_message_count(trace) as f64 / trace.story.operations.len() as f64;
     /// The number of times that an error in the program stopped a node.
     mistakes = count_facts!(trace, Fact::Fails { .. });
 }
 
 /// Counts the messages between nodes, and between nodes and services.
-fn internal_message_count(trace: &Trace) -> usize {
+fn server_to_server_message_count(trace: &Trace) -> usize {
     // Services are numbered like clients, but send messages without ever invoking an operation.
     let clients = BTreeSet::from_iter(trace.story.operations.iter().map(|operation| operation.client));
     let senders: BTreeSet<ActorId> = trace.story.arrows.iter().map(|arrow| arrow.from).collect();

@@ -2,7 +2,7 @@
 
 use super::lang::{self, Value};
 use super::program::Program;
-use super::value_conversion::{display_summary, truncate_chars};
+use super::value_conversion::{summarize_json_for_display, truncate_chars};
 use serde::Serialize;
 use serde_json::{Map, Value as Json};
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -12,17 +12,17 @@ use std::sync::Arc;
 const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 
 /// The largest body, in bytes, for which a message also caches the sender's unserialised value.
-const MAX_CACHED_VALUE_BYTES: u64 = 4_096;
+const MAX_CACHED_BODY_BYTES: u64 = 4_096;
 
 /// The value that a message's body was made from.
 ///
 /// Rhai's types allow interior mutability, which would cost [`Message`] its unwind safety. Asserting it is sound because the
 /// cached value is never mutated: receivers get a copy-on-write clone. `AssertUnwindSafe` does not fit, as it is not `Clone`.
 #[derive(Clone, Debug)]
-struct CachedValue(Option<Value>);
+struct CachedBodyValue(Option<Value>);
 
-impl UnwindSafe for CachedValue {}
-impl RefUnwindSafe for CachedValue {}
+impl UnwindSafe for CachedBodyValue {}
+impl RefUnwindSafe for CachedBodyValue {}
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
@@ -32,7 +32,7 @@ pub struct Message {
     pub body: Arc<Map<String, Json>>,
     /// The body as the sender's program had it, if it is small. The receiver then need not convert it back from JSON.
     #[serde(skip)]
-    cached_value: CachedValue,
+    cached_value: CachedBodyValue,
     /// The sender that an external program put in the message's `src` field, if it is another actor than the node that sent the
     /// message.
     #[serde(skip)]
@@ -47,7 +47,8 @@ impl Message {
     /// Creates a message that a node or a service sends. Its kind is the body's `type` if that word occurs in the source of
     /// `program`, and a generic kind otherwise.
     pub fn from_body(body: Map<String, Json>, program: &Program) -> Self {
-        let named = body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned(kind));
+        let named =
+            body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned_source_word(kind));
         Self::with_kind(named, body)
     }
 
@@ -58,22 +59,22 @@ impl Message {
         Self {
             message_kind: kind.unwrap_or(usual),
             body: Arc::new(body),
-            cached_value: CachedValue(None),
+            cached_value: CachedBodyValue(None),
             forwarded_from: None,
             is_external: false,
         }
     }
 
-    pub(crate) fn mark_as_external(self, forwarded_from: Option<sim::ActorId>) -> Self {
+    pub(crate) fn mark_sent_by_external_program(self, forwarded_from: Option<sim::ActorId>) -> Self {
         Self { forwarded_from, is_external: true, ..self }
     }
 
     /// Keeps the value that the body was made from, unless it is large or would change on a round trip through JSON.
-    pub(crate) fn with_cached_value(self, value: Option<Value>) -> Self {
+    pub(crate) fn with_cached_body_value(self, value: Option<Value>) -> Self {
         let cached_value = value.filter(|value| {
-            value.size().bytes <= MAX_CACHED_VALUE_BYTES && value.size().char_value_count == 0
+            value.size().bytes <= MAX_CACHED_BODY_BYTES && value.size().char_typed_value_count == 0
         });
-        Self { cached_value: CachedValue(cached_value), ..self }
+        Self { cached_value: CachedBodyValue(cached_value), ..self }
     }
 
     /// Returns the message body as the map that the receiving node's handler is given.
@@ -114,7 +115,7 @@ impl sim::Message for Message {
         let kind = self.body_type();
         let kind = truncate_chars(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
         match self.body.iter().find(|(key, _)| !ENVELOPE_FIELDS.contains(&key.as_str())) {
-            Some((_, value)) if kind != "error" => format!("{kind} {}", display_summary(value)),
+            Some((_, value)) if kind != "error" => format!("{kind} {}", summarize_json_for_display(value)),
             _ => kind,
         }
     }
@@ -125,7 +126,7 @@ impl sim::Message for Message {
     }
 
     fn bytes(&self) -> u32 {
-        u32::try_from(40 + map_serialized_bytes(&self.body)).unwrap_or(u32::MAX)
+        u32::try_from(40 + estimate_object_json_len(&self.body)).unwrap_or(u32::MAX)
     }
 
     fn heap_bytes(&self) -> u32 {
@@ -139,16 +140,16 @@ impl sim::Message for Message {
 }
 
 /// Estimates the serialised size of an object's keys and values, in bytes.
-fn map_serialized_bytes(map: &Map<String, Json>) -> usize {
-    map.iter().map(|(key, value)| key.len() + 3 + serialized_bytes(value)).sum()
+fn estimate_object_json_len(map: &Map<String, Json>) -> usize {
+    map.iter().map(|(key, value)| key.len() + 3 + estimate_json_len(value)).sum()
 }
 
 /// Estimates the serialised size of a value, in bytes.
-fn serialized_bytes(value: &Json) -> usize {
+fn estimate_json_len(value: &Json) -> usize {
     match value {
         Json::String(text) => text.len() + 3,
-        Json::Array(list) => list.iter().map(serialized_bytes).sum::<usize>() + 2,
-        Json::Object(map) => map_serialized_bytes(map) + 2,
+        Json::Array(list) => list.iter().map(estimate_json_len).sum::<usize>() + 2,
+        Json::Object(map) => estimate_object_json_len(map) + 2,
         _ => 5,
     }
 }

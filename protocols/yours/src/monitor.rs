@@ -3,7 +3,7 @@
 use super::fact::{Fact, SharedRequest};
 use super::invariants::Invariant;
 use super::settings::{Settings, WorkloadKind};
-use super::{Actor, LearnerProtocol, errors, names, value_conversion};
+use super::{Actor, UserProgramProtocol, errors, names, value_conversion};
 use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
@@ -13,7 +13,7 @@ use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};
 
 /// The outcome of an `add` request.
 #[derive(Clone, Copy, Debug)]
-enum AddOutcome {
+enum AddRequestOutcome {
     /// Requested but not acknowledged: it may have taken effect, or may do so later.
     Pending,
     /// Acknowledged at this time.
@@ -40,7 +40,7 @@ impl std::fmt::Display for SetElement {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             SetElement::Integer(number) => number.fmt(f),
-            SetElement::Other(text) => truncate_for_quote(text).fmt(f),
+            SetElement::Other(text) => truncate_for_violation_message(text).fmt(f),
         }
     }
 }
@@ -51,36 +51,36 @@ struct CompletedRequest {
     client: ActorId,
     node: ActorId,
     sent_at: Time,
-    answered_at: Time,
+    response_received_at: Time,
 }
 
 /// The number of consecutive failed or timed-out requests of one type that violates [`Invariant::RequestsServedAfterHealing`].
-const MAX_CONSECUTIVE_FAILURES: u32 = 5;
+const MAX_CONSECUTIVE_REQUEST_FAILURES: u32 = 5;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     workload: WorkloadKind,
-    convergence_time: Span,
+    allowed_convergence_time: Span,
     health: ClusterHealth,
     /// Each client's pending request, and when it was sent.
     pending_requests: SortedMap<ActorId, (SharedRequest, Time)>,
     /// The elements that clients have tried to add to the set, with their outcomes.
-    set_adds: BTreeMap<SetElement, AddOutcome>,
+    set_adds: BTreeMap<SetElement, AddRequestOutcome>,
     /// The amount, client and outcome of each addition to the counter, in request order.
-    counter_adds: Vec<(i64, ActorId, AddOutcome)>,
+    counter_adds: Vec<(i64, ActorId, AddRequestOutcome)>,
     client_by_issued_id: BTreeMap<Arc<str>, ActorId>,
     lock_holder: Option<ActorId>,
     leader_by_term: LeaderByTerm,
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
-    consecutive_failures: SortedMap<&'static str, u32>,
+    failure_streak_by_request_type: SortedMap<&'static str, u32>,
     log_checker: KafkaLogChecker,
 }
 
-impl sim::Monitor<LearnerProtocol> for Monitor {
+impl sim::Monitor<UserProgramProtocol> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
             workload: settings.workload,
-            convergence_time: settings.settle,
+            allowed_convergence_time: settings.settle,
             health: ClusterHealth::default(),
             pending_requests: SortedMap::new(),
             set_adds: BTreeMap::new(),
@@ -88,7 +88,7 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             client_by_issued_id: BTreeMap::new(),
             lock_holder: None,
             leader_by_term: LeaderByTerm::default(),
-            consecutive_failures: SortedMap::new(),
+            failure_streak_by_request_type: SortedMap::new(),
             log_checker: KafkaLogChecker::default(),
         }
     }
@@ -116,14 +116,16 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
         match fact {
             Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::SometimesNodeRestarts),
             Fact::Fails { line, text } => {
-                let (location, error) = (errors::location_phrase(*line), errors::error_display_text(text));
+                let (location, error) =
+                    (errors::at_program_line_phrase(*line), errors::reword_error_with_hint(text));
                 report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
             Fact::Answered { question, output, node, .. } => {
                 let Some((_, sent_at)) = self.pending_requests.remove(&actor) else { return };
-                self.consecutive_failures.remove(&question.function);
-                let completed = CompletedRequest { client: actor, node: *node, sent_at, answered_at: at };
+                self.failure_streak_by_request_type.remove(&question.function);
+                let completed =
+                    CompletedRequest { client: actor, node: *node, sent_at, response_received_at: at };
                 self.on_success(completed, question, output, report);
                 if let Some(reply) = reply.filter(|_| self.workload == WorkloadKind::Kafka) {
                     let response = SuccessfulResponse {
@@ -142,17 +144,18 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
                 if !reply.is_some_and(|reply| reply.is_indefinite) {
                     self.on_definite_failure(actor);
                 }
-                self.on_unserved_request(actor, report);
+                self.on_request_failed(actor, report);
             }
             Fact::Nonsense { text, why, node } => {
                 self.pending_requests.remove(&actor);
-                let (text, why) = (names::display_wording(text), workload::reword_error(why));
+                let (text, why) =
+                    (names::trace_text_for_display(text), workload::stable_error_to_display_text(why));
                 let sentence =
                     format!("{node} sent an invalid response to {actor}'s request “{text}”: {why}");
                 report.violation(Invariant::ValidResponses, sentence);
             }
             Fact::GaveUp { .. } => {
-                self.on_unserved_request(actor, report);
+                self.on_request_failed(actor, report);
                 report.goal_reached(Invariant::SometimesClientTimesOut);
             }
             _ => {}
@@ -160,15 +163,16 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
     }
 }
 
-/// Whether a read sent at `read_sent_at` must see a write acknowledged at `acknowledged_at`. It must if `convergence_time` has passed
+/// Whether a read sent at `read_sent_at` must see a write acknowledged at `acknowledged_at`. It must if `allowed_convergence_time` has passed
 /// since both the acknowledgement and `healed_at`, when the last fault healed (`None` if a fault is still active).
-fn must_be_visible(
+fn must_read_see_write(
     healed_at: Option<Time>,
-    convergence_time: Span,
+    allowed_convergence_time: Span,
     acknowledged_at: Time,
     read_sent_at: Time,
 ) -> bool {
-    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + convergence_time <= read_sent_at)
+    healed_at
+        .is_some_and(|healed_at| healed_at.max(acknowledged_at) + allowed_convergence_time <= read_sent_at)
 }
 
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
@@ -177,7 +181,7 @@ fn to_json_text(value: &Json) -> Arc<str> {
 }
 
 /// Truncates part of a reply so that it can be quoted in a violation's description.
-fn truncate_for_quote(text: &str) -> String {
+fn truncate_for_violation_message(text: &str) -> String {
     value_conversion::truncate_chars(text, 80)
 }
 
@@ -186,10 +190,14 @@ impl Monitor {
         self.pending_requests.insert(client, (Arc::clone(request), at));
         match (self.workload, request.function, request.input.first()) {
             (task, "add", Some(value)) if task.is_set_workload() => {
-                self.set_adds.entry(SetElement::from_json(value)).or_insert(AddOutcome::Pending);
+                self.set_adds.entry(SetElement::from_json(value)).or_insert(AddRequestOutcome::Pending);
             }
             (task, "add", Some(value)) if task.is_counter_workload() => {
-                self.counter_adds.push((value.as_i64().unwrap_or_default(), client, AddOutcome::Pending));
+                self.counter_adds.push((
+                    value.as_i64().unwrap_or_default(),
+                    client,
+                    AddRequestOutcome::Pending,
+                ));
             }
             (WorkloadKind::Kafka, ..) => self.log_checker.record_invocation(request),
             (WorkloadKind::Lock, "release", _) if self.lock_holder == Some(client) => self.lock_holder = None,
@@ -200,7 +208,7 @@ impl Monitor {
     fn on_definite_failure(&mut self, client: ActorId) {
         let Some((request, _)) = &self.pending_requests.get(&client).cloned() else { return };
         if request.function == "add" {
-            self.record_add_outcome(client, request, AddOutcome::Failed);
+            self.record_add_outcome(client, request, AddRequestOutcome::Failed);
         } else if self.workload == WorkloadKind::Kafka {
             self.log_checker.record_rejection(request);
         }
@@ -208,15 +216,17 @@ impl Monitor {
 
     /// Removes a client's pending request after it failed or timed out. Reports a violation if too many requests of its type fail
     /// in a row after the cluster has had time to recover from all faults.
-    fn on_unserved_request(&mut self, client: ActorId, report: &mut MonitorReport) {
+    fn on_request_failed(&mut self, client: ActorId, report: &mut MonitorReport) {
         let Some((request, requested_at)) = self.pending_requests.remove(&client) else { return };
         // A failed `acquire` or `cas` can be a valid result: the lock is taken, or the value has changed.
-        if matches!(request.function, "acquire" | "cas") || !self.must_be_visible(Time::ZERO, requested_at) {
+        if matches!(request.function, "acquire" | "cas")
+            || !self.must_read_see_write(Time::ZERO, requested_at)
+        {
             return;
         }
-        let count = self.consecutive_failures.entry(request.function).or_insert(0);
+        let count = self.failure_streak_by_request_type.entry(request.function).or_insert(0);
         *count += 1;
-        if *count == MAX_CONSECUTIVE_FAILURES {
+        if *count == MAX_CONSECUTIVE_REQUEST_FAILURES {
             let kind = request.body["type"].as_str().unwrap_or(request.function);
             let sentence = format!(
                 "{count} {kind} requests in a row have failed or timed out although no fault is active. The \
@@ -227,21 +237,26 @@ impl Monitor {
     }
 
     /// Records the outcome of a client's latest `add` request.
-    fn record_add_outcome(&mut self, client: ActorId, request: &SharedRequest, outcome: AddOutcome) {
+    fn record_add_outcome(&mut self, client: ActorId, request: &SharedRequest, outcome: AddRequestOutcome) {
         if self.workload.is_counter_workload() {
             if let Some(last) = self.counter_adds.iter_mut().rev().find(|(_, sender, _)| *sender == client) {
                 last.2 = outcome;
             }
         } else if let Some(value) = request.input.first()
-            && matches!(outcome, AddOutcome::Acknowledged(_))
+            && matches!(outcome, AddRequestOutcome::Acknowledged(_))
         {
             self.set_adds.insert(SetElement::from_json(value), outcome);
         }
     }
 
     /// Whether a read sent at `requested_at` must see a write acknowledged at `acknowledged_at`, because the nodes had time to converge.
-    fn must_be_visible(&self, acknowledged_at: Time, requested_at: Time) -> bool {
-        must_be_visible(self.health.healthy_since(), self.convergence_time, acknowledged_at, requested_at)
+    fn must_read_see_write(&self, acknowledged_at: Time, requested_at: Time) -> bool {
+        must_read_see_write(
+            self.health.healthy_since(),
+            self.allowed_convergence_time,
+            acknowledged_at,
+            requested_at,
+        )
     }
 
     fn on_success(
@@ -254,17 +269,21 @@ impl Monitor {
         let client = completed.client;
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                self.record_add_outcome(client, request, AddOutcome::Acknowledged(completed.answered_at));
+                self.record_add_outcome(
+                    client,
+                    request,
+                    AddRequestOutcome::Acknowledged(completed.response_received_at),
+                );
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
-                self.check_set_read(completed, seen, report);
+                self.check_returned_set_elements(completed, seen, report);
             }
             (task, "read", Some(sum)) if task.is_counter_workload() => {
                 self.check_counter_read(completed, sum.as_i64().unwrap_or_default(), report);
             }
             (WorkloadKind::UniqueIds, "generate", Some(id)) => {
                 if let Some(other) = self.client_by_issued_id.insert(to_json_text(id), client) {
-                    let id = truncate_for_quote(&to_json_text(id));
+                    let id = truncate_for_violation_message(&to_json_text(id));
                     let sentence =
                         format!("{client} received the ID {id}, which had already been given to {other}");
                     report.violation(Invariant::UniqueIds, sentence);
@@ -278,8 +297,11 @@ impl Monitor {
                 self.lock_holder = Some(client);
             }
             (WorkloadKind::Election, "leader", _) => {
-                if let Some((term, leader, first)) = self.leader_by_term.record_or_find_conflict(output) {
-                    let (leader, first) = (truncate_for_quote(leader), truncate_for_quote(&first));
+                if let Some((term, leader, first)) =
+                    self.leader_by_term.record_leader_returning_conflict(output)
+                {
+                    let (leader, first) =
+                        (truncate_for_violation_message(leader), truncate_for_violation_message(&first));
                     let sentence = format!(
                         "{client} was told that {leader} is the leader of term {term}, but an earlier response \
                          named {first}"
@@ -291,9 +313,15 @@ impl Monitor {
         }
     }
 
-    fn check_set_read(&self, completed: CompletedRequest, returned_elements: &[Json], report: &mut MonitorReport) {
+    fn check_returned_set_elements(
+        &self,
+        completed: CompletedRequest,
+        returned_elements: &[Json],
+        report: &mut MonitorReport,
+    ) {
         let CompletedRequest { client, node, sent_at, .. } = completed;
-        let mut returned_elements: Vec<SetElement> = returned_elements.iter().map(SetElement::from_json).collect();
+        let mut returned_elements: Vec<SetElement> =
+            returned_elements.iter().map(SetElement::from_json).collect();
         returned_elements.sort_unstable();
         returned_elements.dedup();
         if returned_elements.iter().eq(self.set_adds.keys()) {
@@ -305,7 +333,7 @@ impl Monitor {
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
         let lost = self.set_adds.iter().find(|(value, added)| {
-            matches!(added, AddOutcome::Acknowledged(at) if self.must_be_visible(*at, sent_at))
+            matches!(added, AddRequestOutcome::Acknowledged(at) if self.must_read_see_write(*at, sent_at))
                 && returned_elements.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
@@ -318,13 +346,13 @@ impl Monitor {
 
     fn check_kafka_response(&mut self, response: &SuccessfulResponse<'_>, report: &mut MonitorReport) {
         use LogAnomaly::*;
-        let (healed_at, settle) = (self.health.healthy_since(), self.convergence_time);
-        let is_due = |at| must_be_visible(healed_at, settle, Time(at), Time(response.invoked_at));
+        let (healed_at, settle) = (self.health.healthy_since(), self.allowed_convergence_time);
+        let is_due = |at| must_read_see_write(healed_at, settle, Time(at), Time(response.invoked_at));
         for (rule, sentence) in self.log_checker.check_response(response, &is_due) {
             let invariant = match rule {
                 // After a fault, the network may have delivered the request twice, and at-least-once logs are allowed.
                 DuplicateMessage | AbortedRead if healed_at != Some(Time::ZERO) => continue,
-                FabricatedMessage | FabricatedCommit | AbortedRead => Invariant::NoFabricatedValues,
+                FabricatedMessage | FabricatedCommittedOffset | AbortedRead => Invariant::NoFabricatedValues,
                 InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
                 OutOfOrder | SkippedMessage => Invariant::NoSkippedMessages,
                 LostMessage => Invariant::NoLostWrites,
@@ -336,21 +364,21 @@ impl Monitor {
 
     fn check_counter_read(&self, completed: CompletedRequest, sum: i64, report: &mut MonitorReport) {
         let CompletedRequest { client, node, sent_at, .. } = completed;
-        if !self.must_be_visible(Time::ZERO, sent_at) {
+        if !self.must_read_see_write(Time::ZERO, sent_at) {
             return;
         }
         let (mut min_sum, mut max_sum) = (0, 0);
         for (value, _, added) in &self.counter_adds {
             match added {
-                AddOutcome::Acknowledged(at) if self.must_be_visible(*at, sent_at) => {
+                AddRequestOutcome::Acknowledged(at) if self.must_read_see_write(*at, sent_at) => {
                     min_sum += value;
                     max_sum += value;
                 }
-                AddOutcome::Acknowledged(_) | AddOutcome::Pending => {
+                AddRequestOutcome::Acknowledged(_) | AddRequestOutcome::Pending => {
                     min_sum += value.min(&0);
                     max_sum += value.max(&0);
                 }
-                AddOutcome::Failed => {}
+                AddRequestOutcome::Failed => {}
             }
         }
         if !(min_sum..=max_sum).contains(&sum) {

@@ -5,15 +5,15 @@ use std::borrow::Cow;
 
 /// Translates text recorded in a run, such as a request's label, to the wording that users see. The recorded text itself cannot
 /// be reworded, because it is hashed.
-pub(super) fn display_wording(text: &str) -> Cow<'_, str> {
+pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
-    Name::setting("workload", "Workload").with_real_system_setting("Maelstrom: --workload"),
-    Name::setting("nodes", "Nodes").with_real_system_setting("Maelstrom: --node-count"),
-    Name::setting("clients", "Clients").with_real_system_setting("Maelstrom: --concurrency"),
+    Name::setting("workload", "Workload").with_real_world_equivalent("Maelstrom: --workload"),
+    Name::setting("nodes", "Nodes").with_real_world_equivalent("Maelstrom: --node-count"),
+    Name::setting("clients", "Clients").with_real_world_equivalent("Maelstrom: --concurrency"),
     Name::setting("timeout", "Client timeout"),
     Name::setting("settle", "Convergence time").with_alias("convergence_time"),
     Name::setting("fault_model", "Fault model"),
@@ -22,7 +22,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("fault_model=no-duplicates", "No duplicated messages"),
     Name::choice("fault_model=no-crashes-or-duplicates", "No crashes or duplicated messages"),
     Name::setting("consistency", "Consistency model")
-        .with_real_system_setting("Maelstrom: --consistency-models"),
+        .with_real_world_equivalent("Maelstrom: --consistency-models"),
     Name::choice("consistency=strict-serializable", "Strict serializability"),
     Name::choice("consistency=strong-session-serializable", "Strong session serializability"),
     Name::choice("consistency=strong-session-snapshot-isolation", "Strong session snapshot isolation"),

@@ -5,8 +5,8 @@ use super::external::node::ExternalNode;
 use super::fact::{self, Fact};
 use super::host::HostEffect;
 use super::host_api::HandlerContext;
-use super::lang::{EventLimits, Map, Value, format_bytes};
-use super::limits::OVERHEAD_STEPS_PER_EVENT;
+use super::lang::{Map, PerEventLimits, Value, format_bytes};
+use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
 use super::storage::{Storage, WriteRecord};
@@ -26,7 +26,7 @@ const MAX_DISK_KEYS: usize = 10_000;
 const MAX_PENDING_SYNCS: usize = 20_000;
 /// The number of interpreter steps that take about the CPU time of one typical simulator event. It converts a handler's steps to
 /// the CPU cost that is reported to the simulator.
-const STEPS_PER_SIM_EVENT: u64 = 50;
+const INTERPRETER_STEPS_PER_COST_UNIT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
@@ -49,14 +49,14 @@ struct UnsyncedWrites {
     written_bytes: u64,
     durable_bytes: u64,
     /// Each disk sync in progress, oldest first, with the value of `written_bytes` when it started.
-    pending_syncs: VecDeque<(SyncId, u64)>,
+    pending_syncs_with_byte_offsets: VecDeque<(SyncId, u64)>,
 }
 
 /// The program and the resource limits under which one event's effects are applied.
-struct EffectContext<'a> {
+struct EffectEnvironment<'a> {
     program: &'a Program,
     run_budgets: RunBudgets,
-    event_limits: EventLimits,
+    event_limits: PerEventLimits,
 }
 
 impl Node {
@@ -77,7 +77,7 @@ impl Node {
         context.rule("start", || {
             format!("calls start(disk) with {} on its disk", pluralize(disk.key_count() as u64, "key"))
         });
-        node.run_handler("start", disk.to_value(), context);
+        node.run_handler_reporting_errors("start", disk.to_value(), context);
         node
     }
 
@@ -96,17 +96,19 @@ impl Node {
                 }
                 let handler = if from.is_client() && service.is_none() { "request" } else { "message" };
                 context.rule(handler, || format!("calls {handler}() with “{}” from {from}", message.label()));
-                self.run_handler(handler, body.into(), context);
+                self.run_handler_reporting_errors(handler, body.into(), context);
             }
             Event::Timer(Timer::Own(place)) => {
                 let name = self.timer_names.get(usize::from(place)).map_or("", |name| name);
                 context.rule("timer", || format!("calls timer(“{}”)", truncate_chars(name, 40)));
-                self.run_handler("timer", name.into(), context);
+                self.run_handler_reporting_errors("timer", name.into(), context);
             }
             Event::Synced(sync) => {
                 self.latest_pending_sync.take_if(|last| *last == sync);
                 let writes = &mut self.unsynced_writes;
-                while let Some((_, written)) = writes.pending_syncs.pop_front_if(|(id, _)| id.0 <= sync.0) {
+                while let Some((_, written)) =
+                    writes.pending_syncs_with_byte_offsets.pop_front_if(|(id, _)| id.0 <= sync.0)
+                {
                     writes.durable_bytes = written;
                 }
             }
@@ -116,12 +118,18 @@ impl Node {
     }
 
     /// Runs one handler of the program, applies its effects, and then reports any error.
-    fn run_handler(&mut self, handler: &'static str, argument: Value, context: &mut Context<'_>) {
+    fn run_handler_reporting_errors(
+        &mut self,
+        handler: &'static str,
+        argument: Value,
+        context: &mut Context<'_>,
+    ) {
         context.simulate_processing_time(context.settings().work);
         let ready = context.settings().program.clone();
-        let outcome =
-            ready.get().and_then(|program| self.execute_handler(program, handler, argument, context));
-        self.report_role_change(context);
+        let outcome = ready
+            .get()
+            .and_then(|program| self.run_handler_within_budget(program, handler, argument, context));
+        self.report_role_if_changed(context);
         if let Err(error) = outcome {
             context.rule("error", || format!("stops, because its program failed at line {}", error.line));
             context.abort_with_program_error(super::errors::error_for_display(&error));
@@ -130,7 +138,7 @@ impl Node {
     }
 
     /// Runs a handler under the run's budgets, and applies its effects.
-    fn execute_handler(
+    fn run_handler_within_budget(
         &mut self,
         program: &Program,
         handler: &'static str,
@@ -150,14 +158,15 @@ impl Node {
         };
         let input_steps = argument.size().bytes / 256;
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
-        let handled = program.call_handler(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
+        let handled =
+            program.call_handler(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
         if let Some(lines) = lines {
-            context.record_executed_lines(lines.iter().copied().collect());
+            context.record_executed_program_lines(lines.iter().copied().collect());
         }
-        let steps = OVERHEAD_STEPS_PER_EVENT + input_steps + handled.steps_used;
-        context.report_cpu_cost(steps / STEPS_PER_SIM_EVENT);
+        let steps = OVERHEAD_INTERPRETER_STEPS_PER_EVENT + input_steps + handled.steps_used;
+        context.report_real_cpu_cost(steps / INTERPRETER_STEPS_PER_COST_UNIT);
         let within_budget = budgets.charge_steps(steps, context).map_err(in_handler);
-        let run = EffectContext { program, run_budgets: budgets, event_limits: limits };
+        let run = EffectEnvironment { program, run_budgets: budgets, event_limits: limits };
         for (line, effect) in handled.effects {
             let on_line = |text| ProgramError { line, column: 0, text };
             self.apply_effect(effect, line, &run, context).map_err(on_line)?;
@@ -169,12 +178,13 @@ impl Node {
         &mut self,
         effect: HostEffect,
         line: u32,
-        environment: &EffectContext<'_>,
+        environment: &EffectEnvironment<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
             HostEffect::Send { to, body, size_bytes, cached_value } => {
-                let message = Message::from_body(body, environment.program).with_cached_value(cached_value);
+                let message =
+                    Message::from_body(body, environment.program).with_cached_body_value(cached_value);
                 environment.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
                     environment.run_budgets.charge_reply(message.heap_bytes().into(), context)?;
@@ -208,7 +218,7 @@ impl Node {
             }
             HostEffect::Write(record) => self.write_to_disk(record, environment, context)?,
             HostEffect::Sync => {
-                if self.unsynced_writes.pending_syncs.len() >= MAX_PENDING_SYNCS {
+                if self.unsynced_writes.pending_syncs_with_byte_offsets.len() >= MAX_PENDING_SYNCS {
                     return Err(format!(
                         "more than {MAX_PENDING_SYNCS} calls of flush() are waiting for the disk: flush less often"
                     ));
@@ -217,7 +227,9 @@ impl Node {
                     format!("starts to flush its writes to disk (line {line} of the program)")
                 });
                 let sync = context.sync();
-                self.unsynced_writes.pending_syncs.push_back((sync, self.unsynced_writes.written_bytes));
+                self.unsynced_writes
+                    .pending_syncs_with_byte_offsets
+                    .push_back((sync, self.unsynced_writes.written_bytes));
                 self.latest_pending_sync = Some(sync);
             }
             HostEffect::Log(text) => {
@@ -236,15 +248,15 @@ impl Node {
     fn write_to_disk(
         &mut self,
         mut record: WriteRecord,
-        environment: &EffectContext<'_>,
+        environment: &EffectEnvironment<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         let disk = context.disk_contents();
         if disk.key_count() >= MAX_DISK_KEYS && !disk.contains(&record.key) {
             return Err(format!("a disk has room for {MAX_DISK_KEYS} keys, and this would be one more"));
         }
-        disk.check_target_is_array(&record)?;
-        self.unsynced_writes.written_bytes += disk.share_with_stored_value(&mut record);
+        disk.validate_array_write(&record)?;
+        self.unsynced_writes.written_bytes += disk.deduplicate_against_stored_value(&mut record);
         if disk.used_bytes_after(&record) > environment.event_limits.max_value_bytes {
             let capacity = format_bytes(environment.event_limits.max_value_bytes);
             return Err(format!("the disk is full: it holds at most {capacity} at this point in the run"));
@@ -275,7 +287,7 @@ impl Node {
     }
 
     /// Reports a role change if the program has changed `this.role` or `this.term`.
-    fn report_role_change(&mut self, context: &mut Context<'_>) {
+    fn report_role_if_changed(&mut self, context: &mut Context<'_>) {
         let Some(state) = self.state.0.as_map() else { return };
         let Some(role) = state.get("role").and_then(Value::as_str) else { return };
         let term = state.get("term").and_then(Value::as_int).unwrap_or_default();

@@ -5,9 +5,9 @@
 
 use super::errors;
 use super::host::{HostEffect, NodeHost};
-use super::host_api::{self, HandlerContext, LocatedEffect, unknown_function_message};
-use super::lang::{self, EvalInterrupt, Evaluator, EventLimits, Globals, ResourceMeter, Script, Value};
-use super::limits::INITIAL_LIMITS;
+use super::host_api::{self, HandlerContext, SideEffectWithLine, unknown_function_message};
+use super::lang::{self, EvalInterrupt, Evaluator, Globals, PerEventLimits, ResourceMeter, Script, Value};
+use super::limits::EVENT_LIMITS_AT_RUN_START;
 use rhai::{Dynamic, EvalAltResult, ParseError, Position};
 use sim::code::ProgramError;
 use sim::ordered::SortedSet;
@@ -18,24 +18,24 @@ use std::sync::{Mutex, PoisonError};
 
 /// The maximum number of interpreter steps for handling one event at the start of a run. The limit grows with the run's step
 /// budget.
-pub const INITIAL_STEP_LIMIT: u64 = INITIAL_LIMITS.max_steps;
+pub const STEP_LIMIT_AT_RUN_START: u64 = EVENT_LIMITS_AT_RUN_START.max_steps;
 /// An array or a map can always hold at least this many numbers.
 #[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
 pub const ITEMS: usize = 2_000;
 
 /// Each handler's name, with its minimum and maximum number of parameters.
-const HANDLER_ARITIES: [(&str, usize, usize); 4] =
+const HANDLER_ARITY_RANGES: [(&str, usize, usize); 4] =
     [("start", 0, 1), ("request", 1, 1), ("message", 1, 1), ("timer", 1, 1)];
 
 pub struct Program {
     script: Script,
     globals: Globals,
-    /// The first line of each handler, in the order of [`HANDLER_ARITIES`].
-    handler_lines: [u32; 4],
+    /// The first line of each handler, in the order of [`HANDLER_ARITY_RANGES`].
+    handler_start_line_numbers: [u32; 4],
     /// The interned identifiers and one-word strings in the source, for use as message kinds and field names.
-    interned_words: SortedSet<&'static str>,
-    /// The steps that the last call of [`Program::run_standalone`] took.
-    last_run_steps: AtomicU64,
+    interned_source_words: SortedSet<&'static str>,
+    /// The steps that the last call of [`Program::run_handler_outside_simulation`] took.
+    last_standalone_call_steps: AtomicU64,
 }
 
 /// The side effects, step count and outcome of one call of a program's handler.
@@ -74,11 +74,18 @@ impl Program {
     }
 
     fn from_script(script: Script, text: &str) -> Result<Self, ProgramError> {
-        check_handlers(&script, text)?;
+        validate_handler_signatures(&script, text)?;
         let globals = evaluate_constants(&script, text)?;
-        let interned_words = sim::code::identifier_like_words(text).map(intern_static).collect();
-        let handler_lines = HANDLER_ARITIES.map(|(name, ..)| line_starting_with(text, &format!("fn {name}")));
-        Ok(Self { script, globals, handler_lines, interned_words, last_run_steps: AtomicU64::new(0) })
+        let interned_source_words = sim::code::identifier_like_words(text).map(intern_static).collect();
+        let handler_start_line_numbers =
+            HANDLER_ARITY_RANGES.map(|(name, ..)| find_line_number_by_prefix(text, &format!("fn {name}")));
+        Ok(Self {
+            script,
+            globals,
+            handler_start_line_numbers,
+            interned_source_words,
+            last_standalone_call_steps: AtomicU64::new(0),
+        })
     }
 
     /// Calls the program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
@@ -89,7 +96,7 @@ impl Program {
         argument: Value,
         state: &mut Value,
         handler_context: &mut HandlerContext,
-        limits: EventLimits,
+        limits: PerEventLimits,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
         let (mut host, mut meter) = (NodeHost::new(Some(handler_context)), ResourceMeter::new(limits));
@@ -113,36 +120,43 @@ impl Program {
 
     /// The line on which a handler begins, for errors that have no line of their own.
     pub(crate) fn line_of_handler(&self, handler: &str) -> u32 {
-        let index = HANDLER_ARITIES.iter().position(|(name, ..)| *name == handler);
-        index.map_or(1, |index| self.handler_lines[index])
+        let index = HANDLER_ARITY_RANGES.iter().position(|(name, ..)| *name == handler);
+        index.map_or(1, |index| self.handler_start_line_numbers[index])
     }
 
     /// Runs a handler outside of a run, under the limits for a run's first event. Returns what it did up to any error, and
     /// the error with its line.
-    pub fn run_standalone(
+    pub fn run_handler_outside_simulation(
         &self,
         handler: &'static str,
         argument: Dynamic,
         state: &mut Dynamic,
         mut handler_context: HandlerContext,
-    ) -> (Vec<LocatedEffect>, Result<(), ProgramError>) {
+    ) -> (Vec<SideEffectWithLine>, Result<(), ProgramError>) {
         let (mut value, argument) = (lang::from_dynamic(state), lang::from_dynamic(&argument));
-        let handled = self.call_handler(handler, argument, &mut value, &mut handler_context, INITIAL_LIMITS, None);
+        let handled = self.call_handler(
+            handler,
+            argument,
+            &mut value,
+            &mut handler_context,
+            EVENT_LIMITS_AT_RUN_START,
+            None,
+        );
         *state = lang::to_dynamic(&value);
-        self.last_run_steps.store(handled.steps_used, Ordering::Relaxed);
-        handler_context.done.extend(host_api::to_located_effects(handled.effects));
+        self.last_standalone_call_steps.store(handled.steps_used, Ordering::Relaxed);
+        handler_context.done.extend(host_api::to_side_effects_with_lines(handled.effects));
         (handler_context.done, handled.outcome)
     }
 
-    /// The steps that the last call of [`Program::run_standalone`] took.
-    pub fn last_run_steps(&self) -> u64 {
-        self.last_run_steps.load(Ordering::Relaxed)
+    /// The steps that the last call of [`Program::run_handler_outside_simulation`] took.
+    pub fn last_standalone_call_steps(&self) -> u64 {
+        self.last_standalone_call_steps.load(Ordering::Relaxed)
     }
 
     /// Returns `word` as a `'static` string if it is an identifier or a one-word string in the program's source, and `None`
     /// otherwise.
-    pub fn find_interned(&self, word: &str) -> Option<&'static str> {
-        self.interned_words.get(word).copied()
+    pub fn find_interned_source_word(&self, word: &str) -> Option<&'static str> {
+        self.interned_source_words.get(word).copied()
     }
 }
 
@@ -158,9 +172,9 @@ pub(super) fn intern_static(word: &str) -> &'static str {
 }
 
 /// Checks that a request or message handler exists, and that no handler has the wrong arity, which would never be called.
-fn check_handlers(script: &Script, text: &str) -> Result<(), ProgramError> {
+fn validate_handler_signatures(script: &Script, text: &str) -> Result<(), ProgramError> {
     for (function, arity) in script.signatures() {
-        if let Some((name, min_arity, max_arity)) = HANDLER_ARITIES.iter().find(|it| it.0 == function)
+        if let Some((name, min_arity, max_arity)) = HANDLER_ARITY_RANGES.iter().find(|it| it.0 == function)
             && !(*min_arity..=*max_arity).contains(&arity)
         {
             let usage = match *name {
@@ -169,7 +183,7 @@ fn check_handlers(script: &Script, text: &str) -> Result<(), ProgramError> {
                 "message" => "message(m)",
                 _ => "timer(name)",
             };
-            let line = line_starting_with(text, &format!("fn {name}"));
+            let line = find_line_number_by_prefix(text, &format!("fn {name}"));
             let text = format!("“{name}” is given {max_arity}: write fn {usage}");
             return Err(ProgramError { line, column: 0, text });
         }
@@ -183,19 +197,19 @@ fn check_handlers(script: &Script, text: &str) -> Result<(), ProgramError> {
 
 /// Evaluates the top-level statements once, at load time. They may define only constants, which all functions can read.
 fn evaluate_constants(script: &Script, program: &str) -> Result<Globals, ProgramError> {
-    let (mut host, mut meter) = (NodeHost::new(None), ResourceMeter::new(INITIAL_LIMITS));
+    let (mut host, mut meter) = (NodeHost::new(None), ResourceMeter::new(EVENT_LIMITS_AT_RUN_START));
     let globals = Evaluator::new(script, &Globals::default(), &mut host, &mut meter)
         .run_top_level()
-        .map_err(|error| with_fallback_line(runtime_error(&error)))?;
+        .map_err(|error| with_default_line_number(runtime_error(&error)))?;
     let Some(name) = globals.first_non_constant_name(script) else { return Ok(globals) };
     let text = format!(
         "“{name}” would be forgotten: write “const {name} = …”, or keep it in “this.{name}” if it changes"
     );
-    Err(ProgramError { line: line_starting_with(program, &format!("let {name}")), column: 0, text })
+    Err(ProgramError { line: find_line_number_by_prefix(program, &format!("let {name}")), column: 0, text })
 }
 
 /// Returns the number of the first line that starts with `prefix`, counting from 1. Defaults to 1.
-fn line_starting_with(text: &str, prefix: &str) -> u32 {
+fn find_line_number_by_prefix(text: &str, prefix: &str) -> u32 {
     let at = text.lines().position(|line| line.trim_start().starts_with(prefix));
     at.and_then(|at| u32::try_from(at + 1).ok()).unwrap_or(1)
 }
@@ -208,12 +222,12 @@ fn error_at(position: Position, text: String) -> ProgramError {
 }
 
 /// Sets the error's line to 1 if it has no line number.
-fn with_fallback_line(error: ProgramError) -> ProgramError {
+fn with_default_line_number(error: ProgramError) -> ProgramError {
     ProgramError { line: error.line.max(1), ..error }
 }
 
 fn syntax_error(error: &ParseError) -> ProgramError {
-    with_fallback_line(error_at(error.position(), error.err_type().to_string()))
+    with_default_line_number(error_at(error.position(), error.err_type().to_string()))
 }
 
 /// Converts an interpreter error to a [`ProgramError`], with a message for the learner and the source position.

@@ -1,11 +1,11 @@
 //! Checks the cluster's current state directly, independently of the monitor.
 
-use super::LearnerProtocol;
+use super::UserProgramProtocol;
 use super::invariants::Invariant;
 use sim::protocol::Cluster;
 
 /// Returns the violated invariant and the error message if the program failed to load, because then no node can run it.
-pub(super) fn find_violations(cluster: &Cluster<'_, LearnerProtocol>) -> Option<(Invariant, String)> {
+pub(super) fn find_violations(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<(Invariant, String)> {
     let program = &cluster.settings.program;
     let error = program.get().err().filter(|_| program.external.is_none())?;
     Some((Invariant::NoProgramError, super::errors::error_for_display(&error).to_string()))

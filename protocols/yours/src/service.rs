@@ -14,7 +14,7 @@ use workload::MaelstromService;
 
 /// The number of bytes that a service can copy in about the CPU time of one typical simulator event. It converts a response's
 /// size to the CPU cost that is reported to the simulator.
-const BYTES_PER_SIM_EVENT: u64 = 800;
+const COPIED_BYTES_PER_COST_UNIT: u64 = 800;
 
 /// The state of a running Maelstrom service, such as `lin-kv`. It is copied on write, so snapshots of the run can share it.
 #[derive(Clone, Debug, Serialize)]
@@ -36,7 +36,7 @@ impl ServiceActor {
         let response = if budgets.can_send(context) {
             let (body, bytes) = (Json::Object((*message.body).clone()), message.heap_bytes().into());
             let service = Arc::make_mut(&mut self.0);
-            service.handle_request_with_size(&from.to_string(), &body, bytes, &mut context.new_rng())
+            service.handle_request_with_value_size(&from.to_string(), &body, bytes, &mut context.new_rng())
         } else {
             json!({"type": "error", "code": 11, "text": format!("{} is overloaded", self.0.name())})
         };
@@ -49,7 +49,7 @@ impl ServiceActor {
             Err(_) => return,
         };
         let bytes = u64::from(response.heap_bytes());
-        context.report_cpu_cost(bytes / BYTES_PER_SIM_EVENT);
+        context.report_real_cpu_cost(bytes / COPIED_BYTES_PER_COST_UNIT);
         // A service never stops. If it overdraws the budget, the next node that sends a message does.
         let _ = budgets.charge_message(bytes, context);
         context.note_decision(|| format!("responds to {from} with “{}”", response.label()));

@@ -126,9 +126,9 @@ pub struct Potholes {
 
 /// The edit that plants one pothole (a deliberate bug) in a built-in program: a function that tells whether the pothole is
 /// enabled, the correct source line, and its buggy replacement.
-type PotholeSourceEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
+type BugInjectionEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
 
-const POTHOLE_SOURCE_EDITS: [PotholeSourceEdit; 3] = [
+const BUG_INJECTION_EDITS: [BugInjectionEdit; 3] = [
     (|potholes| potholes.count_twice, "        if r.msg_id > (this.last[r.src] ?? 0) {\n", "        {\n"),
     (
         |potholes| potholes.last_message_wins,
@@ -188,7 +188,7 @@ impl WorkloadKind {
 
     /// The verb and arguments of the read-only request, such as `["poll", "0", "0"]`, that clients switch to after enough writes,
     /// so that the nodes' state stops growing. Empty if clients can keep writing forever.
-    pub fn read_only_request(self) -> &'static [&'static str] {
+    pub fn read_only_command_words(self) -> &'static [&'static str] {
         match self {
             WorkloadKind::Broadcast | WorkloadKind::GSet => &["read"],
             WorkloadKind::Kafka => &["poll", "0", "0"],
@@ -258,14 +258,14 @@ impl Settings {
 
     /// Returns the built-in program with the enabled potholes applied. Each combination is parsed once and cached.
     fn built_in_program(&self) -> Arc<Result<Program, ProgramError>> {
-        const POTHOLE_COMBINATIONS: usize = 1 << POTHOLE_SOURCE_EDITS.len();
+        const POTHOLE_COMBINATIONS: usize = 1 << BUG_INJECTION_EDITS.len();
         type Slot = OnceLock<Arc<Result<Program, ProgramError>>>;
         static PARSED_PROGRAMS: [Slot; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS] =
             [const { OnceLock::new() }; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS];
-        let enabled = POTHOLE_SOURCE_EDITS.map(|(is_enabled, ..)| usize::from(is_enabled(&self.potholes)));
+        let enabled = BUG_INJECTION_EDITS.map(|(is_enabled, ..)| usize::from(is_enabled(&self.potholes)));
         let pothole_bits: usize = enabled.iter().enumerate().map(|(index, bit)| bit << index).sum();
         let source = self.workload.built_in_source();
-        let read = || Arc::new(Program::parse(&with_potholes_applied(source, &self.potholes)));
+        let read = || Arc::new(Program::parse(&inject_enabled_bugs(source, &self.potholes)));
         match PARSED_PROGRAMS.get(self.workload as usize * POTHOLE_COMBINATIONS + pothole_bits) {
             Some(slot) => Arc::clone(slot.get_or_init(read)),
             None => read(),
@@ -274,14 +274,14 @@ impl Settings {
 
     /// Whether these settings give a correct program time to respond: the client timeout covers a request that is forwarded
     /// through another node, and processing is fast enough that the nodes are not overloaded.
-    pub fn is_timeout_sufficient(&self) -> bool {
+    pub fn is_client_timeout_sufficient(&self) -> bool {
         let way = self.latency_max * 4 + self.sync_max * 2 + self.work * 60;
         self.timeout > way * 2
             && self.work * (12 * u64::from(self.nodes + self.total_clients())) <= Span::millis(100)
     }
 
     /// Whether the convergence time lets an update reach all nodes even if a message is late. Nodes gossip every 100 ms.
-    pub fn has_time_to_converge(&self) -> bool {
+    pub fn is_convergence_time_sufficient(&self) -> bool {
         self.settle >= self.latency_max * 8 + self.sync_max * 8 + self.work * 200 + Span::millis(500)
     }
 
@@ -301,8 +301,8 @@ fn services_named_in(source: &str) -> Vec<&'static str> {
 }
 
 /// Returns a built-in program's source with the enabled potholes applied.
-pub fn with_potholes_applied(source: &str, potholes: &Potholes) -> String {
-    let in_force = POTHOLE_SOURCE_EDITS.iter().filter(|(is_enabled, ..)| is_enabled(potholes));
+pub fn inject_enabled_bugs(source: &str, potholes: &Potholes) -> String {
+    let in_force = BUG_INJECTION_EDITS.iter().filter(|(is_enabled, ..)| is_enabled(potholes));
     in_force.fold(source.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))
 }
 
@@ -314,7 +314,7 @@ mod tests {
 
     #[test]
     fn every_pothole_changes_a_program() {
-        for (_, right, wrong) in POTHOLE_SOURCE_EDITS {
+        for (_, right, wrong) in BUG_INJECTION_EDITS {
             assert!(WorkloadKind::PnCounter.built_in_source().contains(right), "{right}");
             assert_ne!(right, wrong);
         }

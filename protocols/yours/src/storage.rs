@@ -70,7 +70,7 @@ impl Storage {
     }
 
     /// Returns an error message if `record` would append to or truncate a stored value that is not an array.
-    pub(crate) fn check_target_is_array(&self, record: &WriteRecord) -> Result<(), String> {
+    pub(crate) fn validate_array_write(&self, record: &WriteRecord) -> Result<(), String> {
         match self.get(&record.key) {
             Some(stored) if record.kind != WriteKind::Replace && !matches!(stored, Value::Array(_)) => {
                 Err(format!(
@@ -117,10 +117,10 @@ impl Storage {
 
     /// Makes the value in `record` share its unchanged parts with the stored value that it replaces. Returns the bytes of memory
     /// that the record needs in addition to the shared parts.
-    pub(crate) fn share_with_stored_value(&self, record: &mut WriteRecord) -> u64 {
+    pub(crate) fn deduplicate_against_stored_value(&self, record: &mut WriteRecord) -> u64 {
         let replaced = self.get(&record.key).filter(|_| record.kind == WriteKind::Replace);
         let old = replaced.unwrap_or(&Value::Unit);
-        let (value, added) = record.value.0.share_structure_with(old).unwrap_or_else(|| (old.clone(), 0));
+        let (value, added) = record.value.0.deduplicate_against(old).unwrap_or_else(|| (old.clone(), 0));
         record.value.0 = value;
         ENTRY_OVERHEAD_BYTES + record.key.len() as u64 + added
     }

@@ -48,12 +48,12 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
 
 /// Summarises a JSON value, such as `7`, `milk` or `5 items`. This text is recorded in a run's facts, which are hashed, so its
 /// wording must never change.
-pub fn hash_stable_summary(value: &Json) -> String {
+pub fn summarize_json_for_trace(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
         Json::String(text) => text.chars().take(16).collect(),
         Json::Array(list) if fits_in_label(list) => {
-            format!("[{}]", list.iter().map(hash_stable_summary).collect::<Vec<_>>().join(" "))
+            format!("[{}]", list.iter().map(summarize_json_for_trace).collect::<Vec<_>>().join(" "))
         }
         Json::Array(list) => format!("{} items", list.len()),
         Json::Object(map) => format!("{} entries", map.len()),
@@ -61,14 +61,14 @@ pub fn hash_stable_summary(value: &Json) -> String {
     }
 }
 
-/// Summarises a JSON value for display, such as `7`, `null` or `(1 entry)`. Unlike the text of [`hash_stable_summary`], this text
+/// Summarises a JSON value for display, such as `7`, `null` or `(1 entry)`. Unlike the text of [`summarize_json_for_trace`], this text
 /// is not hashed, so its wording may change.
-pub fn display_summary(value: &Json) -> String {
+pub fn summarize_json_for_display(value: &Json) -> String {
     let (count, noun) = match value {
         Json::Null => return "null".to_owned(),
         Json::Array(list) if !fits_in_label(list) => (list.len(), "item"),
         Json::Object(map) => (map.len(), "entry"),
-        other => return hash_stable_summary(other),
+        other => return summarize_json_for_trace(other),
     };
     format!("({})", sim::kit::pluralize(count as u64, noun))
 }

@@ -2,8 +2,8 @@
 
 use super::client::{PlannedRequest, request_label};
 use super::node::Node;
-use super::value_conversion::{describe_value, display_summary, truncate_chars};
-use super::{Actor, LearnerProtocol, ServiceActor, Storage, names::display_wording};
+use super::value_conversion::{describe_value, summarize_json_for_display, truncate_chars};
+use super::{Actor, ServiceActor, Storage, UserProgramProtocol, names::trace_text_for_display};
 use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 /// The maximum number of state fields in the inspector.
 const MAX_INSPECTOR_FIELDS: usize = 200;
 /// The maximum number of state fields, one per column, in the table of node states below the cluster diagram.
-const MAX_COLUMNS: usize = 8;
+const MAX_STATE_TABLE_COLUMNS: usize = 8;
 /// The maximum length of a field name, or of a value in the table of node states, in characters. A value's tooltip shows more.
 const MAX_CELL_CHARS: usize = 48;
 
@@ -20,7 +20,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &Storage, 
     match state {
         Some(Actor::Node(node)) => describe_node(node, disk, view),
         Some(Actor::Client(workload_client)) => workload_client.fill_view(view, |planned| match planned {
-            PlannedRequest::Own(request) => display_wording(&request_label(request)).into_owned(),
+            PlannedRequest::Own(request) => trace_text_for_display(&request_label(request)).into_owned(),
             PlannedRequest::Words { verb, words } => {
                 format!("{verb} {}", words.join(" ")).trim_end().to_owned()
             }
@@ -40,12 +40,12 @@ fn describe_service(ServiceActor(service): &ServiceActor, view: &mut ActorView) 
     }
     .to_owned();
     for (key, value) in service.entries(MAX_INSPECTOR_FIELDS) {
-        add_program_field(view, key, display_summary(value));
+        add_inspector_field(view, key, summarize_json_for_display(value));
     }
 }
 
 /// Adds a field to the actor's inspector view. Its name comes from the learner's program, so it is truncated and interned.
-fn add_program_field(view: &mut ActorView, name: &str, value: String) {
+fn add_inspector_field(view: &mut ActorView, name: &str, value: String) {
     let name = super::program::intern_static(&truncate_chars(name, MAX_CELL_CHARS));
     view.fields.push(sim::view::InspectorField { id: name, name, value, since: "" });
 }
@@ -62,20 +62,20 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
         (label, term) => format!("Reports its role as {label} in term {term}"),
     };
     for (name, value) in node.state.0.as_map().iter().flat_map(|it| it.iter()).take(MAX_INSPECTOR_FIELDS) {
-        add_program_field(view, name, describe_value(value));
+        add_inspector_field(view, name, describe_value(value));
     }
     view.add_field("disk", "stored on disk", pluralize(disk.key_count() as u64, "key"), "");
 }
 
 /// Returns a table with one row per node and one column per state field.
-pub(super) fn state_panels(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<StatePanel> {
     let nodes = cluster.actors.iter().filter(|(id, ..)| id.is_node());
     let states = nodes.map(|(id, actor, _)| (*id, actor.and_then(|it| it.node()?.state.0.as_map())));
     let mut names: BTreeSet<Arc<str>> = BTreeSet::new();
     for state in states.clone().filter_map(|(_, state)| state) {
-        names.extend(state.keys().iter().take(MAX_COLUMNS).map(|name| Arc::from(name.as_str())));
+        names.extend(state.keys().iter().take(MAX_STATE_TABLE_COLUMNS).map(|name| Arc::from(name.as_str())));
     }
-    let columns: Vec<Arc<str>> = names.into_iter().take(MAX_COLUMNS).collect();
+    let columns: Vec<Arc<str>> = names.into_iter().take(MAX_STATE_TABLE_COLUMNS).collect();
     let rows = states.map(|(id, state)| {
         let entry = |name: &Arc<str>| {
             let text = describe_value(state?.get(name)?);

@@ -3,7 +3,7 @@
 use super::lang::Value;
 use super::settings::WorkloadKind;
 use super::value_conversion::{describe_value, truncate_chars};
-use super::{Actor, LearnerProtocol};
+use super::{Actor, UserProgramProtocol};
 use sim::prelude::drawing::*;
 
 /// The maximum number of state fields shown per node.
@@ -15,12 +15,12 @@ const MAX_SHOWN_REQUESTS: usize = 80;
 /// The maximum length of a whiteboard label whose text comes from the learner's program, in characters.
 const MAX_LABEL_CHARS: usize = 28;
 
-pub(super) fn draw(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels: vec![requests_panel(cluster, past), node_states_panel(cluster)] }
 }
 
 /// Builds the panel of node states, with a column for each node and a row for each field of `this`.
-fn node_states_panel(cluster: &Cluster<'_, LearnerProtocol>) -> Panel {
+fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     let mut grid = Grid { corner_label: "node".to_owned(), ..Grid::default() };
     let row = |name: &str| GridRow::new(DiagramItem::new(name, ItemStyle::Plain));
     grid.rows.push(row("status"));
@@ -80,9 +80,9 @@ fn one_line_label(text: &str) -> String {
     truncate_chars(text, MAX_LABEL_CHARS).replace('\n', " ")
 }
 
-fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>) -> Panel {
+fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Panel {
     let settings = cluster.settings;
-    let period = past.time_window((settings.think * 8).max(Span::secs(1)).min(Span::secs(20)));
+    let period = past.timeline_window((settings.think * 8).max(Span::secs(1)).min(Span::secs(20)));
     let mut lanes = Swimlanes::new(period);
     for client in (1..=settings.total_clients()).map(ActorId::client) {
         let node = ActorId::node((client.number() - 1) % settings.nodes + 1);

@@ -250,10 +250,10 @@ fn a_run_file_carries_its_recording() {
     let source = program(Behaviour::Correct);
     let mut saved = high_chaos_run(&LAB);
     saved.parameters = setup(&source, &[]).parameters;
-    let incarnations = external::replay_incarnations(&saved.kernel_setup()).unwrap();
-    let digest = run_to_end(&LAB, saved.kernel_setup()).simulation.digest();
+    let incarnations = external::replay_incarnations(&saved.simulator_setup()).unwrap();
+    let digest = run_to_end(&LAB, saved.simulator_setup()).simulation.digest();
     saved.parameters.set_code(external::with_recording(&source, &incarnations));
     let opened = run::Run::from_link(&saved.to_link(sim::RunPosition::START, None), &[&LAB]).unwrap().run;
     assert!(opened.parameters.code().unwrap().recorded_output().is_some());
-    assert_eq!(run_to_end(&LAB, opened.kernel_setup()).simulation.digest(), digest);
+    assert_eq!(run_to_end(&LAB, opened.simulator_setup()).simulation.digest(), digest);
 }

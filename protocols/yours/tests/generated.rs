@@ -9,7 +9,7 @@ use std::any::TypeId;
 use std::ops::{Range, RangeInclusive};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use testkit::pick_by_test_depth;
-use yours::program::{INITIAL_STEP_LIMIT, Program};
+use yours::program::{Program, STEP_LIMIT_AT_RUN_START};
 
 /// A function's name and the types of its parameters.
 type Signature = (String, Vec<TypeId>);
@@ -196,10 +196,17 @@ fn measure(code: &str) -> Option<(bool, u64, AllocationInfo)> {
     let program = Program::parse(code).ok()?;
     let mut finished = false;
     let start = || {
-        finished = program.run_standalone("start", Dynamic::UNIT, &mut Map::new().into(), turn()).1.is_ok()
+        finished = program
+            .run_handler_outside_simulation("start", Dynamic::UNIT, &mut Map::new().into(), turn())
+            .1
+            .is_ok()
     };
     let allocated = catch_unwind(AssertUnwindSafe(|| allocation_counter::measure(start)));
-    Some((finished, program.last_run_steps(), allocated.unwrap_or_else(|_| panic!("this panics: {code}"))))
+    Some((
+        finished,
+        program.last_standalone_call_steps(),
+        allocated.unwrap_or_else(|_| panic!("this panics: {code}")),
+    ))
 }
 
 /// Whatever a program does, one event ends without a panic, within its steps and in bounded memory. Allocations are bounded
@@ -222,7 +229,7 @@ fn no_generated_program_escapes_the_limits() {
         let code = format!("fn request(r) {{}} fn start() {{ {HOSTILE_START} {body} }}");
         let Some((finished, steps, allocated)) = measure(&code) else { continue };
         let context = format!("seed {seed}: {allocated:?} in {steps} steps: {code}");
-        assert!(steps <= INITIAL_STEP_LIMIT && allocated.bytes_max <= MAX_LIVE_BYTES, "{context}");
+        assert!(steps <= STEP_LIMIT_AT_RUN_START && allocated.bytes_max <= MAX_LIVE_BYTES, "{context}");
         assert!(allocated.count_total <= steps * MAX_ALLOCATIONS_PER_STEP, "{context}");
         // Rhai reallocates a string in place for each character that it appends, and the counter adds the whole length each
         // time. The total is therefore meaningful only for arrays and maps, where it would reveal an uncounted copy.

@@ -15,7 +15,7 @@ static RHAI: LazyLock<Engine> = LazyLock::new(|| {
 });
 
 pub fn seeded(seed: u64) -> KeyedRng {
-    KeyedRng::new(seed, RandomPurpose::ActorHandler, 0, 0, 0)
+    KeyedRng::new(seed, RandomPurpose::ProtocolChoice, 0, 0, 0)
 }
 
 pub fn turn() -> HandlerContext {
@@ -40,7 +40,7 @@ const PRELUDE: &str = "
 /// The text of a body's value, in the lab.
 fn ours(code: &str) -> Result<String, ProgramError> {
     let mut state = Dynamic::from_map(Map::new());
-    Program::parse(code)?.run_standalone("start", Dynamic::UNIT, &mut state, turn()).1?;
+    Program::parse(code)?.run_handler_outside_simulation("start", Dynamic::UNIT, &mut state, turn()).1?;
     Ok(state.cast::<Map>().get("result").map(ToString::to_string).unwrap_or_default())
 }
 
@@ -114,7 +114,7 @@ fn the_functions_can_be_registered_with_rhai() {
     let options = CallFnOptions::new().with_tag(yours::host_api::RhaiContextTag(Arc::clone(&turn)));
     engine.call_fn_with_options::<()>(options, &mut Scope::new(), &ast, "start", ()).unwrap();
     let done = &turn.lock().unwrap().done;
-    let [yours::host_api::LocatedEffect { deed: yours::host_api::SideEffect::Send { to, body }, .. }] =
+    let [yours::host_api::SideEffectWithLine { deed: yours::host_api::SideEffect::Send { to, body }, .. }] =
         &done[..]
     else {
         panic!("{done:?}")

@@ -30,7 +30,7 @@ const SLOT_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The longest that one read or write may block.
 const IO_STALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The lowest download rate that the server tolerates, in bytes per second. It determines the deadline for sending a response.
-const MIN_BYTES_PER_SECOND: u64 = 16 * 1024;
+const MIN_DOWNLOAD_BYTES_PER_SECOND: u64 = 16 * 1024;
 
 struct OpenConnection {
     stream: Arc<TcpStream>,
@@ -107,9 +107,10 @@ impl ConnectionSlot {
     }
 
     /// Returns a writer for this connection, with a deadline that allows for sending `body_bytes` bytes at
-    /// [`MIN_BYTES_PER_SECOND`].
+    /// [`MIN_DOWNLOAD_BYTES_PER_SECOND`].
     pub(crate) fn response_writer(&self, body_bytes: usize) -> DeadlineStream<'_> {
-        let allowed = IO_STALL_TIMEOUT + Duration::from_secs(body_bytes as u64 / MIN_BYTES_PER_SECOND);
+        let allowed =
+            IO_STALL_TIMEOUT + Duration::from_secs(body_bytes as u64 / MIN_DOWNLOAD_BYTES_PER_SECOND);
         DeadlineStream { stream: &self.stream, deadline: Instant::now() + allowed }
     }
 }

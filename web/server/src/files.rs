@@ -89,7 +89,7 @@ pub(crate) struct GzipCache(Mutex<Vec<GzipCacheEntry>>);
 
 impl GzipCache {
     /// Returns a file in the smallest encoding that the client accepts, with the `Content-Encoding` value.
-    pub(crate) fn smallest_encoding(
+    pub(crate) fn read_in_smallest_encoding(
         &self,
         files: &StaticFiles,
         name: &str,
@@ -154,7 +154,10 @@ mod tests {
     #[test]
     fn a_browser_says_what_it_takes() {
         let takes = |value: &str| {
-            (AcceptedEncodings::parse_header(value).accepts_brotli, AcceptedEncodings::parse_header(value).accepts_gzip)
+            (
+                AcceptedEncodings::parse_header(value).accepts_brotli,
+                AcceptedEncodings::parse_header(value).accepts_gzip,
+            )
         };
         assert_eq!(takes("gzip, deflate, br"), (true, true));
         assert_eq!(takes("gzip;q=1.0, br;q=0"), (false, true));
@@ -177,7 +180,13 @@ mod tests {
         assert_eq!(files.read("c.js"), None);
         let packed = GzipCache::default();
         let form = |accepts_brotli, accepts_gzip| {
-            packed.smallest_encoding(&files, "index.html", AcceptedEncodings { accepts_brotli, accepts_gzip }).unwrap()
+            packed
+                .read_in_smallest_encoding(
+                    &files,
+                    "index.html",
+                    AcceptedEncodings { accepts_brotli, accepts_gzip },
+                )
+                .unwrap()
         };
         assert_eq!(form(true, true), (SMALL.into(), Some("br")));
         assert_eq!(form(false, false), ((*b"hello").into(), None));

@@ -273,7 +273,7 @@ fn build_response(
         ));
     }
     let found = file_name_for_path(path).and_then(|name| {
-        Some((name, gzip_cache.smallest_encoding(&site.files, name, request.accepted_encodings)?))
+        Some((name, gzip_cache.read_in_smallest_encoding(&site.files, name, request.accepted_encodings)?))
     });
     let (name, encoded) = found.ok_or("404 Not Found")?;
     // The page itself names the version, so it must always be fetched again.

@@ -31,7 +31,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_ur
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
     println!("{}", toolchain.build_log_line());
     let compiled_wasm = compile_wasm(workspace, &toolchain, build_profile)?;
-    let (wasm, script) = run_wasm_bindgen(workspace, &compiled_wasm)?;
+    let (wasm, script) = generate_module_with_js_bindings(workspace, &compiled_wasm)?;
     let wasm = match build_profile {
         BuildProfile::Release => optimise_wasm(workspace, wasm)?,
         BuildProfile::Development => wasm,
@@ -44,7 +44,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_ur
     texts.extend(sources::collect_lab_sources(&workspace.root)?);
     let files = dist::assemble_dist_files(wasm, script, texts, base_url);
     let small = |file: &DistFile| {
-        with_disk_cache(workspace, "br", dist::BROTLI_SETTINGS_VERSION, &file.bytes, || {
+        with_disk_cache(workspace, "br", dist::BROTLI_SETTINGS_CACHE_KEY, &file.bytes, || {
             Ok(dist::compress_brotli(&file.bytes))
         })
     };
@@ -56,7 +56,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_ur
     };
     println!("{}", dist::format_size_table(&sizes));
     println!("built web/dist in {:.0} s", began.elapsed().as_secs_f64());
-    if build_profile == BuildProfile::Release { dist::check_size_limit(&sizes) } else { Ok(()) }
+    if build_profile == BuildProfile::Release { dist::check_first_load_size(&sizes) } else { Ok(()) }
 }
 
 /// Runs the compiler and returns the path of the WebAssembly module.
@@ -107,7 +107,10 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
 }
 
 /// Runs `wasm-bindgen`. Returns the module with its bindings resolved, and the JavaScript that loads it.
-fn run_wasm_bindgen(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
+fn generate_module_with_js_bindings(
+    workspace: &Workspace,
+    compiled_wasm: &Path,
+) -> Result<(Vec<u8>, Vec<u8>)> {
     let folder = workspace.target_dir.join("bound");
     let mut bindgen = wasm_bindgen_cli_support::Bindgen::new();
     bindgen
@@ -149,8 +152,8 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
         &format!("{}, {}", optimiser.cache_key(), function_order::FUNCTION_ORDERING_VERSION),
         &wasm,
         || {
-            let wasm =
-                function_order::prefix_function_names_with_rank(&wasm).map_err(Error::WasmBindgenFailed)?;
+            let wasm = function_order::name_functions_in_similarity_order(&wasm)
+                .map_err(Error::WasmBindgenFailed)?;
             let input = workspace.target_dir.join("bound").join("named.wasm");
             fs::write(&input, &wasm).map_err(Error::for_file_operation("writing", &input))?;
             let output = workspace.target_dir.join("bound").join("optimised.wasm");

@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 
 use crate::error::{Error, Result};
 
-const BUNDLED_TEXT_SEPARATOR: char = '\u{c}';
+const BUNDLE_ENTRY_SEPARATOR: char = '\u{c}';
 
 /// The paths, relative to `app`, of the files that the app declares with `text_file!` and that must therefore be in the
 /// downloadable bundle. Files in `app/gallery` are found automatically and are not listed.
-const DEFERRED_TEXT_FILE_PATHS: [&str; 3] =
+const DOWNLOADABLE_TEXT_FILE_PATHS: [&str; 3] =
     ["RHAI.md", "src/state/mistakes.txt", "src/state/palette_search/lesson_topics.txt"];
 
 /// Builds the file of downloadable texts from the sources of the workspace in `root`.
@@ -31,38 +31,38 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
     for path in list_files_recursively(&root.join("protocols"))?.iter().filter(|path| name(path) == "card.md")
     {
         let card = read_text(path)?;
-        texts.push((format!("card/{}", lab_id_from_rule_card(&card)), card));
+        texts.push((format!("card/{}", lab_id_from_card_heading(&card)), card));
     }
     for path in
         list_files_recursively(&root.join("app/gallery"))?.iter().filter(|path| name(path).ends_with(".txt"))
     {
         texts.push((format!("app/gallery/{}", name(path)), read_text(path)?));
     }
-    for path in DEFERRED_TEXT_FILE_PATHS {
+    for path in DOWNLOADABLE_TEXT_FILE_PATHS {
         texts.push((format!("app/{path}"), read_text(&root.join("app").join(path))?));
     }
     texts.extend(
         glossary::all_terms().map(|term| (format!("term/{}", term.name()), term.definition().to_owned())),
     );
-    Ok(pack_named_texts(&texts))
+    Ok(encode_text_bundle(&texts))
 }
 
 /// Packs `(name, text)` pairs into the contents of one file. Each text is preceded by a form feed and a line with its name, and
 /// an empty entry named `end` comes last.
-pub fn pack_named_texts(texts: &[(String, String)]) -> Vec<u8> {
+pub fn encode_text_bundle(texts: &[(String, String)]) -> Vec<u8> {
     let texts = texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).chain([("end", "")]);
-    texts.flat_map(|(name, text)| format!("{BUNDLED_TEXT_SEPARATOR}{name}\n{text}").into_bytes()).collect()
+    texts.flat_map(|(name, text)| format!("{BUNDLE_ENTRY_SEPARATOR}{name}\n{text}").into_bytes()).collect()
 }
 
 /// Returns the lab ID from the heading on the first line of `card`, the Markdown text of a lab's `card.md`.
-pub fn lab_id_from_rule_card(card: &str) -> &str {
+pub fn lab_id_from_card_heading(card: &str) -> &str {
     card.lines().next().unwrap_or_default().trim_start_matches(['\u{feff}', '#', ' ']).trim_end()
 }
 
 /// Reads a text file that is to be bundled. Fails if it contains a form feed, which separates the texts in a bundle.
 pub fn read_text(path: &Path) -> Result<String> {
     let text = fs::read_to_string(path).map_err(Error::for_file_operation("reading", path))?;
-    if text.contains(BUNDLED_TEXT_SEPARATOR) {
+    if text.contains(BUNDLE_ENTRY_SEPARATOR) {
         return Err(Error::InvalidInvocation(format!("{} contains a form feed; remove it", path.display())));
     }
     Ok(text)
@@ -96,7 +96,7 @@ mod tests {
         }
         assert!(names.len() > 50);
         for name in names {
-            assert_eq!(file.matches(&format!("{BUNDLED_TEXT_SEPARATOR}{name}\n")).count(), 1, "{name}");
+            assert_eq!(file.matches(&format!("{BUNDLE_ENTRY_SEPARATOR}{name}\n")).count(), 1, "{name}");
         }
         assert!(file.ends_with("\u{c}end\n"));
     }

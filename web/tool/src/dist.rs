@@ -26,7 +26,7 @@ pub const LAB_SOURCE_FILE_PREFIX: &str = "source-";
 pub const PREVIEW_IMAGE_FILE: &str = "card.png";
 
 /// The name and contents of each template in `web/page`.
-const PAGE_TEMPLATES: [(&str, &str); 6] = [
+const PAGE_TEMPLATE_FILES: [(&str, &str); 6] = [
     ("index.html", include_str!("../../page/index.html")),
     ("page.js", include_str!("../../page/page.js")),
     ("mirror.js", include_str!("../../page/mirror.js")),
@@ -47,12 +47,17 @@ pub struct DistFile {
 /// Returns all the files of the web app, with the placeholders `{{hash}}`, `{{wasm_bytes}}`, `{{files}}` and `{{url}}` in its
 /// templates filled in. `js_bindings` is the module's JavaScript bindings, and `text_files` are the files with the lesson texts and the
 /// labs' source code. `base_url` is the base URL with a trailing `/`, or empty if it is unknown.
-pub fn assemble_dist_files(wasm: Vec<u8>, js_bindings: Vec<u8>, text_files: Vec<DistFile>, base_url: &str) -> Vec<DistFile> {
+pub fn assemble_dist_files(
+    wasm: Vec<u8>,
+    js_bindings: Vec<u8>,
+    text_files: Vec<DistFile>,
+    base_url: &str,
+) -> Vec<DistFile> {
     let wasm_bytes = wasm.len().to_string();
     let file = |name: &str, bytes: Vec<u8>| DistFile { name: name.to_owned(), bytes };
     let mut files = vec![file(WASM_FILE, wasm), file(JS_BINDINGS_FILE_NAME, js_bindings)];
     files.extend(text_files);
-    files.extend(PAGE_TEMPLATES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
+    files.extend(PAGE_TEMPLATE_FILES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
     files.push(file(PREVIEW_IMAGE_FILE, include_bytes!("../../page/card.png").to_vec()));
     let hash = format!("{:016x}", content_hash(&files));
     // The files that the service worker caches besides the page itself. Scripts, the module and its text have versioned URLs.
@@ -66,7 +71,8 @@ pub fn assemble_dist_files(wasm: Vec<u8>, js_bindings: Vec<u8>, text_files: Vec<
             if versioned { format!("{}?v={hash}", file.name) } else { file.name.clone() }
         })
         .collect();
-    for file in files.iter_mut().filter(|file| PAGE_TEMPLATES.iter().any(|(name, _)| *name == file.name)) {
+    for file in files.iter_mut().filter(|file| PAGE_TEMPLATE_FILES.iter().any(|(name, _)| *name == file.name))
+    {
         let text = String::from_utf8_lossy(&file.bytes)
             .replace("{{hash}}", &hash)
             .replace("{{wasm_bytes}}", &wasm_bytes)
@@ -94,7 +100,7 @@ pub fn content_hash(files: &[DistFile]) -> u64 {
 }
 
 /// Identifies the Brotli settings in the cache key for compressed files. Change it whenever [`compress_brotli`] changes.
-pub const BROTLI_SETTINGS_VERSION: &str = "brotli 11, MSB6 for wasm";
+pub const BROTLI_SETTINGS_CACHE_KEY: &str = "brotli 11, MSB6 for wasm";
 
 /// Compresses with Brotli's best settings.
 pub fn compress_brotli(bytes: &[u8]) -> Vec<u8> {
@@ -197,7 +203,7 @@ pub fn format_size_table(sizes: &[FileSizes]) -> String {
 ///
 /// # Errors
 /// Fails if it exceeds [`MAX_FIRST_LOAD_BYTES`] after Brotli compression.
-pub fn check_size_limit(sizes: &[FileSizes]) -> Result<()> {
+pub fn check_first_load_size(sizes: &[FileSizes]) -> Result<()> {
     let brotli = first_load_files(sizes).filter_map(|size| size.brotli_bytes).sum();
     if brotli > MAX_FIRST_LOAD_BYTES {
         Err(Error::BundleTooLarge { brotli, limit: MAX_FIRST_LOAD_BYTES })
@@ -227,7 +233,7 @@ mod tests {
             texts(b"", b""),
             "https://example.org/potholes/",
         );
-        for (name, _) in PAGE_TEMPLATES {
+        for (name, _) in PAGE_TEMPLATE_FILES {
             assert!(!text(&files, name).contains("{{"), "{name}");
         }
         let picture = "property=\"og:image\" content=\"https://example.org/potholes/card.png\"";
@@ -272,7 +278,7 @@ mod tests {
 
     #[test]
     fn the_page_asks_nobody_else_for_anything() {
-        for (name, content) in PAGE_TEMPLATES {
+        for (name, content) in PAGE_TEMPLATE_FILES {
             let elsewhere = content.replace("http://www.w3.org/2000/svg", "");
             assert!(!elsewhere.contains("http://") && !elsewhere.contains("https://"), "{name}");
             assert!(
@@ -290,22 +296,22 @@ mod tests {
             gzip_bytes: 3_000_000,
             brotli_bytes: Some(brotli),
         };
-        assert!(check_size_limit(&[size(MAX_FIRST_LOAD_BYTES)]).is_ok());
+        assert!(check_first_load_size(&[size(MAX_FIRST_LOAD_BYTES)]).is_ok());
         assert!(
-            check_size_limit(&[
+            check_first_load_size(&[
                 size(MAX_FIRST_LOAD_BYTES),
                 FileSizes { name: LAZY_LOADED_TEXTS_FILE.to_owned(), ..size(1) }
             ])
             .is_ok()
         );
         assert!(
-            check_size_limit(&[
+            check_first_load_size(&[
                 size(MAX_FIRST_LOAD_BYTES),
                 FileSizes { name: "source-raft.txt".to_owned(), ..size(1) }
             ])
             .is_ok()
         );
-        let error = check_size_limit(&[size(MAX_FIRST_LOAD_BYTES), size(1)]).unwrap_err();
+        let error = check_first_load_size(&[size(MAX_FIRST_LOAD_BYTES), size(1)]).unwrap_err();
         assert_eq!(error.exit_code(), 1);
         assert!(error.to_string().contains("3000001 bytes"));
     }

@@ -10,7 +10,7 @@ use wasmparser::{BinaryReaderError, KnownCustom, Name, Parser, Payload, TypeRef}
 pub const FUNCTION_ORDERING_VERSION: &str = "order by similarity 1";
 /// Byte sequences that occur in more functions than this are not counted as shared: they say little about similarity and are slow
 /// to count.
-const MAX_FUNCTIONS_PER_BYTE_SEQUENCE: usize = 2_000;
+const MAX_FUNCTIONS_SHARING_SEQUENCE: usize = 2_000;
 
 struct WasmFunction<'a> {
     /// The function's index in the module. Imported functions come first, so this is offset by their number.
@@ -24,13 +24,14 @@ struct WasmFunction<'a> {
 ///
 /// # Errors
 /// If it is not a module.
-pub fn prefix_function_names_with_rank(module: &[u8]) -> Result<Vec<u8>, String> {
+pub fn name_functions_in_similarity_order(module: &[u8]) -> Result<Vec<u8>, String> {
     let mut functions = defined_functions(module).map_err(|error| error.to_string())?;
     // Where no function is similar, the chain goes on in this order. It keeps the instances of a generic function together.
     functions.sort_by_key(|it| (it.name.rsplit_once("::h").map_or(it.name, |(path, _)| path), it.body.len()));
     let bodies: Vec<&[u8]> = functions.iter().map(|function| function.body).collect();
     let ranked = order_by_similarity(&bodies).into_iter().map(|at| &functions[at]).enumerate();
-    let mut names: Vec<_> = ranked.map(|(rank, it)| (it.index_in_module, format!("{rank:07}_{}", it.name))).collect();
+    let mut names: Vec<_> =
+        ranked.map(|(rank, it)| (it.index_in_module, format!("{rank:07}_{}", it.name))).collect();
     names.sort();
     Ok([crate::optimise::strip_name_section(module)?, encode_name_section(&names)].concat())
 }
@@ -74,11 +75,11 @@ fn defined_functions(module: &[u8]) -> Result<Vec<WasmFunction<'_>>, BinaryReade
 /// An inverted index of the eight-byte sequences in function bodies.
 struct ByteSequenceIndex {
     /// For each byte sequence that occurs in several function bodies, the indices of those bodies.
-    functions_by_shared_sequence: Vec<Vec<usize>>,
-    /// For each function, the byte sequences that it shares with other functions, as indices into `functions_by_shared_sequence`.
+    function_indices_by_byte_sequence: Vec<Vec<usize>>,
+    /// For each function, the byte sequences that it shares with other functions, as indices into `function_indices_by_byte_sequence`.
     shared_sequences_by_function: Vec<Vec<usize>>,
     /// For each function, the number of distinct eight-byte sequences in its body.
-    distinct_sequences_per_function: Vec<usize>,
+    distinct_sequence_counts: Vec<usize>,
 }
 
 impl ByteSequenceIndex {
@@ -93,23 +94,23 @@ impl ByteSequenceIndex {
         }
         pairs.sort_unstable();
         pairs.dedup();
-        let (mut shared_sequences_by_function, mut distinct_sequences_per_function) =
+        let (mut shared_sequences_by_function, mut distinct_sequence_counts) =
             (vec![Vec::new(); bodies.len()], vec![0; bodies.len()]);
-        let mut functions_by_shared_sequence = Vec::new();
+        let mut function_indices_by_byte_sequence = Vec::new();
         for group in pairs.chunk_by(|a, b| a.0 == b.0) {
             let group: Vec<usize> = group.iter().map(|(_, at)| *at as usize).collect();
-            group.iter().for_each(|at| distinct_sequences_per_function[*at] += 1);
-            if (2..=MAX_FUNCTIONS_PER_BYTE_SEQUENCE).contains(&group.len()) {
+            group.iter().for_each(|at| distinct_sequence_counts[*at] += 1);
+            if (2..=MAX_FUNCTIONS_SHARING_SEQUENCE).contains(&group.len()) {
                 group.iter().for_each(|at| {
-                    shared_sequences_by_function[*at].push(functions_by_shared_sequence.len())
+                    shared_sequences_by_function[*at].push(function_indices_by_byte_sequence.len())
                 });
-                functions_by_shared_sequence.push(group);
+                function_indices_by_byte_sequence.push(group);
             }
         }
         ByteSequenceIndex {
-            functions_by_shared_sequence,
+            function_indices_by_byte_sequence,
             shared_sequences_by_function,
-            distinct_sequences_per_function,
+            distinct_sequence_counts,
         }
     }
 }
@@ -118,9 +119,9 @@ impl ByteSequenceIndex {
 /// order. Similarity is the Dice coefficient of their sets of eight-byte sequences.
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let ByteSequenceIndex {
-        mut functions_by_shared_sequence,
+        mut function_indices_by_byte_sequence,
         shared_sequences_by_function,
-        distinct_sequences_per_function,
+        distinct_sequence_counts,
     } = ByteSequenceIndex::from_function_bodies(bodies);
     let (mut placed, mut in_common) = (vec![false; bodies.len()], vec![0_usize; bodies.len()]);
     let mut order = Vec::new();
@@ -130,8 +131,8 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         order.push(current);
         let mut candidates = Vec::new();
         for &sequence in &shared_sequences_by_function[current] {
-            functions_by_shared_sequence[sequence].retain(|other| *other != current);
-            for &other in &functions_by_shared_sequence[sequence] {
+            function_indices_by_byte_sequence[sequence].retain(|other| *other != current);
+            for &other in &function_indices_by_byte_sequence[sequence] {
                 if in_common[other] == 0 {
                     candidates.push(other);
                 }
@@ -139,8 +140,7 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
             }
         }
         let similarity = |other: usize| {
-            (in_common[other] << 20)
-                / (distinct_sequences_per_function[other] + distinct_sequences_per_function[current])
+            (in_common[other] << 20) / (distinct_sequence_counts[other] + distinct_sequence_counts[current])
         };
         let most_similar = candidates.iter().copied().max_by_key(|other| similarity(*other));
         candidates.iter().for_each(|other| in_common[*other] = 0);
@@ -195,8 +195,8 @@ mod tests {
         let before = module(["a::h01", "a::h02", "b"]);
         let after = module(["0000001_a::h01", "0000000_a::h02", "0000002_b"]);
         assert_eq!(crate::optimise::validate_wasm(&before), Ok(()));
-        assert_eq!(prefix_function_names_with_rank(&before).unwrap(), after);
-        assert!(prefix_function_names_with_rank(b"no module").is_err());
+        assert_eq!(name_functions_in_similarity_order(&before).unwrap(), after);
+        assert!(name_functions_in_similarity_order(b"no module").is_err());
     }
 
     #[test]

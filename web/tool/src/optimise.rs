@@ -74,14 +74,14 @@ impl WasmOpt {
             }
         }
         let npm = find_on_path(&["npm"]).ok_or_else(|| {
-            no_optimiser_message(&rejected_candidates, "npm is not available to download one")
+            format_missing_optimiser_warning(&rejected_candidates, "npm is not available to download one")
         })?;
-        install_with_npm(&npm, &fetched)
-            .map_err(|reason| no_optimiser_message(&rejected_candidates, &reason))?;
+        install_wasm_opt_with_npm(&npm, &fetched)
+            .map_err(|reason| format_missing_optimiser_warning(&rejected_candidates, &reason))?;
         let program = in_npm(&fetched);
         match query_wasm_opt_version(&program) {
             Some(version) if version > LAST_BROKEN_WASM_OPT_VERSION => Ok(Self { program, version }),
-            _ => Err(no_optimiser_message(
+            _ => Err(format_missing_optimiser_warning(
                 &rejected_candidates,
                 "the copy that npm downloaded does not run (it needs Node.js)",
             )),
@@ -146,7 +146,7 @@ pub fn strip_name_section(module: &[u8]) -> std::result::Result<Vec<u8>, String>
     Ok(rest)
 }
 
-fn no_optimiser_message(rejected_candidates: &[String], reason: &str) -> String {
+fn format_missing_optimiser_warning(rejected_candidates: &[String], reason: &str) -> String {
     let seen = if rejected_candidates.is_empty() {
         String::new()
     } else {
@@ -168,7 +168,7 @@ fn parse_version(line: &str) -> Option<u32> {
     line.split_whitespace().find_map(|word| word.parse().ok())
 }
 
-fn install_with_npm(npm: &Path, folder: &Path) -> std::result::Result<(), String> {
+fn install_wasm_opt_with_npm(npm: &Path, folder: &Path) -> std::result::Result<(), String> {
     fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let output = Command::new(npm)
         .args(["install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix"])
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn without_one_the_line_says_what_was_passed_over() {
-        let line = no_optimiser_message(
+        let line = format_missing_optimiser_warning(
             &["/usr/bin/wasm-opt is version 108".to_owned()],
             "there is no npm to fetch one",
         );

@@ -75,7 +75,7 @@ pub fn take_screenshot(workspace: &Workspace, arguments: &ScreenshotArguments) -
     };
     let page = browser.open_isolated_page(screen)?;
     page.navigate_to(&format!("{}#{}", server.url(), arguments.hash.trim_start_matches('#')))?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     for name in &arguments.click {
         page.click_on(name)?;
     }

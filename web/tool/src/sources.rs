@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use crate::deferred_text::{lab_id_from_rule_card, list_files_recursively, pack_named_texts, read_text};
+use crate::deferred_text::{encode_text_bundle, lab_id_from_card_heading, list_files_recursively, read_text};
 use crate::dist::{DistFile, LAB_SOURCE_FILE_PREFIX};
 use crate::error::Result;
 
@@ -37,9 +37,9 @@ pub fn collect_lab_sources(root: &Path) -> Result<Vec<DistFile>> {
         }
         let name = format!(
             "{LAB_SOURCE_FILE_PREFIX}{}.txt",
-            lab_id_from_rule_card(&read_text(&folder.join("card.md"))?)
+            lab_id_from_card_heading(&read_text(&folder.join("card.md"))?)
         );
-        files.push(DistFile { name, bytes: pack_named_texts(&texts) });
+        files.push(DistFile { name, bytes: encode_text_bundle(&texts) });
     }
     Ok(files)
 }

@@ -34,7 +34,7 @@ pub trait Machine {
     fn fetch_target(&self) -> bool;
     /// Checks that Debian's packaged Rust toolchain is installed. Returns the path of its WebAssembly linker, or the names of the
     /// missing packages.
-    fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>>;
+    fn debian_linker_or_missing_packages(&self) -> std::result::Result<PathBuf, Vec<&'static str>>;
 }
 
 /// Chooses the first available toolchain.
@@ -48,7 +48,7 @@ pub fn choose_wasm_toolchain(machine: &impl Machine) -> Result<Toolchain> {
     if machine.fetch_target() {
         return Ok(Toolchain::WasmTargetFetchedByRustup);
     }
-    match machine.find_debian_linker() {
+    match machine.debian_linker_or_missing_packages() {
         Ok(linker) => Ok(Toolchain::Debian { linker }),
         Err(missing) => Err(Error::NoToolchain {
             why: format!(
@@ -139,7 +139,7 @@ impl Machine for HostMachine {
         status.is_ok_and(|status| status.success()) && self.has_target()
     }
 
-    fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
+    fn debian_linker_or_missing_packages(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
         let mut missing = Vec::new();
         for (file, package) in [
             (DEBIAN_RUSTC_PATH, "rustc-web"),
@@ -184,7 +184,7 @@ mod tests {
         fn fetch_target(&self) -> bool {
             self.fetches
         }
-        fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
+        fn debian_linker_or_missing_packages(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
             if self.missing.is_empty() {
                 Ok(PathBuf::from("/usr/bin/wasm-ld-19"))
             } else {

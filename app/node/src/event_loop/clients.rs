@@ -16,7 +16,7 @@ use crate::network::ParticipantIndex;
 
 /// How far the clients may fall behind the request schedule and still catch up, in nanoseconds. Any lag beyond this is dropped
 /// instead of causing a burst of requests.
-const MAX_REQUEST_CATCH_UP_NS: u64 = 100_000_000;
+const MAX_REQUEST_SCHEDULE_LAG_NS: u64 = 100_000_000;
 /// How long a Kafka client waits before polling again when a poll at the end of the run returned nothing, so that the node can
 /// catch up.
 const FINAL_READ_RETRY_DELAY: Duration = Duration::from_millis(100);
@@ -33,7 +33,7 @@ pub(super) struct ClientState {
     workload_client: WorkloadClient,
     /// For the Kafka workload, the client's read offset in each log that is assigned to it.
     pub consumer: KafkaConsumer,
-    pub has_started_final_polls: bool,
+    pub has_started_final_kafka_polls: bool,
     pending_request: Option<PendingRequest>,
     /// The number of requests that the client has sent, which is also the `msg_id` of the latest one.
     sent_message_count: u64,
@@ -46,7 +46,7 @@ pub(super) struct PendingRequest {
     pub request: WorkloadRequest,
     message_id: u64,
     /// The request's index in `HistoryRecorder::requests`.
-    history_index: usize,
+    request_record_index: usize,
     is_final_read: bool,
     node: ParticipantIndex,
     /// When the request was sent, in nanoseconds since the start of the run.
@@ -62,13 +62,13 @@ impl ClientState {
             short(config.clients),
             config.asked,
         )
-        .without_zero_writes();
+        .never_writing_value_zero();
         Self {
             participant_index,
             process_id: client_index.into(),
             workload_client,
             consumer: KafkaConsumer::default(),
-            has_started_final_polls: false,
+            has_started_final_kafka_polls: false,
             pending_request: None,
             sent_message_count: 0,
             timed_out_message_ids: BTreeSet::new(),
@@ -83,20 +83,20 @@ impl EventLoop<'_> {
             return;
         }
         let Some(client_index) = self.pick_idle_client() else {
-            self.request_overdue_since.get_or_insert(scheduled_at);
+            self.all_clients_busy_since.get_or_insert(scheduled_at);
             return;
         };
-        self.accumulate_client_busy_time();
+        self.end_all_clients_busy_period();
         let client = &mut self.clients[client_index];
         let request = match self.config.workload {
             Workload::Kafka => self.kafka_generator.next_request(&client.consumer, &mut self.rng),
-            _ => client.workload_client.next_request_or_blind_cas(&mut self.rng),
+            _ => client.workload_client.next_request_or_failing_cas(&mut self.rng),
         };
         self.started_operation_count += 1;
         self.send_request(client_index, request, false);
         // Requests come at random, on average at the rate asked for.
         let gap_seconds = (self.rng.random_range(0.0..2.0) / self.config.rate).min(1e6);
-        let since = scheduled_at.max(self.elapsed_ns().saturating_sub(MAX_REQUEST_CATCH_UP_NS));
+        let since = scheduled_at.max(self.elapsed_ns().saturating_sub(MAX_REQUEST_SCHEDULE_LAG_NS));
         self.scheduled_actions
             .push(Reverse((since + (gap_seconds * 1e9) as u64, ScheduledAction::SendRequest)));
     }
@@ -107,9 +107,9 @@ impl EventLoop<'_> {
         (!idle.is_empty()).then(|| idle[self.rng.random_range(0..idle.len() as u64) as usize])
     }
 
-    pub(super) fn accumulate_client_busy_time(&mut self) {
-        if let Some(since) = self.request_overdue_since.take() {
-            self.all_clients_busy_ns += self.elapsed_ns().saturating_sub(since);
+    pub(super) fn end_all_clients_busy_period(&mut self) {
+        if let Some(since) = self.all_clients_busy_since.take() {
+            self.delay_from_busy_clients_ns += self.elapsed_ns().saturating_sub(since);
         }
     }
 
@@ -124,7 +124,7 @@ impl EventLoop<'_> {
             return;
         }
         let missed_seconds = seconds * (1.0 - achieved / rate);
-        let cause = if self.all_clients_busy_ns as f64 / 1e9 >= missed_seconds / 2.0 {
+        let cause = if self.delay_from_busy_clients_ns as f64 / 1e9 >= missed_seconds / 2.0 {
             "they were all waiting for responses. Either the nodes or this machine are too slow for that rate; a \
              higher --concurrency may help"
         } else {
@@ -141,7 +141,7 @@ impl EventLoop<'_> {
         let client_count = self.clients.len() as u64;
         let client = &mut self.clients[client_index];
         client.process_id += client_count;
-        if !client.has_started_final_polls {
+        if !client.has_started_final_kafka_polls {
             client.consumer = KafkaConsumer::default();
         }
     }
@@ -174,12 +174,18 @@ impl EventLoop<'_> {
             name: &self.participant_names[name as usize],
             is_final_read,
         };
-        let history_index = self.history.record_invocation(now, asker, node, &request);
+        let request_record_index = self.history.record_invocation(now, asker, node, &request);
         let mut body = request.body.clone();
         body["msg_id"] = message_id.into();
-        self.log_checker.record_invocation(&request);
-        worker.pending_request =
-            Some(PendingRequest { request, message_id, history_index, is_final_read, node, invoked_at: now });
+        self.kafka_log_checker.record_invocation(&request);
+        worker.pending_request = Some(PendingRequest {
+            request,
+            message_id,
+            request_record_index,
+            is_final_read,
+            node,
+            invoked_at: now,
+        });
         self.send_message(name, node, body);
         self.schedule(
             self.config.client_timeout(),
@@ -219,7 +225,7 @@ impl EventLoop<'_> {
             }
             return;
         };
-        let body = &*self.normalize_response(from, &pending.request, body);
+        let body = &*self.repair_tolerated_response_flaws(from, &pending.request, body);
         let mut answer = self.clients[client_index]
             .workload_client
             .handle_response(&pending.request, body)
@@ -235,13 +241,13 @@ impl EventLoop<'_> {
         match (self.config.workload, &mut answer) {
             (Workload::Election, RequestOutcome::Ok(told)) => self.check_one_leader_per_term(from, told),
             (Workload::TxnRwRegister, RequestOutcome::Ok(micro_operations)) => {
-                self.replace_zero_reads_with_null(from, micro_operations)
+                self.treat_zero_values_as_null(from, micro_operations)
             }
             (Workload::Kafka, RequestOutcome::Ok(output)) => {
                 self.check_kafka_response((to, from), &pending, output, body)
             }
             (Workload::Kafka, RequestOutcome::Failed(..)) => {
-                self.log_checker.record_rejection(&pending.request)
+                self.kafka_log_checker.record_rejection(&pending.request)
             }
             _ => {}
         }
@@ -250,7 +256,7 @@ impl EventLoop<'_> {
 
     /// Replaces 0 with null in a transaction's read results, and records a warning if there were any. Many programs return 0 for
     /// an unwritten register. No client writes 0, so this is unambiguous, and Maelstrom accepts it too.
-    fn replace_zero_reads_with_null(&mut self, from: ParticipantIndex, micro_operations: &mut [Value]) {
+    fn treat_zero_values_as_null(&mut self, from: ParticipantIndex, micro_operations: &mut [Value]) {
         let mut replaced_any = false;
         for step in micro_operations.iter_mut().filter(|step| step[0] == "r" && step[2] == 0) {
             step[2] = Value::Null;
@@ -265,7 +271,7 @@ impl EventLoop<'_> {
 
     /// Repairs two flaws that Maelstrom tolerates in a response body. Duplicates are removed from a read of a set, with a
     /// warning, and `"msgs": null` becomes an empty object if the Kafka poll asked for no logs.
-    fn normalize_response<'b>(
+    fn repair_tolerated_response_flaws<'b>(
         &mut self,
         from: ParticipantIndex,
         request: &WorkloadRequest,
@@ -274,7 +280,7 @@ impl EventLoop<'_> {
         let (field, replacement) = match (self.config.workload, request.function) {
             (workload @ (Workload::Broadcast | Workload::GSet), "read") => {
                 let field = if workload == Workload::Broadcast { "messages" } else { "value" };
-                let Some(distinct) = body[field].as_array().and_then(|all| without_duplicates(all)) else {
+                let Some(distinct) = body[field].as_array().and_then(|all| deduplicate_if_needed(all)) else {
                     return Cow::Borrowed(body);
                 };
                 let sentence =
@@ -295,7 +301,7 @@ impl EventLoop<'_> {
     /// Records the term and leader in `output`, an election response from node `from`. Adds a finding if an earlier response
     /// named a different leader for that term.
     fn check_one_leader_per_term(&mut self, from: ParticipantIndex, output: &[Value]) {
-        if let Some((term, leader, known)) = self.leader_by_term.record_or_find_conflict(output) {
+        if let Some((term, leader, known)) = self.leader_by_term.record_leader_returning_conflict(output) {
             let sentence = format!(
                 "reported {leader} as the leader of term {term}, but {known} had already been reported as \
                  that term's leader"
@@ -324,11 +330,11 @@ impl EventLoop<'_> {
             name: &self.participant_names[worker.participant_index as usize],
             is_final_read: pending.is_final_read,
         };
-        self.history.record_completion(now, asker, pending.history_index, &pending.request, answer);
+        self.history.record_completion(now, asker, pending.request_record_index, &pending.request, answer);
         match answer {
             RequestOutcome::Unknown(..) => self.restart_client(client_index),
             RequestOutcome::Ok(output) if self.config.workload == Workload::Kafka => {
-                let commit = self.kafka_generator.record_and_maybe_commit_offsets(
+                let commit = self.kafka_generator.record_result_returning_offset_commit(
                     &mut worker.consumer,
                     &pending.request,
                     output,
@@ -340,7 +346,7 @@ impl EventLoop<'_> {
             _ => {}
         }
         match self.phase {
-            RunPhase::RunningWorkload if self.request_overdue_since.is_some() => self.send_next_request(now),
+            RunPhase::RunningWorkload if self.all_clients_busy_since.is_some() => self.send_next_request(now),
             RunPhase::FinalReads => {
                 // A final poll without a commit returned nothing, so give the node time to catch up.
                 if pending.is_final_read && pending.request.function == "poll" {
@@ -348,15 +354,15 @@ impl EventLoop<'_> {
                 } else {
                     self.send_final_read(client_index);
                 }
-                self.end_run_if_idle();
+                self.end_run_if_clients_finished();
             }
-            RunPhase::AwaitingConvergence => self.end_run_if_idle(),
+            RunPhase::AwaitingConvergence => self.end_run_if_clients_finished(),
             _ => {}
         }
     }
 
     /// Ends the run if no client is awaiting a response or still has a final read to send.
-    pub(super) fn end_run_if_idle(&mut self) {
+    pub(super) fn end_run_if_clients_finished(&mut self) {
         let will_read = match self.phase {
             RunPhase::AwaitingConvergence => self.config.workload.has_final_reads(),
             _ => self.clients.iter().any(|client| !client.consumer.has_caught_up()),
@@ -369,7 +375,7 @@ impl EventLoop<'_> {
 
 /// Returns a copy of `elements` that keeps only the first occurrence of each integer, or `None` if no integer is repeated. Other
 /// values are always kept.
-fn without_duplicates(elements: &[Value]) -> Option<Vec<Value>> {
+fn deduplicate_if_needed(elements: &[Value]) -> Option<Vec<Value>> {
     let mut seen = BTreeSet::new();
     let distinct: Vec<&Value> =
         elements.iter().filter(|element| element.as_i64().is_none_or(|number| seen.insert(number))).collect();

@@ -20,9 +20,9 @@ impl EventLoop<'_> {
             .overhears
             .sent
             .then(|| self.format_message(self.network.sent_message_count(), from, to, &body));
-        self.message_log.record_outgoing_message_body(&body);
+        self.message_log.record_next_message_body(&body);
         let id = self.network.send(now, from, to, body, involves_client);
-        self.unreported_message_traces.extend(line.map(|line| (true, now, line)));
+        self.message_traces_to_flush.extend(line.map(|line| (true, now, line)));
         self.message_log.record_send(now, id, from, to, kind.as_deref(), involves_client);
         if self.network.in_flight_count() > self.config.limits.waiting {
             let busiest = (0..self.nodes.len() as ParticipantIndex)
@@ -68,7 +68,7 @@ impl EventLoop<'_> {
             String::new()
         };
         if is_traced {
-            self.unreported_message_traces.push((false, now, line.clone()));
+            self.message_traces_to_flush.push((false, now, line.clone()));
         }
         if let Some(program) = self.nodes.get_mut(to as usize).and_then(|node| node.program.as_mut()) {
             let line = format!("{line}\n").into_bytes();
@@ -76,7 +76,7 @@ impl EventLoop<'_> {
             let unread = if is_setup_message {
                 program.enqueue_stdin_line(line)
             } else {
-                program.enqueue_or_hold_line(line)
+                program.enqueue_line_after_init(line)
             };
             if unread > self.config.limits.waiting {
                 let (limit, receiver) = (self.config.limits.waiting, &self.participant_names[to as usize]);

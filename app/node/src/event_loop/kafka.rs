@@ -35,10 +35,10 @@ impl EventLoop<'_> {
     /// Returns the next poll with which a Kafka client reads every log at the end of the run, or `None` once it has caught up.
     /// The first call restarts the client at offset 0 of every log.
     pub(super) fn next_final_poll(&mut self, client_index: usize) -> Option<WorkloadRequest> {
-        if !self.clients[client_index].has_started_final_polls {
+        if !self.clients[client_index].has_started_final_kafka_polls {
             self.restart_client(client_index);
             let client = &mut self.clients[client_index];
-            (client.consumer, client.has_started_final_polls) =
+            (client.consumer, client.has_started_final_kafka_polls) =
                 (self.kafka_generator.consumer_for_final_polls(), true);
         }
         self.clients[client_index].consumer.next_final_poll()
@@ -62,7 +62,7 @@ impl EventLoop<'_> {
             completed_at: self.elapsed_ns(),
         };
         // An empty poll may be stale. Lost messages are found in the history, after the final reads.
-        for (rule, reason) in self.log_checker.check_response(&response, &|_| false) {
+        for (rule, reason) in self.kafka_log_checker.check_response(&response, &|_| false) {
             if self.reported_kafka_anomalies.insert(rule) {
                 self.record_finding(
                     "answer",

@@ -64,12 +64,12 @@ impl EventLoop<'_> {
                     &self.join_participant_names(targets.iter().copied()),
                 );
                 for who in targets {
-                    let mark = self.node_process_marker(who);
+                    let mark = self.node_cleanup_tag(who);
                     let node = &mut self.nodes[who as usize];
                     (node.program, node.awaited_setup_reply) = (None, None);
                     // Ignore any output still queued from this incarnation.
                     node.incarnation += 1;
-                    daemons::kill_processes_by_marker_prefix(&mark);
+                    daemons::kill_tagged_processes(&mark);
                 }
             }
         }

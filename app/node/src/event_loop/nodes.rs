@@ -14,26 +14,26 @@ impl EventLoop<'_> {
     pub(super) fn start_node(&mut self, node_index: ParticipantIndex) -> std::io::Result<()> {
         let incarnation = self.nodes[node_index as usize].incarnation + 1;
         let RunConfig { program, arguments, limits, .. } = self.config;
-        let mark = self.node_process_marker(node_index);
+        let mark = self.node_cleanup_tag(node_index);
         let start = SpawnOptions {
             node: node_index,
             incarnation,
             program,
             arguments,
             max_line_bytes: limits.line,
-            process_marker: &mark,
+            cleanup_tag: &mark,
         };
-        let program = RunningProgram::spawn(&start, &self.program_events.0)?;
+        let program = RunningProgram::spawn(&start, &self.program_event_channel.0)?;
         let node = &mut self.nodes[node_index as usize];
         (node.program, node.incarnation) = (Some(program), incarnation);
-        node.unterminated_message = None;
+        node.first_message_without_newline = None;
         self.send_init(node_index);
         Ok(())
     }
 
     /// Returns the value of the environment marker that tags this node's process and its descendants, in the form `PID.RUN.NODE.`
-    pub(super) fn node_process_marker(&self, node_index: ParticipantIndex) -> String {
-        format!("{}{}.", self.process_marker_prefix, self.participant_names[node_index as usize])
+    pub(super) fn node_cleanup_tag(&self, node_index: ParticipantIndex) -> String {
+        format!("{}{}.", self.cleanup_tag_prefix, self.participant_names[node_index as usize])
     }
 
     pub(super) fn on_stderr_line(
@@ -96,7 +96,9 @@ impl EventLoop<'_> {
             drop(node.program.take());
             // Its last output may still be queued behind that of other nodes.
             for _ in 0..1_000 {
-                let Ok(event) = self.program_events.1.recv_timeout(Duration::from_millis(5)) else { break };
+                let Ok(event) = self.program_event_channel.1.recv_timeout(Duration::from_millis(5)) else {
+                    break;
+                };
                 self.on_program_event(event, on_progress);
             }
             let status = status.to_string();

@@ -14,7 +14,7 @@ const INIT_MESSAGE_ID: u64 = 1;
 const TOPOLOGY_MESSAGE_ID: u64 = 2;
 /// How long a node may appear unable to reply to `init` or `topology` before the run ends, in nanoseconds. This ends a hopeless
 /// run sooner than the setup timeout would.
-const STUCK_NODE_GRACE_NS: u64 = 1_500_000_000;
+const SETUP_STALL_TIMEOUT_NS: u64 = 1_500_000_000;
 /// How long to wait for buffered output after closing the standard input of a node that has not replied to `init` or `topology`.
 const FLUSH_TIMEOUT_AFTER_STDIN_CLOSES: Duration = Duration::from_secs(1);
 
@@ -26,7 +26,7 @@ pub(super) struct AwaitedSetupReply {
     sent_at: u64,
     /// When the node began to look unable to reply, in nanoseconds since the start of the run. That is the case if its first
     /// message lacks a newline, or if it is waiting for input without having written anything.
-    stuck_since: Option<u64>,
+    unable_to_reply_since: Option<u64>,
 }
 
 impl EventLoop<'_> {
@@ -37,7 +37,7 @@ impl EventLoop<'_> {
     }
 
     pub(super) fn send_topology(&mut self, node_index: ParticipantIndex) {
-        let body = self.config.topology.message_body(&self.config.nodes);
+        let body = self.config.topology.topology_message_body(&self.config.nodes);
         self.send_setup_message(node_index, body, TOPOLOGY_MESSAGE_ID, "topology_ok");
     }
 
@@ -49,8 +49,12 @@ impl EventLoop<'_> {
         reply_type: &'static str,
     ) {
         body["msg_id"] = message_id.into();
-        self.nodes[node_index as usize].awaited_setup_reply =
-            Some(AwaitedSetupReply { message_id, reply_type, sent_at: self.elapsed_ns(), stuck_since: None });
+        self.nodes[node_index as usize].awaited_setup_reply = Some(AwaitedSetupReply {
+            message_id,
+            reply_type,
+            sent_at: self.elapsed_ns(),
+            unable_to_reply_since: None,
+        });
         let setup_client = self.participant_names.len() as ParticipantIndex - 1;
         self.send_message(setup_client, node_index, body);
     }
@@ -84,39 +88,42 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Ends the run if a node has not replied to `init` or `topology` in time, or has appeared stuck for [`STUCK_NODE_GRACE_NS`].
+    /// Ends the run if a node has not replied to `init` or `topology` in time, or has appeared stuck for [`SETUP_STALL_TIMEOUT_NS`].
     pub(super) fn detect_failed_setup(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
         let now = self.elapsed_ns();
         for (node_index, node) in (0..).zip(&mut self.nodes) {
             let (Some(awaited), Some(program)) = (&mut node.awaited_setup_reply, &node.program) else {
                 continue;
             };
-            let is_stuck = node.unterminated_message.is_some() || program.is_awaiting_input_without_output();
-            awaited.stuck_since = is_stuck.then(|| awaited.stuck_since.unwrap_or(now));
+            let is_stuck =
+                node.first_message_without_newline.is_some() || program.is_blocked_before_first_message();
+            awaited.unable_to_reply_since = is_stuck.then(|| awaited.unable_to_reply_since.unwrap_or(now));
             let has_timed_out =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
-            if has_timed_out || awaited.stuck_since.is_some_and(|since| since + STUCK_NODE_GRACE_NS <= now) {
+            if has_timed_out
+                || awaited.unable_to_reply_since.is_some_and(|since| since + SETUP_STALL_TIMEOUT_NS <= now)
+            {
                 let reply_type = awaited.reply_type;
-                self.report_missing_reply(node_index, reply_type, has_timed_out, on_progress);
+                self.report_missing_setup_reply(node_index, reply_type, has_timed_out, on_progress);
                 return self.end_run_early("a node failed to start");
             }
         }
     }
 
-    fn report_missing_reply(
+    fn report_missing_setup_reply(
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,
         has_timed_out: bool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) {
-        if let Some(output) = self.nodes[node_index as usize].unterminated_message.take() {
+        if let Some(output) = self.nodes[node_index as usize].first_message_without_newline.take() {
             let sentence =
                 "wrote a message without a newline after it. End every message with \\n".to_owned();
             return self.record_finding("noise", Some(node_index), sentence, Some(output));
         }
         let stderr = self.stderr_tail(node_index);
-        let sentence = if self.close_stdin_to_flush_reply(node_index, reply_type, on_progress) {
+        let sentence = if self.try_flush_by_closing_stdin(node_index, reply_type, on_progress) {
             format!(
                 "left {reply_type} in its output buffer until its standard input was closed. Flush standard \
                  output after every message"
@@ -131,7 +138,7 @@ impl EventLoop<'_> {
 
     /// Closes a node's standard input, which makes most programs exit and flush their output. Returns true if a message of type
     /// `reply_type` then appears, which shows that the program had only failed to flush it. The run cannot continue afterwards.
-    fn close_stdin_to_flush_reply(
+    fn try_flush_by_closing_stdin(
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,
@@ -141,7 +148,7 @@ impl EventLoop<'_> {
         program.close_stdin();
         let (incarnation, closed_at) = (self.nodes[node_index as usize].incarnation, Instant::now());
         while let Some(remaining) = FLUSH_TIMEOUT_AFTER_STDIN_CLOSES.checked_sub(closed_at.elapsed()) {
-            let Ok(event) = self.program_events.1.recv_timeout(remaining) else { break };
+            let Ok(event) = self.program_event_channel.1.recv_timeout(remaining) else { break };
             match event.output {
                 ProgramOutput::StderrLine(line) => self.on_stderr_line(event.node, line, on_progress),
                 _ if (event.node, event.incarnation) != (node_index, incarnation) => {}

@@ -2,13 +2,13 @@
 
 use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
 use ::run::guarantees;
-use sim::kit::{join_and, pluralize};
+use sim::kit::{join_as_prose_list, pluralize};
 
 use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
-const MAX_COUNTEREXAMPLE_ITEMS: usize = 16;
+const MAX_PRINTED_COUNTEREXAMPLE_ENTRIES: usize = 16;
 /// The longest label of an operation, in characters.
 const MAX_OPERATION_LABEL_CHARS: usize = 72;
 
@@ -29,7 +29,7 @@ pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     let undecided: Vec<String> =
         claims.iter().filter(|claim| claim.holds.is_none()).map(guarantee_title).collect();
     if undecided.is_empty() {
-        wording::NO_VIOLATION_VERDICT.to_owned()
+        wording::NO_VIOLATION_MESSAGE.to_owned()
     } else {
         wording::format_inconclusive_verdict(&undecided)
     }
@@ -61,7 +61,7 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
         }
     }
     for (evidence, titles) in proofs {
-        lines.push(format!("\nProof that the history violates {}", join_and(titles)));
+        lines.push(format!("\nProof that the history violates {}", join_as_prose_list(titles)));
         lines.extend(format_counterexample(evidence).iter().map(|line| format!("  {line}")));
     }
 }
@@ -69,15 +69,15 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
 /// Formats a counterexample as lines of text: a one-sentence summary, a table of the operations involved, and the reasoning.
 fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let omitted = |count: usize, noun: &str| {
-        (count > MAX_COUNTEREXAMPLE_ITEMS).then(|| {
+        (count > MAX_PRINTED_COUNTEREXAMPLE_ENTRIES).then(|| {
             format!(
                 "… and {} (use --json to see them all)",
-                pluralize((count - MAX_COUNTEREXAMPLE_ITEMS) as u64, noun)
+                pluralize((count - MAX_PRINTED_COUNTEREXAMPLE_ENTRIES) as u64, noun)
             )
         })
     };
     let mut operations = Table::new();
-    for operation in evidence.operations.iter().take(MAX_COUNTEREXAMPLE_ITEMS) {
+    for operation in evidence.operations.iter().take(MAX_PRINTED_COUNTEREXAMPLE_ENTRIES) {
         let name = operation.name.as_deref().unwrap_or_default();
         operations.add_row([
             name,
@@ -87,10 +87,10 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
             &format_time_range(operation),
         ]);
     }
-    let mut lines = vec![wording::to_sentence(&evidence.sentence)];
+    let mut lines = vec![wording::punctuate_as_sentence(&evidence.sentence)];
     lines.extend(operations.format_lines());
     lines.extend(omitted(evidence.operations.len(), "more operation"));
-    lines.extend(evidence.because.iter().take(MAX_COUNTEREXAMPLE_ITEMS).cloned());
+    lines.extend(evidence.because.iter().take(MAX_PRINTED_COUNTEREXAMPLE_ENTRIES).cloned());
     lines.extend(omitted(evidence.because.len(), "more reason"));
     lines
 }

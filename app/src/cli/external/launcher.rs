@@ -35,9 +35,9 @@ const INHERITED_ENV_VARS: &[&str] = &[
 ];
 /// A program's wake-up times are rounded up to a multiple of this many nanoseconds, so that a language runtime's many short
 /// sleeps take one simulation step instead of many.
-const ALARM_GRANULARITY_NS: u64 = 1_000_000;
+const PROGRAM_WAKEUP_GRANULARITY_NS: u64 = 1_000_000;
 /// The maximum number of lines of standard error that are kept each time the simulator steps the program.
-const MAX_LOG_LINES_PER_STEP: usize = 200;
+const MAX_STDERR_LINES_PER_STEP: usize = 200;
 /// The maximum number of characters kept from one line of standard error or one error message.
 const MAX_LOG_LINE_CHARS: usize = 1_000;
 
@@ -79,9 +79,10 @@ impl Process for SupervisedProcess {
             Err(error) => return ProcessOutput::failed(to_single_line(&error.to_string())),
         };
         let log: Vec<&str> = step.stderr.lines().filter(|line| !line.trim().is_empty()).collect();
-        let alarm_ns = step.next_alarm_ns.and_then(|at| at.checked_next_multiple_of(ALARM_GRANULARITY_NS));
+        let alarm_ns =
+            step.next_wakeup_ns.and_then(|at| at.checked_next_multiple_of(PROGRAM_WAKEUP_GRANULARITY_NS));
         let mut kept_log: Vec<String> =
-            log.iter().take(MAX_LOG_LINES_PER_STEP).map(|line| to_single_line(line)).collect();
+            log.iter().take(MAX_STDERR_LINES_PER_STEP).map(|line| to_single_line(line)).collect();
         if log.len() > kept_log.len() {
             kept_log.push(format!("… and {} more lines", log.len() - kept_log.len()));
         }

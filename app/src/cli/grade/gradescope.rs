@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::{GradedSubmission, grade_submission, list_submissions, read_submission, unique_display_names};
 use crate::cli::marking::AssignmentFile;
 use crate::cli::terminal::escape_control_chars;
-use crate::cli::wording::to_sentence;
+use crate::cli::wording::punctuate_as_sentence;
 use crate::cli::worker::ResourceLimits;
 use crate::cli::{CliError, atomic_write};
 use args::GradeArgs;
@@ -124,7 +124,7 @@ fn results_json(graded: &GradedSubmission, max_points: u32) -> Value {
     let passed = graded.grade.as_ref().is_ok_and(|mark| mark.done == Some(true));
     let score = if passed { max_points } else { 0 };
     let lines: Vec<String> =
-        details.iter().map(|detail| escape_control_chars(&to_sentence(detail))).collect();
+        details.iter().map(|detail| escape_control_chars(&punctuate_as_sentence(detail))).collect();
     json!({
         "score": score,
         "output": summary,

@@ -35,7 +35,7 @@ pub(super) fn grade_program(
             ))
         })?;
     supervisor::check_platform_support().map_err(CliError::from_display)?;
-    let grade = crate::cli::external::attach_program(&args.program, &mut run)
+    let grade = crate::cli::external::attach_external_program(&args.program, &mut run)
         .map_err(|error| error.to_string())
         .map(|()| {
             let deadline = Instant::now() + Duration::from_secs(args.time_limit.into());

@@ -1,8 +1,8 @@
 //! The terminal output of `potholes lab`.
 
 use ::run::{api, guarantees};
-use lessons::condition::NamesSeenInSampleRuns;
-use sim::kit::{capitalized, join_and};
+use lessons::condition::ObservedProtocolNames;
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
 use sim::names::{DisplayNames, Name, NameKind};
 use sim::rules::RuleCard;
@@ -15,9 +15,9 @@ use crate::cli::wording;
 const WRAP_WIDTH_CHARS: usize = 94;
 
 /// Describes everything that a user can set, command or refer to in a lab.
-pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> String {
+pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames) -> String {
     let about = lab.about();
-    let defaults = Parameters::defaults(lab.parameters()).with_names(lab.names());
+    let defaults = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
     let claims = lab.claims(&defaults);
     let separator = if about.subtitle.is_empty() { "" } else { ": " };
     let mut lines = vec![format!("{}{separator}{}", about.title, about.subtitle)];
@@ -25,7 +25,7 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Str
     if !about.source.is_empty() {
         lines.extend(wrap_text(&format!("Source: {}", about.source)));
     }
-    let card = super::rule_card(lab);
+    let card = super::protocol_rule_summary(lab);
     if !card.differences_from_real_system.is_empty() {
         lines.push("\nHow this differs from the real system".to_owned());
     }
@@ -48,11 +48,11 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Str
     }
     coverage_goals_table(lab).append_to(&mut lines, "Coverage goals (situations that a sweep should reach)");
     commands_table(lab).append_to(&mut lines, "Lab commands (schedule with --at)");
-    measures_table(lab).append_to(&mut lines, "Measures");
+    metric_definitions_table(lab).append_to(&mut lines, "Measures");
 
     rules_table(lab, &card).append_to(&mut lines, "Rules (with the lines that each planted bug changes)");
 
-    let all = |kind| super::sorted_ids_of_kind(lab, observed, kind);
+    let all = |kind| super::lab_vocabulary_of_kind(lab, observed, kind);
     for (kind, ids, heading) in [
         (
             NameKind::ByzantineBehaviour,
@@ -116,7 +116,7 @@ fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
         ]);
         add_paragraph(&mut table, setting.doc);
         if let Some(counterpart) =
-            names.get(NameKind::Setting, setting.id).and_then(Name::real_system_setting)
+            names.get(NameKind::Setting, setting.id).and_then(Name::real_world_equivalent)
         {
             let joint = if counterpart.contains(": ") { " in" } else { ":" };
             add_paragraph(&mut table, &format!("Counterpart{joint} {counterpart}"));
@@ -128,7 +128,7 @@ fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
 fn planted_bugs_table(lab: &dyn Lab) -> Table {
     let mut table = Table::new();
     for pothole in lab.potholes() {
-        table.add_row([pothole.title, &lab.names().assignment_with_aliases(pothole.set)]);
+        table.add_row([pothole.title, &lab.names().format_setting_with_aliases(pothole.set)]);
         if let Some(setting) =
             lab.parameters().iter().find(|setting| setting.pothole && setting.id == pothole.id)
         {
@@ -136,7 +136,7 @@ fn planted_bugs_table(lab: &dyn Lab) -> Table {
         }
         if !pothole.breaks.is_empty() {
             let titles = pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title);
-            add_paragraph(&mut table, &format!("Can violate {}.", join_and(titles)));
+            add_paragraph(&mut table, &format!("Can violate {}.", join_as_prose_list(titles)));
         }
     }
     table
@@ -222,7 +222,7 @@ fn commands_table(lab: &dyn Lab) -> Table {
     table
 }
 
-fn measures_table(lab: &dyn Lab) -> Table {
+fn metric_definitions_table(lab: &dyn Lab) -> Table {
     let names = lab.names();
     let mut table = Table::new();
     for measure in lab.measures() {
@@ -230,7 +230,7 @@ fn measures_table(lab: &dyn Lab) -> Table {
         table.add_row([
             &*title,
             names.alias_or_id(NameKind::Measure, measure.id),
-            wording::unit_label(measure.unit),
+            wording::spell_out_rate_unit(measure.unit),
         ]);
         add_paragraph(&mut table, measure.doc);
     }

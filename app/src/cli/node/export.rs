@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use ::node::FinishedRun;
-use ::run::export::perfetto::{self, ChromeTraceWriter, format_as_micros, lay_out_slices, to_json_string};
+use ::run::export::perfetto::{
+    self, ChromeTraceWriter, format_as_micros, resolve_slice_overlaps, to_json_string,
+};
 use ::run::export::{ExportError, ExportFormat, TimeRange, shiviz};
 use check::read::NetworkMessage;
 use sim::Time;
@@ -20,7 +22,7 @@ const PERFETTO_STDERR_THREAD_ID: u64 = 2;
 const MAX_STDERR_LINE_CHARS: usize = 200;
 
 /// The sending or arrival of a message.
-struct MessageEvent<'a> {
+struct SendOrArrivalEvent<'a> {
     message: &'a NetworkMessage,
     /// The message's index among all messages of the run. Its send and its arrival have the same index.
     message_index: u64,
@@ -30,7 +32,7 @@ struct MessageEvent<'a> {
     at_ns: u64,
 }
 
-impl MessageEvent<'_> {
+impl SendOrArrivalEvent<'_> {
     /// Returns the event's label: `NAME → RECIPIENT` for a send, or `NAME ← SENDER` for an arrival.
     fn display_label(&self) -> String {
         let NetworkMessage { from, to, name, .. } = self.message;
@@ -39,19 +41,19 @@ impl MessageEvent<'_> {
 }
 
 /// A finished run, together with the time range of it to export. Both ends of the range are inclusive.
-struct ExportScope<'a> {
+struct RunExportWindow<'a> {
     finished_run: &'a FinishedRun,
     start_ns: u64,
     end_ns: u64,
 }
 
-impl ExportScope<'_> {
+impl RunExportWindow<'_> {
     fn contains(&self, at_ns: u64) -> bool {
         (self.start_ns..=self.end_ns).contains(&at_ns)
     }
 
     /// The events in the window, in time order.
-    fn message_events_in_range<'m>(&self, messages: &'m [NetworkMessage]) -> Vec<MessageEvent<'m>> {
+    fn message_events_in_range<'m>(&self, messages: &'m [NetworkMessage]) -> Vec<SendOrArrivalEvent<'m>> {
         let hosts: BTreeMap<&str, u64> =
             self.finished_run.participant_names().iter().map(String::as_str).zip(0..).collect();
         let mut events = Vec::new();
@@ -62,7 +64,7 @@ impl ExportScope<'_> {
                 let at_ns =
                     at_ns.and_then(|at_ns| u64::try_from(at_ns).ok()).filter(|at_ns| self.contains(*at_ns));
                 let (Some(at_ns), Some(host)) = (at_ns, hosts.get(&**host_name)) else { continue };
-                events.push(MessageEvent {
+                events.push(SendOrArrivalEvent {
                     message,
                     message_index,
                     is_arrival,
@@ -97,7 +99,7 @@ pub(super) fn render_export(
     window: Option<TimeRange>,
 ) -> Result<String, CliError> {
     let (start_ns, to) = window.map_or((0, None), |window| (window.from.0, window.to));
-    let export_window = ExportScope { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
+    let export_window = RunExportWindow { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
     let messages = finished_run.messages();
     let events = export_window.message_events_in_range(&messages);
     if events.is_empty() {
@@ -123,7 +125,7 @@ pub(super) fn render_export(
 }
 
 /// Formats a ShiViz log. Each event has two lines: its description, then its host and vector clock.
-fn format_shiviz_log(export_window: &ExportScope<'_>, events: &[MessageEvent<'_>]) -> String {
+fn format_shiviz_log(export_window: &RunExportWindow<'_>, events: &[SendOrArrivalEvent<'_>]) -> String {
     let names = export_window.finished_run.participant_names();
     let mut clocks: Vec<BTreeMap<u64, u64>> = vec![BTreeMap::new(); names.len()];
     // The vector clock of each message in flight.
@@ -153,7 +155,10 @@ fn format_shiviz_log(export_window: &ExportScope<'_>, events: &[MessageEvent<'_>
 
 /// Formats a Perfetto trace. Each node and client is a process, with slices for its messages and its standard error. Client
 /// requests span their duration, and faults are global.
-fn format_perfetto_trace(export_window: &ExportScope<'_>, mut events: Vec<MessageEvent<'_>>) -> String {
+fn format_perfetto_trace(
+    export_window: &RunExportWindow<'_>,
+    mut events: Vec<SendOrArrivalEvent<'_>>,
+) -> String {
     let (finished_run, names) = (export_window.finished_run, export_window.finished_run.participant_names());
     let mut records = ChromeTraceWriter::new(&format!(
         "{} on {}",
@@ -166,7 +171,7 @@ fn format_perfetto_trace(export_window: &ExportScope<'_>, mut events: Vec<Messag
         records.name_thread(process(host), PERFETTO_MESSAGES_THREAD_ID, "messages");
     }
     let lengths =
-        lay_out_slices(events.iter_mut().map(|event| (event.node_or_client_index, &mut event.at_ns)));
+        resolve_slice_overlaps(events.iter_mut().map(|event| (event.node_or_client_index, &mut event.at_ns)));
     for (event, length) in events.iter().zip(lengths) {
         let (name, kind) = (to_json_string(&event.display_label()), to_json_string(&event.message.name));
         let (pid, ts, dur) =

@@ -16,13 +16,15 @@ const DEFAULT_STORE_FOLDER: &str = "store";
 const LATEST_SYMLINK_NAME: &str = "latest";
 
 /// Writes all results of a run to a folder.
-pub(super) fn write_store_folder(folder: &Path, finished_run: &FinishedRun) -> Result<(), CliError> {
+pub(super) fn write_results_folder(folder: &Path, finished_run: &FinishedRun) -> Result<(), CliError> {
     let logs = folder.join("node-logs");
     std::fs::create_dir_all(&logs).map_err(|error| CliError::from_file_io(&logs, error))?;
     atomic_write::write_atomically_with(&folder.join("history.edn"), |file| {
         finished_run.write_history("history.edn", file)
     })?;
-    atomic_write::write_atomically_with(&folder.join("run.jsonl"), |file| finished_run.write_run_file(file))?;
+    atomic_write::write_atomically_with(&folder.join("run.jsonl"), |file| {
+        finished_run.write_run_as_json_lines(file)
+    })?;
     atomic_write::write_atomically(
         &folder.join("results.json"),
         serde_json::to_vec_pretty(&json_report(finished_run))?,
@@ -40,11 +42,11 @@ pub(super) fn write_store_folder(folder: &Path, finished_run: &FinishedRun) -> R
 
 /// Saves a run's results in a new folder under `store/WORKLOAD`, points the `latest` symbolic links at that folder, and returns
 /// its path.
-pub(super) fn write_to_default_store(finished_run: &FinishedRun) -> Result<PathBuf, CliError> {
+pub(super) fn write_default_results_folder(finished_run: &FinishedRun) -> Result<PathBuf, CliError> {
     let (store, workload) = (Path::new(DEFAULT_STORE_FOLDER), finished_run.report.workload.name());
     let runs = store.join(workload);
     let name = create_run_folder(&runs).map_err(|error| CliError::from_file_io(&runs, error))?;
-    write_store_folder(&runs.join(&name), finished_run)?;
+    write_results_folder(&runs.join(&name), finished_run)?;
     for (parent, target) in [(store, Path::new(workload).join(&name)), (&runs, PathBuf::from(&name))] {
         let link = parent.join(LATEST_SYMLINK_NAME);
         replace_symlink(&link, &target).map_err(|error| CliError::from_file_io(&link, error))?;

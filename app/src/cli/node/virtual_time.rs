@@ -43,7 +43,7 @@ pub(super) fn run_in_virtual_time(
     };
     run::validate_output_options(&output_options)?;
     let run = build_run(args, config)?;
-    let execution = run::simulate_and_check(&run, out);
+    let execution = run::simulate_with_guarantee_checks(&run, out);
     let exit_code = run::write_outputs_and_report(&run, &execution, None, &output_options, out)?;
     let OperationCounts { ok, failed, unknown, .. } = OperationCounts::from_trace(execution.trace());
     let total = ok + failed + unknown;
@@ -85,7 +85,7 @@ fn to_span(duration: Duration) -> Span {
 }
 
 /// Formats a duration in whole microseconds, such as `1500us`, for use in a setting or a script command.
-fn format_micros(duration: Duration) -> String {
+fn format_as_microseconds(duration: Duration) -> String {
     format!("{}us", duration.as_micros())
 }
 
@@ -102,11 +102,11 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         format!("workload={}", args.workload.name()),
         format!("nodes={}", config.nodes.len()),
         format!("clients={clients}"),
-        format!("latency_max={}", format_micros(slowest)),
-        format!("latency_min={}", format_micros(fastest)),
-        format!("think={}", format_micros(think)),
+        format!("latency_max={}", format_as_microseconds(slowest)),
+        format!("latency_min={}", format_as_microseconds(fastest)),
+        format!("think={}", format_as_microseconds(think)),
         format!("load={}", if args.rate > 0.0 { "on" } else { "off" }),
-        format!("settle={}", format_micros(args.rest.max(Duration::from_millis(10)))),
+        format!("settle={}", format_as_microseconds(args.rest.max(Duration::from_millis(10)))),
         "timeout=5s".to_owned(),
         format!("fault_model={}", if has_kills { "no-duplicates" } else { "no-crashes-or-duplicates" }),
     ];
@@ -115,9 +115,11 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
     let request = RunRequest {
         lab: "yours".to_owned(),
         seed: Some(seed),
-        length: Some(format_micros(args.time_limit + args.rest + FINAL_READS_DURATION.max(think * 4))),
+        length: Some(format_as_microseconds(
+            args.time_limit + args.rest + FINAL_READS_DURATION.max(think * 4),
+        )),
         set,
-        at: fault_schedule(args, config.nodes.len() as u16, seed),
+        at: fault_injection_commands(args, config.nodes.len() as u16, seed),
         chaos: None,
         code: None,
     };
@@ -128,13 +130,13 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         zero_based_ids: args.node_count.is_some(),
         topology: Some(args.topology),
     };
-    crate::cli::external::attach_program(&program, &mut run)?;
+    crate::cli::external::attach_external_program(&program, &mut run)?;
     Ok(run)
 }
 
 /// Returns the script commands that inject the faults requested by `--loss` and `--nemesis`. Faulty and healthy periods of
 /// `--nemesis-interval` alternate, and all faults end by the time limit.
-fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
+fn fault_injection_commands(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
     let nodes: Vec<String> = (1..=node_count).map(|number| ActorId::node(number).to_string()).collect();
     let mut commands = Vec::new();
     if args.loss > 0.0 {
@@ -146,7 +148,7 @@ fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
             commands.push(format!(
                 "0s link {from}->{to} loss {:.2}% for {}",
                 args.loss * 100.0,
-                format_micros(args.time_limit)
+                format_as_microseconds(args.time_limit)
             ));
         }
     }
@@ -158,8 +160,10 @@ fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
         shuffled.sort_by_cached_key(|_| rng.random_u64());
         let (minority, majority) =
             shuffled.split_at(1 + rng.random_below(u64::from(node_count / 2).max(1)) as usize);
-        let (from, until) =
-            (format_micros(start), format_micros((start + args.nemesis_interval).min(args.time_limit)));
+        let (from, until) = (
+            format_as_microseconds(start),
+            format_as_microseconds((start + args.nemesis_interval).min(args.time_limit)),
+        );
         if args.nemesis[rng.random_below(args.nemesis.len() as u64) as usize] == FaultKind::Kill {
             commands.extend(
                 minority

@@ -4,12 +4,12 @@ use ::run::report::{
     FinalClusterState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution,
 };
 use ::run::{Run, RunReport, guarantees, sweep};
-use sim::kit::{join_and, plural, pluralize};
+use sim::kit::{join_as_prose_list, plural, pluralize};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
 use crate::cli::table::Table;
-use crate::cli::wording::{self, to_sentence};
+use crate::cli::wording::{self, punctuate_as_sentence};
 use crate::state::stale_read;
 
 /// The last response is listed for at most this many clients.
@@ -146,7 +146,7 @@ pub(super) fn format_report(
         ignored.add_row([
             idle.at.clone(),
             names.reformat_with_aliases(&idle.command),
-            to_sentence(&idle.why),
+            punctuate_as_sentence(&idle.why),
         ]);
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
@@ -159,13 +159,13 @@ pub(super) fn format_report(
     if show_coverage {
         coverage_table(lab, report).append_to(&mut lines, "Coverage goals");
     }
-    measure_table(lab, report).append_to(&mut lines, "Measures");
-    lines.extend(wording::latency_footnote(lab, operations));
-    append_last_responses(&report.at_end, &mut lines);
+    metric_values_table(lab, report).append_to(&mut lines, "Measures");
+    lines.extend(wording::unanswered_operations_footnote(lab, operations));
+    append_last_response_per_client(&report.at_end, &mut lines);
 
     lines.push(format!("\nReplay:  {}", sweep::replay_command_line(run)));
     if run.has_external_program() {
-        lines.push(crate::cli::external::SAVE_AND_OPEN_HINT.to_owned());
+        lines.push(crate::cli::external::OPEN_EXTERNAL_RUN_HINT.to_owned());
         return lines.join("\n");
     }
     lines.push(format!("Link:    {}#{}", page_url.unwrap_or_default(), report.link));
@@ -226,7 +226,7 @@ fn format_verdict(
         Some(allowed) => {
             format!("No guarantee is violated, but these settings allowed an anomaly{}", headline(allowed))
         }
-        None => wording::NO_VIOLATION_VERDICT.to_owned(),
+        None => wording::NO_VIOLATION_MESSAGE.to_owned(),
     }
 }
 
@@ -241,7 +241,7 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
             &guarantees::describe_guarantee(lab, outcome.id).title,
             &wording::guarantee_cli_name(lab, outcome.id),
         ]);
-        outcome.violation.iter().for_each(|(_, how)| table.add_detail_line(to_sentence(how)));
+        outcome.violation.iter().for_each(|(_, how)| table.add_detail_line(punctuate_as_sentence(how)));
         outcome
             .checker_report
             .into_iter()
@@ -281,7 +281,7 @@ fn coverage_table(lab: &dyn Lab, report: &RunReport) -> Table {
     table
 }
 
-fn measure_table(lab: &dyn Lab, report: &RunReport) -> Table {
+fn metric_values_table(lab: &dyn Lab, report: &RunReport) -> Table {
     let names = lab.names();
     let mut table = Table::new().with_right_aligned_columns(2..3);
     for (measure, (id, value)) in
@@ -291,8 +291,8 @@ fn measure_table(lab: &dyn Lab, report: &RunReport) -> Table {
         table.add_row([
             &*title,
             names.alias_or_id(NameKind::Measure, id),
-            &wording::format_measure_value(*value),
-            wording::unit_label(measure.unit),
+            &wording::format_metric_value(*value),
+            wording::spell_out_rate_unit(measure.unit),
         ]);
     }
     table
@@ -318,17 +318,17 @@ fn describe_role_holders(role: &str, current: &[&str], stale: &[&str]) -> String
     let holders = match current {
         [] => None,
         [node] => Some(format!("{node} is the {role}")),
-        nodes => Some(format!("{} are {}", join_and(nodes), plural(role))),
+        nodes => Some(format!("{} are {}", join_as_prose_list(nodes), plural(role))),
     };
     let believers = match stale {
         [] => None,
         [node] => Some(format!("{node} is a stale {role} (it still believes it is the {role})")),
-        nodes => Some(format!("{} are stale {}", join_and(nodes), plural(role))),
+        nodes => Some(format!("{} are stale {}", join_as_prose_list(nodes), plural(role))),
     };
     format!("At the end, {}.", holders.into_iter().chain(believers).collect::<Vec<_>>().join("; "))
 }
 
-fn append_last_responses(end: &FinalClusterState, lines: &mut Vec<String>) {
+fn append_last_response_per_client(end: &FinalClusterState, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..2);
     for told in end.told.iter().take(MAX_LISTED_CLIENTS) {
         table.add_row([&told.client, &Time(told.at_ns).to_string(), &told.answer]);

@@ -6,9 +6,9 @@ use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Lab, Time};
 
-use super::{internal_bug_labels, violated_property_id};
+use super::{describe_internal_check_failure, violated_property_id};
 use crate::cli::table::Table;
-use crate::cli::wording::{self, format_measure_value, to_sentence};
+use crate::cli::wording::{self, format_metric_value, punctuate_as_sentence};
 
 /// The violations of one seed, earliest first.
 pub(super) fn sorted_by_time(violations: &[SweepViolationRecord]) -> Vec<&SweepViolationRecord> {
@@ -20,7 +20,7 @@ pub(super) fn sorted_by_time(violations: &[SweepViolationRecord]) -> Vec<&SweepV
 /// Formats the violations of one seed, if it has any.
 pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationRecord]) -> Option<String> {
     let first = violations.first()?;
-    let headline = match internal_bug_labels(lab, violated_property_id(first)) {
+    let headline = match describe_internal_check_failure(lab, violated_property_id(first)) {
         Some((_, headline)) => headline.to_owned(),
         None => guarantees::violation_headline(lab, violated_property_id(first), &first.sentence),
     };
@@ -28,14 +28,14 @@ pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationReco
     let mut causes = Vec::new();
     for violation in violations {
         let id = violated_property_id(violation);
-        match internal_bug_labels(lab, id) {
+        match describe_internal_check_failure(lab, id) {
             Some((title, _)) => table.add_row([title]),
             None => table.add_row([
                 guarantees::describe_guarantee(lab, id).title.into_owned(),
                 wording::guarantee_cli_name(lab, id),
             ]),
         }
-        table.add_detail_line(to_sentence(&violation.sentence));
+        table.add_detail_line(punctuate_as_sentence(&violation.sentence));
         if !causes.contains(&&violation.blame) {
             causes.push(&violation.blame);
             table.add_detail_line(&violation.blame);
@@ -90,12 +90,12 @@ pub(super) fn format_summary(
         coverage.add_row([reached, guarantees::describe_guarantee(lab, id).title.into_owned()]);
     }
     coverage.append_to(&mut lines, "Coverage goals");
-    measure_table(lab, summary).append_to(&mut lines, "Measures aggregated over all seeds");
-    lines.extend(wording::latency_footnote(lab, &summary.operations));
+    metric_summary_table(lab, summary).append_to(&mut lines, "Measures aggregated over all seeds");
+    lines.extend(wording::unanswered_operations_footnote(lab, &summary.operations));
     lines.join("\n")
 }
 
-fn measure_table(lab: &dyn Lab, summary: &SweepSummary) -> Table {
+fn metric_summary_table(lab: &dyn Lab, summary: &SweepSummary) -> Table {
     let names = lab.names();
     let measures: Vec<_> = summary
         .measure_distributions()
@@ -105,17 +105,17 @@ fn measure_table(lab: &dyn Lab, summary: &SweepSummary) -> Table {
     let mut table = Table::new().with_right_aligned_columns(2..5);
     if !measures.is_empty() {
         // With few seeds, the worst percentile would only repeat the worst value.
-        let has_tail = measures.iter().any(|(_, spread)| spread.worst_tail_percentile().is_some());
+        let has_tail = measures.iter().any(|(_, spread)| spread.worst_one_percent_threshold().is_some());
         table.add_row(["", "", "median", if has_tail { "worst 1 %" } else { "" }, "worst"]);
     }
     for (measure, spread) in measures {
         table.add_row([
             &*names.title(NameKind::Measure, measure.id),
             names.alias_or_id(NameKind::Measure, measure.id),
-            &format_measure_value(spread.p50),
-            &spread.worst_tail_percentile().map(format_measure_value).unwrap_or_default(),
-            &format_measure_value(spread.worst_value()),
-            wording::unit_label(measure.unit),
+            &format_metric_value(spread.p50),
+            &spread.worst_one_percent_threshold().map(format_metric_value).unwrap_or_default(),
+            &format_metric_value(spread.worst_value()),
+            wording::spell_out_rate_unit(measure.unit),
         ]);
     }
     table

@@ -10,7 +10,7 @@ use crate::state::State;
 #[derive(Default)]
 pub(super) struct ExecutedLineHighlights {
     /// The cache key: the event and the trace's revision ([`run::Playback::trace_version`]).
-    cache_key: Option<(EventId, u64)>,
+    highlighted_event_cache_key: Option<(EventId, u64)>,
     line_numbers: Vec<u32>,
     caption: Option<String>,
     skips_next_auto_scroll: bool,
@@ -33,7 +33,7 @@ impl ExecutedLineHighlights {
         let event = event.filter(|_| shows_running_program && !state.is_prediction_pending());
         let key = event.map(|event| (event, playback.trace_version()));
         let reveals = !std::mem::take(&mut self.skips_next_auto_scroll);
-        if std::mem::replace(&mut self.cache_key, key) == key {
+        if std::mem::replace(&mut self.highlighted_event_cache_key, key) == key {
             return None;
         }
         self.line_numbers = event.map(|event| playback.executed_program_lines(event)).unwrap_or_default();

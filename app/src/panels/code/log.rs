@@ -14,25 +14,25 @@ use crate::theme::{self, TextSize, spacing};
 use crate::widgets;
 
 /// The maximum number of trace facts that are searched for log entries in one UI frame, so that a long run does not stall the UI.
-const MAX_FACTS_SCANNED_PER_FRAME: usize = 20_000;
+const MAX_TRACE_FACTS_PER_FRAME: usize = 20_000;
 /// The height of a log row, in points. Touch mode uses the height of a touch control instead.
 const ROW_HEIGHT: f32 = 20.0;
 
 /// The state of the log pane.
 #[derive(Default)]
 pub(crate) struct LogPane {
-    /// The value of [`Playback::trace_version`] for which the log entries were indexed. If it changes, indexing starts again.
-    trace_version: u64,
+    /// The value of [`Playback::indexed_trace_version`] for which the log entries were indexed. If it changes, indexing starts again.
+    indexed_trace_version: u64,
     /// The number of facts, from the start of the trace, that have already been searched for log entries.
-    scanned_fact_count: usize,
+    scanned_trace_fact_count: usize,
     /// For each log entry, its index in the trace's list of facts.
-    entry_fact_indices: Vec<usize>,
+    entry_indices_in_trace: Vec<usize>,
     /// The number of log entries up to the playback position and the pane's height, as of the previous frame. The log scrolls to
     /// the playback position only when one of them changes.
-    last_scroll_inputs: Option<(usize, f32)>,
+    last_autoscroll_cache_key: Option<(usize, f32)>,
     /// Whether automatic scrolling is suspended because the user clicked an entry. It keeps the log still while playback moves to
     /// that entry.
-    skip_autoscroll_after_click: bool,
+    is_autoscroll_suspended_by_click: bool,
 }
 
 struct LogEntry {
@@ -45,7 +45,7 @@ struct LogEntry {
 }
 
 impl LogEntry {
-    fn from_fact_at(playback: &Playback, fact_index: usize) -> Option<LogEntry> {
+    fn from_trace_fact(playback: &Playback, fact_index: usize) -> Option<LogEntry> {
         let fact = playback.trace().facts.get(fact_index)?;
         let (text, source_line) = match &*fact.values {
             [Value::Text(text), Value::Int(source_line), ..] => (text.to_string(), *source_line),
@@ -67,17 +67,19 @@ impl LogEntry {
 impl LogPane {
     /// Searches the next batch of the trace's facts for log entries and records their indices. Returns true once the whole trace
     /// has been searched.
-    fn extend_index(&mut self, playback: &Playback) -> bool {
+    fn index_next_batch(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
-        if self.trace_version != playback.trace_version() || self.scanned_fact_count > facts.len() {
-            *self = LogPane { trace_version: playback.trace_version(), ..LogPane::default() };
+        if self.indexed_trace_version != playback.indexed_trace_version()
+            || self.scanned_trace_fact_count > facts.len()
+        {
+            *self = LogPane { indexed_trace_version: playback.indexed_trace_version(), ..LogPane::default() };
         }
-        let end = facts.len().min(self.scanned_fact_count + MAX_FACTS_SCANNED_PER_FRAME);
+        let end = facts.len().min(self.scanned_trace_fact_count + MAX_TRACE_FACTS_PER_FRAME);
         let is_entry = |fact_index: &usize| {
             facts.get(*fact_index).is_some_and(|fact| matches!(fact.name, "says" | "fails"))
         };
-        self.entry_fact_indices.extend((self.scanned_fact_count..end).filter(is_entry));
-        self.scanned_fact_count = end;
+        self.entry_indices_in_trace.extend((self.scanned_trace_fact_count..end).filter(is_entry));
+        self.scanned_trace_fact_count = end;
         end == facts.len()
     }
 
@@ -85,13 +87,13 @@ impl LogPane {
     /// returns the number of the source line that logged it.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> Option<u32> {
         let playback = &state.playback;
-        if !self.extend_index(playback) {
+        if !self.index_next_batch(playback) {
             ui.ctx().request_repaint();
         }
-        let facts_so_far = playback.trace().facts.first_index_at_or_after(playback.shown_event_count());
-        let past = self.entry_fact_indices.partition_point(|fact_index| *fact_index < facts_so_far);
+        let facts_so_far = playback.trace().facts.first_fact_index_from_event(playback.shown_event_count());
+        let past = self.entry_indices_in_trace.partition_point(|fact_index| *fact_index < facts_so_far);
         // Later entries could give away the answer to an open prediction.
-        let count = if state.is_prediction_pending() { past } else { self.entry_fact_indices.len() };
+        let count = if state.is_prediction_pending() { past } else { self.entry_indices_in_trace.len() };
         if count == 0 {
             ui.add_space(spacing::TIGHT_GAP);
             ui.label(theme::secondary_text(
@@ -102,9 +104,9 @@ impl LogPane {
         }
         let row = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { ROW_HEIGHT };
         let height = ui.available_height();
-        let has_moved = self.last_scroll_inputs.replace((past, height)) != Some((past, height))
-            && !self.skip_autoscroll_after_click;
-        self.skip_autoscroll_after_click &= state.working.is_some();
+        let has_moved = self.last_autoscroll_cache_key.replace((past, height)) != Some((past, height))
+            && !self.is_autoscroll_suspended_by_click;
+        self.is_autoscroll_suspended_by_click &= state.working.is_some();
         let mut clicked = None;
         ui.spacing_mut().item_spacing.y = 0.0;
         let area = ScrollArea::vertical().auto_shrink(false).animated(false).min_scrolled_height(0.0);
@@ -117,7 +119,8 @@ impl LogPane {
                 ui.ctx().request_repaint();
             }
             for index in rows {
-                let Some(entry) = LogEntry::from_fact_at(playback, self.entry_fact_indices[index]) else {
+                let Some(entry) = LogEntry::from_trace_fact(playback, self.entry_indices_in_trace[index])
+                else {
                     continue;
                 };
                 if show_entry_row(ui, &entry, row, (index + 1).cmp(&past)).clicked() {
@@ -126,7 +129,7 @@ impl LogPane {
             }
         });
         let entry = clicked?;
-        self.skip_autoscroll_after_click = true;
+        self.is_autoscroll_suspended_by_click = true;
         // Clearing the selection lets the editor highlight this event's lines, and keeps the inspector from replacing the log.
         actions.extend([UiAction::Select(Selection::None), UiAction::ShowEvent(entry.event)]);
         Some(entry.source_line)
@@ -192,15 +195,15 @@ mod tests {
         playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
         let logged = playback.trace().facts.iter().filter(|fact| fact.name == "says").count();
         let mut log = LogPane::default();
-        assert!(!log.extend_index(&playback));
-        assert_eq!(log.scanned_fact_count, MAX_FACTS_SCANNED_PER_FRAME);
-        assert!(log.extend_index(&playback) && log.extend_index(&playback));
-        assert_eq!(log.entry_fact_indices.len(), logged);
+        assert!(!log.index_next_batch(&playback));
+        assert_eq!(log.scanned_trace_fact_count, MAX_TRACE_FACTS_PER_FRAME);
+        assert!(log.index_next_batch(&playback) && log.index_next_batch(&playback));
+        assert_eq!(log.entry_indices_in_trace.len(), logged);
 
         playback.set_program(None);
         playback.jump_to(RunPosition::end_of(Time::millis(100)));
         assert!(
-            log.extend_index(&playback) && log.entry_fact_indices.is_empty(),
+            log.index_next_batch(&playback) && log.entry_indices_in_trace.is_empty(),
             "another program starts a new log"
         );
     }

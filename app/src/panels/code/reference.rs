@@ -14,10 +14,10 @@ use crate::widgets;
 
 const REFERENCE_MARKDOWN: DownloadableText = text_file!("RHAI.md");
 /// The languages that a table can compare with Rhai, in the order of its columns.
-const LANGUAGES_COMPARED_WITH_RHAI: [&str; 2] = ["Python", "JavaScript"];
+const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
 /// The minimum page width, in points, at which the reference compares Rhai with both other languages side by side. A narrower
 /// page shows one at a time.
-const MIN_WIDTH_FOR_BOTH_LANGUAGES: f32 = 680.0;
+const MIN_WIDTH_FOR_FULL_COMPARISON: f32 = 680.0;
 const MAX_PAGE_WIDTH: f32 = 900.0;
 
 #[derive(Debug, PartialEq)]
@@ -33,7 +33,7 @@ enum MarkdownBlock {
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
     blocks: Vec<MarkdownBlock>,
-    /// The index in [`LANGUAGES_COMPARED_WITH_RHAI`] of the language that a narrow page shows.
+    /// The index in [`COMPARISON_TABLE_LANGUAGES`] of the language that a narrow page shows.
     compared_language_index: usize,
 }
 
@@ -52,20 +52,20 @@ impl LanguageReferencePage {
                 is_closed |= widgets::icon_button(ui, Icon::Close, "Close the reference", "Esc").clicked();
             });
         });
-        if !loading::show_notice_unless_downloaded(ui, "the reference") {
+        if !loading::check_downloaded_or_show_status(ui, "the reference") {
             return is_closed;
         }
         if self.blocks.is_empty() {
             self.blocks = parse_markdown(REFERENCE_MARKDOWN.text());
         }
-        let is_narrow = ui.available_width() < MIN_WIDTH_FOR_BOTH_LANGUAGES;
+        let is_narrow = ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
         if is_narrow {
             self.compared_language_index =
-                widgets::segmented_control(ui, &LANGUAGES_COMPARED_WITH_RHAI, self.compared_language_index)
+                widgets::segmented_control(ui, &COMPARISON_TABLE_LANGUAGES, self.compared_language_index)
                     .unwrap_or(self.compared_language_index);
         }
-        let hidden_column = is_narrow.then(|| LANGUAGES_COMPARED_WITH_RHAI[1 - self.compared_language_index]);
-        let target = self.show_table_of_contents(ui);
+        let hidden_column = is_narrow.then(|| COMPARISON_TABLE_LANGUAGES[1 - self.compared_language_index]);
+        let target = self.pick_heading_from_contents(ui);
         let height = ui.available_height();
         ScrollArea::vertical().id_salt("reference").auto_shrink(false).animated(false).show(ui, |ui| {
             if !ui.text_edit_focused() {
@@ -84,7 +84,7 @@ impl LanguageReferencePage {
     }
 
     /// Shows a link to each section. Returns the index of the heading whose link was clicked.
-    fn show_table_of_contents(&self, ui: &mut Ui) -> Option<usize> {
+    fn pick_heading_from_contents(&self, ui: &mut Ui) -> Option<usize> {
         let mut target = None;
         ScrollArea::horizontal().id_salt("contents").show(ui, |ui| {
             ui.horizontal(|ui| {

@@ -54,7 +54,7 @@ impl HomePage {
     /// Focuses the home page's search field and applies `typed_events`, the key presses and text that arrived before it had the
     /// focus.
     pub fn focus_search(&mut self, typed_events: &[Event]) {
-        self.search_field.focus_and_type(typed_events);
+        self.search_field.focus_with_early_input(typed_events);
     }
 
     /// Resets the search and the scroll position after the user has left the page.
@@ -164,7 +164,7 @@ impl HomePage {
         let width = ui.available_width();
         ui.add_space(if width < MIN_TWO_COLUMN_WIDTH { spacing::WIDE_GAP } else { 40.0 });
         if width < MIN_TWO_COLUMN_WIDTH {
-            self.show_continue_card(ui, state, actions);
+            self.show_resume_activity_card(ui, state, actions);
             ui.add_space(spacing::SECTION_GAP);
             self.show_search_field(ui, state);
         } else {
@@ -181,7 +181,7 @@ impl HomePage {
                 ui.allocate_ui(vec2(beside, 0.0), |ui| {
                     ui.vertical(|ui| {
                         ui.spacing_mut().item_spacing.x = spacing::STANDARD_GAP;
-                        self.show_continue_card(ui, state, actions);
+                        self.show_resume_activity_card(ui, state, actions);
                     });
                 });
             });
@@ -192,11 +192,11 @@ impl HomePage {
             show_imported_lessons(ui, state, actions);
             parts.push((AppPage::Lessons, self.show_lessons_section(ui, state, actions)));
             parts.push((AppPage::Labs, self.show_labs_section(ui, actions)));
-            parts.push((AppPage::FailureGallery, show_famous_failures(ui, actions)));
-            show_other_page_links(ui, state, actions);
+            parts.push((AppPage::FailureGallery, show_famous_failures_section(ui, actions)));
+            show_more_section(ui, state, actions);
         } else {
             ui.add_space(spacing::WIDE_GAP);
-            if self.search_field.show_results_and_check_activated(ui, actions) {
+            if self.search_field.pick_from_results(ui, actions) {
                 self.search_field.clear();
             }
         }
@@ -221,7 +221,7 @@ impl HomePage {
         ui.horizontal_wrapped(|ui| {
             ui.spacing_mut().item_spacing = vec2(6.0, 6.0);
             for query in SUGGESTED_QUERIES {
-                if show_suggested_query(ui, query) {
+                if show_suggested_query_button(ui, query) {
                     self.search_field.start_search(query);
                 }
             }
@@ -229,7 +229,7 @@ impl HomePage {
     }
 
     /// Shows the card that resumes where the user left off.
-    fn show_continue_card(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_resume_activity_card(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let (name, far) = state.current_activity_title_and_progress();
         let (head, button) = if state.is_welcome_screen() {
             ("Start here", "Start")
@@ -243,7 +243,7 @@ impl HomePage {
                 let size = vec2((ui.available_width() * 0.38).min(140.0), 88.0);
                 let (rect, _) = ui.allocate_exact_size(size, Sense::hover());
                 ui.painter().rect_filled(rect, spacing::CONTROL_CORNER_RADIUS, theme::palette(ui).canvas);
-                self.thumbnails.paint(ui, rect, ThumbnailSubject::OpenRun(state));
+                self.thumbnails.paint(ui, rect, ThumbnailSubject::CurrentRun(state));
                 ui.add_space(spacing::TIGHT_GAP);
                 ui.vertical(|ui| {
                     ui.label(theme::secondary_text(ui, head));
@@ -269,7 +269,7 @@ impl HomePage {
     fn show_lessons_section(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> f32 {
         if !downloads::are_downloaded_texts_ready() {
             let top = show_section_heading(ui, "Lessons", "");
-            loading::show_notice_unless_downloaded(ui, "the lessons");
+            loading::check_downloaded_or_show_status(ui, "the lessons");
             return top;
         }
         let paths = home::learning_paths();
@@ -322,13 +322,13 @@ impl HomePage {
 
     /// Shows the labs, grouped by what can go wrong. Returns the section's top y coordinate.
     fn show_labs_section(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
-        let troubles = home::labs_by_problem();
+        let troubles = home::labs_by_problem_topic();
         let top = show_section_heading(ui, "Labs", "Grouped by what can go wrong");
         let groups: Vec<(&str, usize)> = troubles.iter().map(|(name, labs)| (*name, labs.len())).collect();
         show_tile_groups(
             ui,
             &groups,
-            TileGrid::with_long_subtitles(ui.available_width()),
+            TileGrid::for_width_with_long_subtitles(ui.available_width()),
             false,
             |ui, grid, rect, group, at| {
                 let lab = troubles[group].1[at];
@@ -445,11 +445,11 @@ fn show_tile_groups(
 }
 
 /// Shows a card for each famous failure. Returns the section's top y coordinate.
-fn show_famous_failures(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
+fn show_famous_failures_section(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
     const MIN_CARD_WIDTH: f32 = 300.0;
     let top =
         show_section_heading(ui, "Famous failures", "Replay each failure, fix it, or break it another way");
-    loading::show_notice_unless_downloaded(ui, "the failures");
+    loading::check_downloaded_or_show_status(ui, "the failures");
     let width = ui.available_width();
     let gap = spacing::WIDE_GAP;
     let columns = ((width + gap) / (MIN_CARD_WIDTH + gap)).floor().max(1.0);
@@ -535,7 +535,7 @@ fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, action
 
 /// Shows the home page's "More" section, which links to the failures that the user has caused, the consistency models, the
 /// figures and the welcome screen.
-fn show_other_page_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_more_section(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let notes = state.saved.field_guide.len();
     show_section_heading(ui, "More", "");
     ui.horizontal_wrapped(|ui| {
@@ -558,7 +558,7 @@ fn show_other_page_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
 }
 
 /// Shows a suggested query as a pill. Returns whether it was clicked.
-fn show_suggested_query(ui: &mut Ui, query: &str) -> bool {
+fn show_suggested_query_button(ui: &mut Ui, query: &str) -> bool {
     let palette = theme::palette(ui);
     let font = (TextSize::Secondary, FontWeight::Regular);
     let galley = layout_limited_lines(ui, query, font, palette.text, (ui.available_width().max(60.0), 1));

@@ -21,7 +21,7 @@ pub enum ThumbnailSubject<'a> {
     /// The run of the lesson with this ID, after its first step.
     Lesson(&'a str),
     /// The run that is open behind the home page.
-    OpenRun(&'a State),
+    CurrentRun(&'a State),
 }
 
 /// The time at which a lab's run is drawn. By then a leader has been elected and messages are in flight.
@@ -32,7 +32,7 @@ const MAX_THUMBNAILS_PER_FRAME: usize = 3;
 /// the same proportions as on the main canvas.
 const THUMBNAIL_WIDTH_BEFORE_SCALING: f32 = 380.0;
 /// The height reserved above the topmost node for the leader's crown icon, in points, before the thumbnail is scaled down.
-const CROWN_HEIGHT: f32 = 22.0;
+const LEADER_ICON_HEIGHT: f32 = 22.0;
 /// The maximum number of lines between actors that a thumbnail draws.
 const MAX_DRAWN_LINKS: usize = 60;
 
@@ -41,7 +41,7 @@ struct ThumbnailScene {
     view: ClusterView,
     actor_columns: Vec<Vec<ActorId>>,
     /// The pairs of actors that have exchanged a message.
-    linked_pairs: Vec<(ActorId, ActorId)>,
+    communicating_actor_pairs: Vec<(ActorId, ActorId)>,
 }
 
 /// A thumbnail's shapes and icons, relative to its top-left corner.
@@ -60,7 +60,7 @@ pub struct ThumbnailCache {
     thumbnails_by_key: SortedMap<String, (ThumbnailScene, ThumbnailDrawing)>,
     /// The open run's navigation index and playback position when its thumbnail was cached. The thumbnail is rebuilt when either
     /// changes.
-    open_run_cache_key: Option<(u32, RunPosition)>,
+    current_run_cache_key: Option<(u32, RunPosition)>,
     thumbnails_built_this_frame: usize,
 }
 
@@ -76,10 +76,10 @@ impl ThumbnailCache {
         let name = match subject {
             ThumbnailSubject::Lab(lab) => format!("lab {}", lab.about().id),
             ThumbnailSubject::Lesson(name) => format!("lesson {name}"),
-            ThumbnailSubject::OpenRun(state) => {
+            ThumbnailSubject::CurrentRun(state) => {
                 let now = Some((state.run_navigation_index(), state.playback.shown_moment()));
-                if self.open_run_cache_key != now {
-                    self.open_run_cache_key = now;
+                if self.current_run_cache_key != now {
+                    self.current_run_cache_key = now;
                     self.thumbnails_by_key.remove("");
                 }
                 String::new()
@@ -125,7 +125,7 @@ impl ThumbnailScene {
                     THUMBNAIL_SNAPSHOT_TIME,
                 ),
             },
-            ThumbnailSubject::OpenRun(state) => Self::from_playback(&state.playback),
+            ThumbnailSubject::CurrentRun(state) => Self::from_playback(&state.playback),
         }
     }
 
@@ -149,7 +149,7 @@ impl ThumbnailScene {
         }
         let mut view = playback.view().clone();
         view.strips.clear();
-        Self { view, actor_columns, linked_pairs: pairs.iter().copied().collect() }
+        Self { view, actor_columns, communicating_actor_pairs: pairs.iter().copied().collect() }
     }
 
     fn draw(&self, size: Vec2, palette: &Palette) -> ThumbnailDrawing {
@@ -162,12 +162,12 @@ impl ThumbnailScene {
         let arrangement = if self.actor_columns.is_empty() {
             ActorLayout::new(&actors, room, 0.0)
         } else {
-            ActorLayout::in_columns(&actors, &self.actor_columns, room, CROWN_HEIGHT)
+            ActorLayout::in_columns(&actors, &self.actor_columns, room, LEADER_ICON_HEIGHT)
         };
         let place =
             |actor: ActorId| arrangement.position_of(actor).map(|position| scale_point(position.at, scale));
         let shapes = &mut drawing.shapes;
-        for (from, to) in &self.linked_pairs {
+        for (from, to) in &self.communicating_actor_pairs {
             if let (Some(from), Some(to)) = (place(*from), place(*to)) {
                 let line = Stroke::new(spacing::HAIRLINE_WIDTH, palette.faded_colour(palette.link));
                 shapes.push(Shape::line_segment([from, to], line));
@@ -265,7 +265,10 @@ mod tests {
         });
         let frame = Rect::from_min_size(Pos2::ZERO, size).expand(2.0);
         for (name, scene) in scenes.chain(lessons) {
-            assert!(scene.view.actors.len() > 2 && !scene.linked_pairs.is_empty(), "{name} is empty");
+            assert!(
+                scene.view.actors.len() > 2 && !scene.communicating_actor_pairs.is_empty(),
+                "{name} is empty"
+            );
             let drawing = scene.draw(size, palette);
             assert!(drawing.shapes.len() > scene.view.actors.len(), "{name}");
             for shape in &drawing.shapes {

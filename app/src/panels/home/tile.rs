@@ -48,7 +48,7 @@ pub struct TileGrid {
 }
 
 /// The size of the thumbnail in a list row.
-const LIST_THUMBNAIL_SIZE: Vec2 = vec2(92.0, 56.0);
+const THUMBNAIL_SIZE_IN_LIST_LAYOUT: Vec2 = vec2(92.0, 56.0);
 /// The gap between the thumbnail and the text of a tile in the list layout, in points.
 const THUMBNAIL_TEXT_GAP: f32 = 12.0;
 
@@ -64,14 +64,16 @@ impl TileGrid {
     }
 
     /// Like [`TileGrid::for_width`], but with larger tiles that fit a title of 30 characters and a subtitle of 40.
-    pub fn with_long_subtitles(width: f32) -> Self {
+    pub fn for_width_with_long_subtitles(width: f32) -> Self {
         Self::new(width, 164.0, 4)
     }
 
     fn new(width: f32, min_tile_width: f32, line_count: usize) -> Self {
         if width < 520.0 {
-            let tile_size =
-                vec2(width, LIST_THUMBNAIL_SIZE.y.max(tile_text_height(line_count)) + spacing::STANDARD_GAP);
+            let tile_size = vec2(
+                width,
+                THUMBNAIL_SIZE_IN_LIST_LAYOUT.y.max(tile_text_height(line_count)) + spacing::STANDARD_GAP,
+            );
             return Self {
                 column_count: 1,
                 tile_size,
@@ -102,8 +104,8 @@ impl TileGrid {
     /// The rectangle of the thumbnail within `tile`.
     pub fn thumbnail_rect(&self, tile: Rect) -> Rect {
         if self.is_list_layout {
-            let top = tile.center().y - LIST_THUMBNAIL_SIZE.y / 2.0;
-            return Rect::from_min_size(pos2(tile.left(), top.round()), LIST_THUMBNAIL_SIZE);
+            let top = tile.center().y - THUMBNAIL_SIZE_IN_LIST_LAYOUT.y / 2.0;
+            return Rect::from_min_size(pos2(tile.left(), top.round()), THUMBNAIL_SIZE_IN_LIST_LAYOUT);
         }
         Rect::from_min_size(
             tile.min,
@@ -123,7 +125,7 @@ fn lay_out_title_and_subtitle(
     subtitle_colour: Color32,
 ) -> [Arc<Galley>; 2] {
     let width = if grid.is_list_layout {
-        grid.tile_size.x - LIST_THUMBNAIL_SIZE.x - THUMBNAIL_TEXT_GAP
+        grid.tile_size.x - THUMBNAIL_SIZE_IN_LIST_LAYOUT.x - THUMBNAIL_TEXT_GAP
     } else {
         grid.tile_size.x
     };
@@ -221,7 +223,10 @@ mod tests {
             assert!(tile.contains_rect(shape.thumbnail_rect(tile)), "{width}");
         }
         assert_eq!(
-            [TileGrid::for_width(1_080.0).column_count, TileGrid::with_long_subtitles(1_080.0).column_count],
+            [
+                TileGrid::for_width(1_080.0).column_count,
+                TileGrid::for_width_with_long_subtitles(1_080.0).column_count
+            ],
             [6, 6]
         );
     }
@@ -232,8 +237,8 @@ mod tests {
         theme::install_theme(&context);
         let check = |ui: &mut Ui| {
             // 524 gives the narrowest cards, and 288 is the page on the smallest phones.
-            for shape in [288.0, 358.0, 524.0, 812.0, 1_080.0].map(TileGrid::with_long_subtitles) {
-                for (heading, labs) in crate::state::home::labs_by_problem() {
+            for shape in [288.0, 358.0, 524.0, 812.0, 1_080.0].map(TileGrid::for_width_with_long_subtitles) {
+                for (heading, labs) in crate::state::home::labs_by_problem_topic() {
                     let room = (shape.tile_size.x * labs.len().min(shape.column_count) as f32, 1);
                     let galley = layout_limited_lines(
                         ui,

@@ -24,7 +24,7 @@ struct GlossaryRow {
     /// none.
     synonyms_text: String,
     /// The term's name and all its synonyms, in lower case and separated by spaces. The glossary's filter searches this text.
-    lowercase_names: String,
+    lowercase_search_text: String,
     belongs_to_open_lab: bool,
 }
 
@@ -35,7 +35,7 @@ impl GlossaryRow {
             name,
             definition,
             synonyms_text: String::new(),
-            lowercase_names: name.to_lowercase(),
+            lowercase_search_text: name.to_lowercase(),
             belongs_to_open_lab,
         }
     }
@@ -48,7 +48,7 @@ impl GlossaryRow {
             lists.iter().filter(|(_, list)| !list.is_empty()).map(|(lead, list)| format!("{lead} {list}."));
         Self {
             synonyms_text: sentences.collect::<Vec<_>>().join(" "),
-            lowercase_names: term.all_names().collect::<Vec<_>>().join(" ").to_lowercase(),
+            lowercase_search_text: term.all_names().collect::<Vec<_>>().join(" ").to_lowercase(),
             ..Self::new(term.name(), term.definition(), term.lab_ids().any(|id| id == lab_id))
         }
     }
@@ -68,7 +68,7 @@ fn glossary_rows(lab_id: &str, lab_terms: &[(&'static str, &'static str)]) -> Ve
 
 impl GlossaryPage {
     pub fn show(&mut self, ui: &mut Ui, lab: &dyn Lab) {
-        if !loading::show_notice_unless_downloaded(ui, "the glossary") {
+        if !loading::check_downloaded_or_show_status(ui, "the glossary") {
             return;
         }
         let about = lab.about();
@@ -77,8 +77,9 @@ impl GlossaryPage {
         }
         widgets::text_field(ui, &mut self.filter, "Filter by name or synonym", "Filter the glossary");
         let filter = self.filter.to_lowercase();
-        let fits =
-            |row: &&GlossaryRow| filter.split_whitespace().all(|word| row.lowercase_names.contains(word));
+        let fits = |row: &&GlossaryRow| {
+            filter.split_whitespace().all(|word| row.lowercase_search_text.contains(word))
+        };
         let (own, others): (Vec<&GlossaryRow>, Vec<&GlossaryRow>) =
             self.entries.iter().filter(fits).partition(|row| row.belongs_to_open_lab);
         if own.is_empty() && others.is_empty() {

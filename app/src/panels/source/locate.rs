@@ -7,7 +7,7 @@ use super::syntax::{self, TokenizedLine};
 
 /// Space-separated path fragments of the files to skip when searching a lab's source code for a rule or a pothole. By convention,
 /// these files only observe or describe the protocol and do not implement it.
-const NON_PROTOCOL_PATH_FRAGMENTS: &str =
+const PATH_FRAGMENTS_EXCLUDED_FROM_SEARCH: &str =
     "/figure /invariants. /lab. /measure. /monitor. /names. /notes. /scan. /view. /whiteboard";
 /// The maximum distance, in lines, from a string literal with a rule's ID to the `Context::rule` call that uses it.
 const RULE_ID_LOOKBACK_LINES: usize = 10;
@@ -23,7 +23,7 @@ pub struct SourcePosition {
 
 /// Finds the source line that recorded a rule firing. Returns `None` if the line is outside these files, or if they come from
 /// another version of the web app, which can happen when the site is updated during a visit.
-pub fn find_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<SourcePosition> {
+pub fn find_rule_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<SourcePosition> {
     let file_index = files.iter().position(|file_index| file_index.contains(firing.source_location))?;
     let line_index = (firing.source_location.line() as usize).checked_sub(1)?;
     files[file_index]
@@ -38,7 +38,7 @@ pub fn find_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<Sou
 /// lines where the literal appears shortly before a call that takes a variable.
 pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (literal, call) = (format!("\"{id}\""), format!("rule(\"{id}\""));
-    let mut calls = find_protocol_lines(files, &call, &|line| line.text.contains(&call));
+    let mut calls = find_protocol_implementation_lines(files, &call, &|line| line.text.contains(&call));
     if let Some(&first) = calls.first() {
         // The lab's own files come first. If they apply the rule, a shared file's rule with this ID belongs to another lab.
         let folder = |position: SourcePosition| {
@@ -47,7 +47,7 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
         calls.retain(|call| folder(*call) == folder(first));
         return calls;
     }
-    let mut mentions = find_protocol_lines(files, &literal, &|line| {
+    let mut mentions = find_protocol_implementation_lines(files, &literal, &|line| {
         line.tokens.contains(&(literal.as_str(), TokenKind::StringLiteral))
     });
     mentions.retain(|position| {
@@ -62,7 +62,7 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
 /// `settings.rs`, which derive other settings from the flag.
 pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (declaration, field) = (format!("pub {id}: bool"), format!(".{id}"));
-    let uses = find_protocol_lines(files, id, &|line| {
+    let uses = find_protocol_implementation_lines(files, id, &|line| {
         let only_names_it = line.text.contains(&declaration) || line.text.contains("Potholes {");
         !only_names_it && line.tokens.contains(&(id, TokenKind::Identifier))
     });
@@ -84,7 +84,7 @@ pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition>
 }
 
 /// Finds the lines of protocol code that satisfy `matches`, leaving out tests. Only files that contain `required_text` are read.
-fn find_protocol_lines(
+fn find_protocol_implementation_lines(
     files: &[SourceFile],
     required_text: &str,
     matches: &dyn Fn(&TokenizedLine) -> bool,
@@ -92,7 +92,7 @@ fn find_protocol_lines(
     let mut found = Vec::new();
     for (file_index, source) in files.iter().enumerate() {
         if !source.text.contains(required_text)
-            || NON_PROTOCOL_PATH_FRAGMENTS.split(' ').any(|name| source.path.contains(name))
+            || PATH_FRAGMENTS_EXCLUDED_FROM_SEARCH.split(' ').any(|name| source.path.contains(name))
         {
             continue;
         }

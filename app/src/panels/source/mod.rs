@@ -26,7 +26,7 @@ const SHOW_CODE_LABEL: &str = "Show the code";
 /// The dialog's greatest width, which fits a line of 130 characters.
 const MAX_DIALOG_WIDTH: f32 = 1_060.0;
 /// In a window narrower or shorter than this many points, the dialog has almost no margins.
-const MIN_WINDOW_SIDE_FOR_MARGINS: f32 = 560.0;
+const COMPACT_DIALOG_BREAKPOINT: f32 = 560.0;
 const MIN_LISTING_HEIGHT: f32 = 60.0;
 
 /// A request to open the code viewer on a rule or a pothole.
@@ -48,14 +48,16 @@ enum CodeSearchTarget {
 impl CodeSearchTarget {
     /// Finds the source lines for this rule or pothole. Also returns a phrase that describes each of them, such as `ran in this
     /// event`.
-    fn find_lines_and_caption(&self, files: &[SourceFile]) -> (Vec<SourcePosition>, &'static str) {
+    fn find_matching_lines(&self, files: &[SourceFile]) -> (Vec<SourcePosition>, &'static str) {
         match self {
             CodeSearchTarget::Pothole(id) => {
                 (locate::find_pothole_lines(files, id), "checks whether this bug is switched on")
             }
             CodeSearchTarget::RuleWithFirings(id, firings) => {
                 let mut ran = Vec::new();
-                for position in firings.iter().filter_map(|firing| locate::find_firing_line(files, firing)) {
+                for position in
+                    firings.iter().filter_map(|firing| locate::find_rule_firing_line(files, firing))
+                {
                     if !ran.contains(&position) {
                         ran.push(position);
                     }
@@ -116,7 +118,7 @@ impl SourceViewer {
         }
         let Some(request) = &self.request else { return };
         let window = ui.content_rect().size();
-        let margin = if window.min_elem() < MIN_WINDOW_SIDE_FOR_MARGINS {
+        let margin = if window.min_elem() < COMPACT_DIALOG_BREAKPOINT {
             spacing::STANDARD_GAP
         } else {
             spacing::WIDE_GAP
@@ -129,7 +131,7 @@ impl SourceViewer {
             ui.set_height(height);
             let bottom = ui.max_rect().top() + height;
             closes |= show_title_bar(ui, &request.dialog_title);
-            if let Some(files) = source_files_or_show_notice(ui, request.lab_id) {
+            if let Some(files) = load_source_files_showing_status(ui, request.lab_id) {
                 self.browser
                     .get_or_insert_with(|| SourceBrowser::new(files, &request.search_target))
                     .show(ui, bottom);
@@ -157,14 +159,14 @@ fn show_title_bar(ui: &mut Ui, title: &str) -> bool {
 }
 
 /// Returns the lab's source files. If they are still loading or failed to download, shows a notice and returns `None`.
-fn source_files_or_show_notice(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
+fn load_source_files_showing_status(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
     match sources::source_files(lab) {
         LoadState::Ready(files) => return Some(files),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the source code…"))),
         LoadState::Failed => {
             ui.label(theme::body_text("Could not download the source code. Check your connection."));
             if Button::secondary("Try again").show(ui).clicked() {
-                sources::retry_download(lab);
+                sources::retry_source_download(lab);
                 ui.ctx().request_repaint();
             }
         }
@@ -187,7 +189,7 @@ struct SourceBrowser {
 
 impl SourceBrowser {
     fn new(files: &'static [SourceFile], subject: &CodeSearchTarget) -> Self {
-        let (matches, match_caption) = subject.find_lines_and_caption(files);
+        let (matches, match_caption) = subject.find_matching_lines(files);
         let mut browser = Self {
             files,
             matches,
@@ -224,7 +226,7 @@ impl SourceBrowser {
     /// Shows the file menu, the match navigation and the listing, which extends down to `listing_bottom_y`.
     fn show(&mut self, ui: &mut Ui, listing_bottom_y: f32) {
         ui.horizontal_wrapped(|ui| {
-            let is_compact = ui.max_rect().width() < MIN_WINDOW_SIDE_FOR_MARGINS;
+            let is_compact = ui.max_rect().width() < COMPACT_DIALOG_BREAKPOINT;
             self.show_file_menu(ui);
             if is_compact {
                 ui.end_row();
@@ -232,7 +234,10 @@ impl SourceBrowser {
             self.show_match_navigation(ui);
         });
         let top = ui.cursor().top() + spacing::TIGHT_GAP;
-        let rect = Rect::from_x_y_ranges(ui.max_rect().x_range(), top..=listing_bottom_y.max(top + MIN_LISTING_HEIGHT));
+        let rect = Rect::from_x_y_ranges(
+            ui.max_rect().x_range(),
+            top..=listing_bottom_y.max(top + MIN_LISTING_HEIGHT),
+        );
         self.listing.show(ui, rect);
     }
 

@@ -77,7 +77,7 @@ fn every_firing_points_into_its_labs_source_code() {
     let mut missing = Vec::new();
     for lab in catalog::LABS {
         let (_, firings) = played(*lab);
-        let lost = firings.iter().find(|firing| locate::find_firing_line(files(*lab), firing).is_none());
+        let lost = firings.iter().find(|firing| locate::find_rule_firing_line(files(*lab), firing).is_none());
         missing.extend(
             lost.map(|firing| {
                 format!("{}: {} at {}", lab.about().id, firing.rule_id, firing.source_location)
@@ -129,7 +129,7 @@ fn an_event_opens_the_line_that_ran_on_a_desk_and_on_a_phone() {
         window.get_by_label("clocks/src/lock/service.rs");
         window.get_by_label(&format!("Line {} ran in this event.", grant.source_location.line()));
 
-        let position = locate::find_firing_line(files(lab), grant).unwrap();
+        let position = locate::find_rule_firing_line(files(lab), grant).unwrap();
         let lines: Vec<&str> = files(lab)[position.file_index].text.lines().collect();
         let line = window.get_by_label(lines[position.line_index]).rect();
         assert!(line.top() > 0.25 * size.y && line.bottom() < 0.75 * size.y, "{line:?}");
@@ -181,9 +181,9 @@ fn a_failed_download_can_be_retried() {
     press(&mut window, GRANT);
     window.get_by_label("Loading the source code…");
     for wrong in ["", "<!doctype html>", "\u{c}clocks/src/a.rs\ncut short"] {
-        assert_eq!(sources::next_lab_to_download(), Some("lock"));
+        assert_eq!(sources::lab_awaiting_source_download(), Some("lock"));
         sources::receive_source_download("lock", wrong.to_owned());
-        assert_eq!(sources::next_lab_to_download(), None);
+        assert_eq!(sources::lab_awaiting_source_download(), None);
         window.run_steps(2);
         press(&mut window, "Try again");
     }

@@ -19,7 +19,7 @@ fn viewport<'a>(story: &'a TimelineData, moment: u64, until: u64) -> SharedPlotC
     let time_axis = TimeAxis { across: Rangef::new(63.0, 685.0), window, spacing, arrows: &story.arrows };
     SharedPlotContext {
         time_axis,
-        current_time: Time::millis(moment),
+        playhead_time: Time::millis(moment),
         data_end_seconds: Time::millis(until).seconds(),
         palette: Palette::for_theme(true),
     }
@@ -32,7 +32,7 @@ fn a_plot_as_text() {
     playback.jump_to(RunPosition::end_of(Time::millis(7_500)));
     let wanted = plot::default_plots(playback.lab());
     let mut plots = PlotDataCache::default();
-    plots.update_and_check_work_remains(&playback, &wanted, 0);
+    plots.update_incrementally(&playback, &wanted, 0);
     let rect = Rect::from_min_size(pos2(0.0, 30.0), vec2(703.0, 92.0));
     let told = |moment, until| {
         let viewport = viewport(playback.timeline(), moment, until);
@@ -52,7 +52,7 @@ fn the_y_axis_does_not_reveal_a_hidden_future() {
     playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
     let plot = [Plot::for_fact_field("committed", 0)];
     let mut plots = PlotDataCache::default();
-    plots.update_and_check_work_remains(&playback, &plot, 0);
+    plots.update_incrementally(&playback, &plot, 0);
     let rect = Rect::from_min_size(pos2(0.0, 30.0), vec2(703.0, 92.0));
     let axis = |until| {
         let placed = viewport(playback.timeline(), 1_000, until).lay_out_plot(rect, &plots.lines(&plot[0]));

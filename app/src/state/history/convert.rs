@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use check::read::{HistoryContents, ImportedHistory};
 use sim::timeline_data::{
-    ActorStatePeriod, ExecutedCommand, OperationOutcome, OperationRecord, TimelineLane, TimelineState, Value,
+    ActorStatePeriod, ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState, TimelineLane,
+    Value,
 };
 use sim::{ActorId, EventId, OperationId, Time, TimelineData};
 
@@ -103,7 +104,11 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
         .map(|(name, lane)| TimelineLane {
             actor: actor(lane),
             name: Arc::clone(name),
-            bands: vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }],
+            bands: vec![ActorStatePeriod {
+                from: Time::ZERO,
+                event: EventId(0),
+                state: TimelineActorState::Up,
+            }],
         })
         .collect();
     // Without timestamps, messages cannot be positioned relative to operations.

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use check::read::{ImportedHistory, NetworkMessage};
 use sim::timeline_data::{
-    ActorStatePeriod, MessageArrow, MessageOutcome, RoleCategory, TimelineLane, TimelineState,
+    ActorStatePeriod, MessageArrow, MessageOutcome, RoleCategory, TimelineActorState, TimelineLane,
 };
 use sim::{ActorId, EventId, Time, TimelineData};
 
@@ -37,7 +37,8 @@ pub(super) fn add_message_arrows(
         });
         let actor = ActorId::node(number);
         actors.insert(Arc::clone(name), actor);
-        let bands = vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }];
+        let bands =
+            vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineActorState::Up }];
         lanes.push(TimelineLane { actor, name: Arc::clone(name), bands });
     }
     lanes.append(&mut timeline.lanes);
@@ -64,7 +65,8 @@ pub(super) fn add_message_arrows(
             (None, Some(_)) => MessageOutcome::Delivered,
             (None, None) => MessageOutcome::InFlight,
         };
-        let (left, ended) = (to_timeline_time(message.sent), message.ended.map_or(Time::MAX, to_timeline_time));
+        let (left, ended) =
+            (to_timeline_time(message.sent), message.ended.map_or(Time::MAX, to_timeline_time));
         if ended != Time::MAX {
             timeline.longest_flight = timeline.longest_flight.max(ended.0.saturating_sub(left.0));
             timeline.end = timeline.end.max(ended);

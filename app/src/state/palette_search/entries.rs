@@ -2,7 +2,7 @@
 
 use glossary::Term;
 use run::guarantees;
-use sim::kit::{capitalized, join_and};
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::InvariantMode;
 use sim::names::{DisplayNames, NameKind};
 use sim::{ActorId, Lab, Parameters};
@@ -47,7 +47,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
             continue;
         }
         let entry =
-            SearchEntry::new(SearchEntryKind::WindowCommand, key.entry().label, vec![UiAction::Window(*key)]);
+            SearchEntry::new(SearchEntryKind::AppCommand, key.entry().label, vec![UiAction::Window(*key)]);
         entries.push(
             SearchEntry { also: command_synonyms(*key), key: Some(*key), ..entry }
                 .with_description(key.entry().tooltip),
@@ -55,7 +55,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     }
     entries.extend(gallery::all_gallery_failures().map(|failure| {
         let entry = SearchEntry::new(
-            SearchEntryKind::GalleryFailure,
+            SearchEntryKind::FailureGalleryEntry,
             failure.title,
             vec![UiAction::PlayFailure(failure.title)],
         );
@@ -167,7 +167,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             .find(|setting| setting.id == pothole.id)
             .map_or("", |setting| setting.doc);
         let violated =
-            join_and(pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title));
+            join_as_prose_list(pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title));
         let description =
             if violated.is_empty() { doc.to_owned() } else { format!("{doc} Violates {violated}.") };
         entries.push(
@@ -187,7 +187,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             open(vec![UiAction::ShowTab(SidePanelTab::Settings)]),
         );
         let description =
-            match names.get(NameKind::Setting, setting.id).and_then(|name| name.real_system_setting()) {
+            match names.get(NameKind::Setting, setting.id).and_then(|name| name.real_world_equivalent()) {
                 Some(counterpart) => format!("{} ({counterpart})", setting.doc),
                 None => setting.doc.to_owned(),
             };
@@ -234,7 +234,7 @@ fn add_fault_menu_entries(state: &State, actor: ActorId, entries: &mut Vec<Searc
     let choices = [
         faults::clock_fault_menu(actor),
         faults::disk_fault_menu(actor),
-        faults::misc_fault_menu(actor, state.lab()),
+        faults::advanced_actor_fault_menu(actor, state.lab()),
     ];
     for command in choices.into_iter().flatten().map(|choice| choice.command) {
         let (label, spelling) =

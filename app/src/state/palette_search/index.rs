@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use sim::Lab;
 
 use super::matcher::QueryMatcher;
-use super::{SearchEntry, SearchEntryEffect, SearchEntryKind, phrases, words};
+use super::{SearchEntry, SearchEntryAction, SearchEntryKind, phrases, words};
 use crate::action::UiAction;
 use crate::downloads;
 use crate::state::State;
@@ -17,7 +17,7 @@ const MAX_SEARCH_RESULTS: usize = 40;
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
 /// The score multiplier that compounds for each further search result of the same kind, so that the top results are a mix of
 /// lessons, labs and failures.
-const SAME_KIND_SCORE_DECAY: f32 = 0.75;
+const REPEATED_KIND_SCORE_FACTOR: f32 = 0.75;
 /// The score that is added when the query equals an entry's label.
 const EXACT_LABEL_BONUS: f32 = 0.2;
 /// The score of a command whose initials are the query: "cl" for "Copy link".
@@ -31,7 +31,7 @@ pub struct SearchIndex {
     open_lab: AssertUnwindSafe<&'static dyn Lab>,
     matcher: OnceLock<QueryMatcher>,
     /// Whether the lessons, failures and definitions had been downloaded when the index was built.
-    includes_downloaded_text: bool,
+    was_built_after_downloads: bool,
 }
 
 impl SearchIndex {
@@ -41,20 +41,20 @@ impl SearchIndex {
             entries,
             open_lab: AssertUnwindSafe(state.lab()),
             matcher: OnceLock::new(),
-            includes_downloaded_text: downloads::are_downloaded_texts_ready(),
+            was_built_after_downloads: downloads::are_downloaded_texts_ready(),
         }
     }
 
     /// Whether more entries have been downloaded since the index was made.
     pub fn is_stale(&self) -> bool {
-        !self.includes_downloaded_text && downloads::are_downloaded_texts_ready()
+        !self.was_built_after_downloads && downloads::are_downloaded_texts_ready()
     }
 
     /// The results for a query, best first. If the query is a link or a valid command, that is the first result.
     pub fn search(&self, state: &State, query: &str) -> Vec<SearchEntry> {
         let query = query.trim();
         if looks_like_a_link(query) {
-            let chosen = SearchEntryEffect::Opens(query.to_owned());
+            let chosen = SearchEntryAction::Opens(query.to_owned());
             return vec![SearchEntry {
                 chosen,
                 ..SearchEntry::new(SearchEntryKind::Link, "Open this run", Vec::new())
@@ -83,11 +83,11 @@ impl SearchIndex {
         for (score, entry) in &mut results {
             if !matches!(
                 entry.kind,
-                SearchEntryKind::WindowCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
+                SearchEntryKind::AppCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
             ) {
                 let factor = factors.entry(entry.category_label()).or_insert(1.0_f32);
                 *score *= *factor;
-                *factor = (*factor * SAME_KIND_SCORE_DECAY).max(0.4);
+                *factor = (*factor * REPEATED_KIND_SCORE_FACTOR).max(0.4);
             }
         }
         sort_by_score(&mut results);
@@ -97,7 +97,7 @@ impl SearchIndex {
 
 pub(super) fn build_matcher(entries: &[SearchEntry], open_lab: &'static dyn Lab) -> QueryMatcher {
     let mut matcher = QueryMatcher::default();
-    entries.iter().for_each(|entry| matcher.add_document(phrases::weighted_phrases(entry, open_lab)));
+    entries.iter().for_each(|entry| matcher.add_document(phrases::searchable_phrases(entry, open_lab)));
     matcher
 }
 
@@ -108,7 +108,7 @@ fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
 /// Adjusts the text-match `score` of `entry` for ranking: weights it by the entry's kind, and rewards a query that equals the
 /// label or abbreviates a command. `query_letters` is the query without spaces and punctuation.
 fn ranking_score(score: f32, entry: &SearchEntry, query: &str, query_letters: &str) -> f32 {
-    if entry.kind == SearchEntryKind::WindowCommand
+    if entry.kind == SearchEntryKind::AppCommand
         && score < INITIALS_MATCH_SCORE
         && matches_initials(query_letters, &entry.label)
     {
@@ -126,7 +126,7 @@ fn ranking_score(score: f32, entry: &SearchEntry, query: &str, query_letters: &s
         // Each fault is listed once per node, which would crowd out everything else on its topic.
         SearchEntryKind::Fault => 0.75,
         // A run that shows a failure comes just before its definition.
-        SearchEntryKind::GalleryFailure => 1.015,
+        SearchEntryKind::FailureGalleryEntry => 1.015,
         _ => 1.0,
     };
     (score + bonus) * weight

@@ -19,7 +19,7 @@ pub(super) struct LessonTopic {
 /// The topic of the built-in lesson with this ID.
 pub(super) fn topic_of_lesson(lesson_id: &str) -> Option<&'static LessonTopic> {
     static TOPICS: LazyLock<Vec<LessonTopic>> = LazyLock::new(|| parse_topics().collect());
-    downloads::download_status().into_ready()?;
+    downloads::text_bundle_download_status().into_ready()?;
     TOPICS.iter().find(|topic| topic.lesson_id == lesson_id)
 }
 

@@ -11,7 +11,7 @@ use super::words;
 const MAX_QUERY_WORDS: usize = 12;
 /// The lowest weight at which a phrase counts as a name of its document. A query that contains a whole name matches the document
 /// even if its other words do not.
-const MIN_NAME_PHRASE_WEIGHT: f32 = 0.8;
+const MIN_WEIGHT_COUNTED_AS_NAME: f32 = 0.8;
 /// A small score bonus that breaks ties in favour of a document whose title matches the query.
 const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
 
@@ -19,7 +19,7 @@ const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
 mod quality {
     pub const EXACT_MATCH_SCORE: f32 = 1.0;
     /// The score when a query word is the number of a node or client: "2" for "n2".
-    pub const ACTOR_NUMBER_MATCH_SCORE: f32 = 0.9;
+    pub const ACTOR_ID_DIGITS_MATCH_SCORE: f32 = 0.9;
     /// The score when a query word is not a known word but is a prefix of the document's word, so is probably still being typed:
     /// "replic" for "replica".
     pub const PARTIAL_WORD_MATCH_SCORE: f32 = 0.9;
@@ -70,7 +70,7 @@ impl QueryMatcher {
         })
     }
 
-    fn has_word(&self, word: &str) -> bool {
+    fn is_in_vocabulary(&self, word: &str) -> bool {
         self.vocabulary_index_by_word.contains_key(&words::normalize_word(word.to_owned()))
     }
 
@@ -98,16 +98,18 @@ impl QueryMatcher {
         };
         let joined = query_words.windows(2).enumerate().find_map(|(index, pair)| {
             let word = pair.concat();
-            (pair[1].len() > 1 && self.has_word(&word)).then(|| replaced(index, 2, &[&word]))
+            (pair[1].len() > 1 && self.is_in_vocabulary(&word)).then(|| replaced(index, 2, &[&word]))
         });
         joined.or_else(|| {
-            let mut unknown =
-                query_words.iter().enumerate().filter(|(_, word)| word.len() < 30 && !self.has_word(word));
+            let mut unknown = query_words
+                .iter()
+                .enumerate()
+                .filter(|(_, word)| word.len() < 30 && !self.is_in_vocabulary(word));
             unknown.find_map(|(index, word)| {
                 let mut halves =
                     (3..word.len().saturating_sub(2)).filter_map(|mid| word.split_at_checked(mid));
-                let (first, second) =
-                    halves.find(|(first, second)| self.has_word(first) && self.has_word(second))?;
+                let (first, second) = halves
+                    .find(|(first, second)| self.is_in_vocabulary(first) && self.is_in_vocabulary(second))?;
                 Some(replaced(index, 1, &[first, second]))
             })
         })
@@ -127,14 +129,14 @@ impl QueryMatcher {
 
     fn analyze_query_word(&self, typed_word: &str, is_last: bool) -> QueryWord {
         let word_match_scores = self.word_match_scores(typed_word, is_last);
-        let has_word = |phrase: &WeightedPhrase| {
+        let is_in_vocabulary = |phrase: &WeightedPhrase| {
             phrase
                 .word_indices_in_vocabulary
                 .iter()
                 .any(|word| word_match_scores[*word] > quality::PREFIX_MATCH_SCORE)
         };
         let frequency =
-            self.phrases_per_document.iter().filter(|phrases| phrases.iter().any(has_word)).count();
+            self.phrases_per_document.iter().filter(|phrases| phrases.iter().any(is_in_vocabulary)).count();
         // Rare words say more about what the user wants. The constant keeps a very rare word from outweighing all others.
         let importance = (1.0 + self.phrases_per_document.len() as f32 / (frequency as f32 + 10.0)).ln();
         let is_vague = words::is_low_importance_word(&words::normalize_word(typed_word.to_owned()));
@@ -153,7 +155,7 @@ impl QueryMatcher {
         let quality = |word: &WordWithStem| match &word.text {
             other if *other == text => quality::EXACT_MATCH_SCORE,
             other if is_number && other.strip_prefix(['n', 'c']) == Some(typed_word) => {
-                quality::ACTOR_NUMBER_MATCH_SCORE
+                quality::ACTOR_ID_DIGITS_MATCH_SCORE
             }
             other if word.stem == stem && other.starts_with(typed_word) => {
                 prefix.max(quality::STEM_MATCH_SCORE)
@@ -220,7 +222,7 @@ fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
         let completeness = (matched_words as f32 / phrase.word_indices_in_vocabulary.len() as f32).min(1.0);
         closest = closest.max(phrase.weight * share * completeness);
         query_has_a_name |= matched_words >= phrase.word_indices_in_vocabulary.len()
-            && phrase.weight >= MIN_NAME_PHRASE_WEIGHT;
+            && phrase.weight >= MIN_WEIGHT_COUNTED_AS_NAME;
     }
     let matches = || query.iter().zip(best_matches).filter(|(_, best)| *best > 0.0);
     let matched_share: f32 = matches().map(|(word, _)| word.importance).sum();

@@ -22,14 +22,14 @@ const TOPIC_PHRASE_WEIGHT: f32 = 0.9;
 const GLOSSARY_TERM_WEIGHT: f32 = 0.85;
 /// The search weight, from 0 to 1, of phrases that only give context, such as the name of an entry's lab or a glossary term that
 /// also occurs in a lab.
-const LAB_CONTEXT_WEIGHT: f32 = 0.55;
+const CONTEXT_PHRASE_WEIGHT: f32 = 0.55;
 /// The search weight, from 0 to 1, of an entry's description and other prose.
 const DESCRIPTION_WEIGHT: f32 = 0.35;
 /// The multiplier for a synonym's search weight, so that it counts slightly less than the name that it stands for.
 const SYNONYM_WEIGHT_FACTOR: f32 = 0.92;
 
 /// How many of a gallery failure's alternative names (its `also:` line) get the full search weight. Later ones count less.
-const MAX_FULL_WEIGHT_ALIASES: usize = 6;
+const MAX_FULL_WEIGHT_FAILURE_ALIASES: usize = 6;
 
 /// The terms by the [`words::normalized_name_key`] of each standard name and synonym.
 static GLOSSARY_TERMS_BY_NORMALIZED_NAME: LazyLock<HashMap<String, &'static Term>> = LazyLock::new(|| {
@@ -44,18 +44,18 @@ fn name_and_synonyms(term: &Term) -> impl Iterator<Item = &'static str> + use<> 
 
 /// The phrases by which search can find `entry`, each with a weight from 0 to 1. The first is the entry's label. `open_lab` is
 /// the lab that was open when the entry was made.
-pub(super) fn weighted_phrases<'a>(
+pub(super) fn searchable_phrases<'a>(
     entry: &'a SearchEntry,
     open_lab: &'static dyn Lab,
 ) -> Vec<(&'a str, f32)> {
     let mut phrases = WeightedPhrases(vec![
         (&entry.label, NAME_PHRASE_WEIGHT),
         (&entry.told, DESCRIPTION_WEIGHT),
-        (entry.category_label(), LAB_CONTEXT_WEIGHT),
+        (entry.category_label(), CONTEXT_PHRASE_WEIGHT),
     ]);
     let lab = catalog::labs().iter().copied().find(|lab| lab.about().title == entry.of).unwrap_or(open_lab);
     match entry.kind {
-        SearchEntryKind::GalleryFailure => phrases.add_failure_phrases(entry),
+        SearchEntryKind::FailureGalleryEntry => phrases.add_gallery_failure_phrases(entry),
         SearchEntryKind::Lab => phrases.add_lab_phrases(entry),
         SearchEntryKind::Lesson => phrases.add_lesson_phrases(entry),
         SearchEntryKind::GlossaryTerm if entry.is_guarantee() => phrases.add_guarantee_phrases(entry, lab),
@@ -63,7 +63,7 @@ pub(super) fn weighted_phrases<'a>(
         SearchEntryKind::Setting | SearchEntryKind::Pothole => phrases.add_setting_phrases(entry, lab),
         SearchEntryKind::Link
         | SearchEntryKind::TypedCommand
-        | SearchEntryKind::WindowCommand
+        | SearchEntryKind::AppCommand
         | SearchEntryKind::SelectActor
         | SearchEntryKind::Fault => {
             phrases.add_phrases(entry.also.split(", "), NAME_PHRASE_WEIGHT);
@@ -92,47 +92,53 @@ impl<'a> WeightedPhrases<'a> {
     }
 
     /// Adds the names of the lab that the entry belongs to, and of the real systems that the lab is closest to.
-    fn add_lab_and_system_names(&mut self, lab_id: &str) {
+    fn add_lab_context_phrases(&mut self, lab_id: &str) {
         let Some(about) = catalog::lab(lab_id).map(|lab| lab.about()) else { return };
-        self.add_phrases([about.id, about.title], LAB_CONTEXT_WEIGHT);
+        self.add_phrases([about.id, about.title], CONTEXT_PHRASE_WEIGHT);
         let systems =
-            glossary::REAL_WORLD_SYSTEM_NAMES.iter().filter(|system| system.lab_ids().next() == Some(lab_id));
-        self.add_phrases(systems.map(Term::name), LAB_CONTEXT_WEIGHT * SYNONYM_WEIGHT_FACTOR);
+            glossary::REAL_WORLD_SYSTEM_TERMS.iter().filter(|system| system.lab_ids().next() == Some(lab_id));
+        self.add_phrases(systems.map(Term::name), CONTEXT_PHRASE_WEIGHT * SYNONYM_WEIGHT_FACTOR);
     }
 
-    fn add_failure_phrases(&mut self, entry: &'a SearchEntry) {
+    fn add_gallery_failure_phrases(&mut self, entry: &'a SearchEntry) {
         // A long list starts with names for the failure itself and ends with looser associations.
-        self.add_with_synonyms(entry.also.split(", ").take(MAX_FULL_WEIGHT_ALIASES), NAME_PHRASE_WEIGHT);
-        self.add_with_synonyms(entry.also.split(", ").skip(MAX_FULL_WEIGHT_ALIASES), GLOSSARY_TERM_WEIGHT);
+        self.add_with_synonyms(
+            entry.also.split(", ").take(MAX_FULL_WEIGHT_FAILURE_ALIASES),
+            NAME_PHRASE_WEIGHT,
+        );
+        self.add_with_synonyms(
+            entry.also.split(", ").skip(MAX_FULL_WEIGHT_FAILURE_ALIASES),
+            GLOSSARY_TERM_WEIGHT,
+        );
         self.add_phrases(entry.label.split([':', ',']), NAME_PHRASE_WEIGHT);
         if let Some(failure) = gallery::all_gallery_failures().find(|failure| failure.title == entry.label) {
             self.add_with_synonyms(failure.topics.split(", "), GLOSSARY_TERM_WEIGHT);
             self.0.push((failure.source, DESCRIPTION_WEIGHT));
-            self.add_lab_and_system_names(failure.lab_id());
+            self.add_lab_context_phrases(failure.lab_id());
         }
     }
 
     fn add_lab_phrases(&mut self, entry: &'a SearchEntry) {
         self.add_with_synonyms(entry.label.split(['(', ')']), NAME_PHRASE_WEIGHT);
-        self.0.push((entry.also, LAB_CONTEXT_WEIGHT));
+        self.0.push((entry.also, CONTEXT_PHRASE_WEIGHT));
         let [UiAction::OpenLab(id)] = entry.actions() else { return };
         let Some(about) = catalog::lab(id).map(|lab| lab.about()) else { return };
         self.0.extend([
             (about.id, NAME_PHRASE_WEIGHT),
-            (about.family, LAB_CONTEXT_WEIGHT),
-            (about.source, LAB_CONTEXT_WEIGHT),
+            (about.family, CONTEXT_PHRASE_WEIGHT),
+            (about.source, CONTEXT_PHRASE_WEIGHT),
         ]);
         for term in glossary::all_terms() {
             if let Some(rank) = term.lab_ids().position(|lab| lab == about.id) {
                 self.add_phrases(
                     name_and_synonyms(term),
-                    if rank == 0 { GLOSSARY_TERM_WEIGHT } else { LAB_CONTEXT_WEIGHT },
+                    if rank == 0 { GLOSSARY_TERM_WEIGHT } else { CONTEXT_PHRASE_WEIGHT },
                 );
             }
         }
         let lessons = lessons::all().iter().filter(|lesson| lesson.lab == about.id);
         let topics = lessons.filter_map(|lesson| lesson_topics::topic_of_lesson(&lesson.id));
-        self.add_phrases(topics.flat_map(|topic| topic.keywords.split(", ")), LAB_CONTEXT_WEIGHT);
+        self.add_phrases(topics.flat_map(|topic| topic.keywords.split(", ")), CONTEXT_PHRASE_WEIGHT);
     }
 
     fn add_lesson_phrases(&mut self, entry: &'a SearchEntry) {
@@ -141,12 +147,12 @@ impl<'a> WeightedPhrases<'a> {
         let Some(lesson) = lessons::find(id) else { return };
         self.0.extend([
             (entry.told.as_str(), GLOSSARY_TERM_WEIGHT),
-            (&lesson.path, LAB_CONTEXT_WEIGHT),
+            (&lesson.path, CONTEXT_PHRASE_WEIGHT),
             (&lesson.source, DESCRIPTION_WEIGHT),
         ]);
         let taught = glossary::all_terms().filter(|term| term.lesson_id() == Some(id));
         self.add_phrases(taught.flat_map(name_and_synonyms), TOPIC_PHRASE_WEIGHT);
-        self.add_lab_and_system_names(&lesson.lab);
+        self.add_lab_context_phrases(&lesson.lab);
     }
 
     fn add_glossary_term_phrases(&mut self, entry: &'a SearchEntry) {
@@ -155,8 +161,8 @@ impl<'a> WeightedPhrases<'a> {
             return;
         };
         self.add_phrases(term.synonyms(), NAME_PHRASE_WEIGHT * SYNONYM_WEIGHT_FACTOR);
-        self.add_phrases(term.informal_names(), LAB_CONTEXT_WEIGHT);
-        self.add_lab_and_system_names(term.lab_ids().next().unwrap_or_default());
+        self.add_phrases(term.informal_names(), CONTEXT_PHRASE_WEIGHT);
+        self.add_lab_context_phrases(term.lab_ids().next().unwrap_or_default());
     }
 
     fn add_guarantee_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
@@ -164,13 +170,14 @@ impl<'a> WeightedPhrases<'a> {
         let violation = lab.names().get(NameKind::Guarantee, id).and_then(|name| name.violation_name());
         self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
         self.add_phrases(violation, TOPIC_PHRASE_WEIGHT);
-        self.add_lab_and_system_names(lab.about().id);
+        self.add_lab_context_phrases(lab.about().id);
     }
 
     fn add_setting_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
         let id = lab.names().id_for_alias(NameKind::Setting, entry.also);
         self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
-        let counterpart = lab.names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting());
+        let counterpart =
+            lab.names().get(NameKind::Setting, id).and_then(|name| name.real_world_equivalent());
         self.add_phrases(
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
             NAME_PHRASE_WEIGHT,
@@ -179,7 +186,7 @@ impl<'a> WeightedPhrases<'a> {
             name.kind() == NameKind::Choice
                 && name.id().split_once('=').is_some_and(|(setting, _)| setting == id)
         });
-        self.add_phrases(values.map(|name| name.title()), LAB_CONTEXT_WEIGHT);
-        self.add_lab_and_system_names(lab.about().id);
+        self.add_phrases(values.map(|name| name.title()), CONTEXT_PHRASE_WEIGHT);
+        self.add_lab_context_phrases(lab.about().id);
     }
 }

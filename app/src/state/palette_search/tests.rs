@@ -25,9 +25,9 @@ fn choose(entry: &SearchEntry) -> State {
     let mut state = state();
     state.apply_action(UiAction::Open(Some(AppPage::Home)));
     match entry.chosen.clone() {
-        SearchEntryEffect::Does(actions) => actions.into_iter().for_each(|action| state.apply_action(action)),
-        SearchEntryEffect::Opens(text) => state.apply_action(UiAction::OpenText(text)),
-        SearchEntryEffect::NoAction => panic!("{} opens nothing", entry.label),
+        SearchEntryAction::Does(actions) => actions.into_iter().for_each(|action| state.apply_action(action)),
+        SearchEntryAction::Opens(text) => state.apply_action(UiAction::OpenText(text)),
+        SearchEntryAction::NoAction => panic!("{} opens nothing", entry.label),
     }
     state
 }
@@ -37,9 +37,9 @@ fn is(entry: &SearchEntry, result: &str) -> bool {
     match (result.split_once(' ').expect("a kind and a name"), entry.kind, entry.actions()) {
         (("lab", id), SearchEntryKind::Lab, [UiAction::OpenLab(lab)]) => *lab == id,
         (("lesson", id), _, [UiAction::Lesson(LessonAction::Begin(lesson))]) => lesson == id,
-        (("failure", part), SearchEntryKind::GalleryFailure, _) => entry.label.contains(part),
+        (("failure", part), SearchEntryKind::FailureGalleryEntry, _) => entry.label.contains(part),
         (("term", name), SearchEntryKind::GlossaryTerm, _) => entry.label == name && !entry.is_guarantee(),
-        (("command", id), SearchEntryKind::WindowCommand, [UiAction::Window(key)]) => key.entry().id == id,
+        (("command", id), SearchEntryKind::AppCommand, [UiAction::Window(key)]) => key.entry().id == id,
         _ => false,
     }
 }
@@ -86,7 +86,7 @@ fn a_topic_offers_a_lesson_a_lab_and_a_failure_near_the_top() {
     ] {
         let top: Vec<SearchEntryKind> = search(topic).iter().take(6).map(|entry| entry.kind).collect();
         assert!(
-            [SearchEntryKind::Lesson, SearchEntryKind::Lab, SearchEntryKind::GalleryFailure]
+            [SearchEntryKind::Lesson, SearchEntryKind::Lab, SearchEntryKind::FailureGalleryEntry]
                 .iter()
                 .all(|kind| top.contains(kind)),
             "{topic}: {top:?}"
@@ -103,7 +103,7 @@ fn what_people_call_a_failure_opens_a_run_that_shows_it() {
     for name in names.split(", ") {
         let found = search(name);
         let first = found.first().unwrap_or_else(|| panic!("{name} finds nothing"));
-        assert_eq!(first.kind, SearchEntryKind::GalleryFailure, "{name}: {:?}", first_three(&found));
+        assert_eq!(first.kind, SearchEntryKind::FailureGalleryEntry, "{name}: {:?}", first_three(&found));
         assert!(first.told.len() > 40, "{name}: {}", first.told);
         assert!(choose(first).pace.is_playing(), "{name}: {} does not play", first.label);
     }
@@ -121,8 +121,8 @@ fn each_kind_of_thing_is_found_by_its_name() {
         ("sagas compensating", SearchEntryKind::Lesson, "Sagas: compensating transactions"),
         ("crash 2", SearchEntryKind::Fault, "Crash n2"),
         ("isolate n3", SearchEntryKind::Fault, "Partition n3"),
-        ("undo", SearchEntryKind::WindowCommand, Key::Undo.entry().label),
-        ("glossary", SearchEntryKind::WindowCommand, Key::ShowGlossary.entry().label),
+        ("undo", SearchEntryKind::AppCommand, Key::Undo.entry().label),
+        ("glossary", SearchEntryKind::AppCommand, Key::ShowGlossary.entry().label),
     ] {
         let found = search(query);
         let first = found.first().map(|entry| (entry.kind, entry.label.as_str()));
@@ -138,7 +138,7 @@ fn the_exact_title_of_a_lesson_a_failure_or_a_command_finds_it_first() {
     let titled = |entry: &SearchEntry| {
         matches!(
             entry.kind,
-            SearchEntryKind::Lesson | SearchEntryKind::GalleryFailure | SearchEntryKind::WindowCommand
+            SearchEntryKind::Lesson | SearchEntryKind::FailureGalleryEntry | SearchEntryKind::AppCommand
         )
     };
     for entry in all_entries(&state()).into_iter().filter(titled) {
@@ -216,7 +216,7 @@ fn every_kind_of_hit_opens() {
 #[test]
 fn a_link_and_a_command_are_entries_of_their_own() {
     let state = state();
-    assert_eq!(search_entries(&state, "#1abc", &[])[0].chosen, SearchEntryEffect::Opens("#1abc".to_owned()));
+    assert_eq!(search_entries(&state, "#1abc", &[])[0].chosen, SearchEntryAction::Opens("#1abc".to_owned()));
     assert_eq!(search_entries(&state, "crash n2", &[])[0].kind, SearchEntryKind::TypedCommand);
     for none in ["nothing like it", "isolate n3", "crash n33", "http 429"] {
         assert!(search_entries(&state, none, &[]).is_empty(), "{none}");

@@ -131,7 +131,7 @@ impl<'a> AutoIndentBuffer<'a> {
             if increases_indent && line != "\n" {
                 lines.push_str(INDENT_UNIT);
             }
-            lines.push_str(if increases_indent { line } else { &line[first_indent_length(line)..] });
+            lines.push_str(if increases_indent { line } else { &line[bytes_to_unindent(line)..] });
         }
         let end = self.replace_range(start..end, &lines);
         self.reindented_selection =
@@ -145,7 +145,7 @@ fn leading_whitespace_length(text: &str) -> usize {
 }
 
 /// Returns the number of bytes to remove to unindent `line` by one level: one tab, or at most one `INDENT_UNIT` of whitespace.
-fn first_indent_length(line: &str) -> usize {
+fn bytes_to_unindent(line: &str) -> usize {
     if line.starts_with('\t') { 1 } else { leading_whitespace_length(line).min(INDENT_UNIT.len()) }
 }
 
@@ -192,7 +192,7 @@ impl TextBuffer for AutoIndentBuffer<'_> {
         let offset = self.byte_offset_of(*cursor);
         let end = if self.deleted_selection.is_empty() {
             let start = self.line_start_offset(offset);
-            let removed = first_indent_length(&self.text[start..]);
+            let removed = bytes_to_unindent(&self.text[start..]);
             self.replace_range(start..start + removed, "").max(offset.saturating_sub(removed))
         } else {
             self.reindent_selection(offset, false)

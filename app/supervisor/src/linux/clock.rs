@@ -6,8 +6,8 @@ use super::random::{Random, RngPurpose};
 use super::vdso::ClockLease;
 use crate::ClockReadings;
 
-pub(super) const MICROSECOND: u64 = 1_000;
-pub(super) const MILLISECOND: u64 = 1_000_000;
+pub(super) const NANOS_PER_MICROSECOND: u64 = 1_000;
+pub(super) const NANOS_PER_MILLISECOND: u64 = 1_000_000;
 pub(super) const SECOND: u64 = 1_000_000_000;
 /// The monotonic clock's reading at virtual time zero. It is large so that a program can subtract a duration from an early
 /// reading without underflow.
@@ -43,13 +43,18 @@ pub(super) struct VirtualClock {
     now: u64,
     /// The wall clock reading minus the virtual monotonic time `now`, in nanoseconds.
     wall_offset_ns: i128,
-    cpu_time: u64,
-    tick_rng: Random,
+    cpu_time_ns: u64,
+    tick_length_rng: Random,
 }
 
 impl VirtualClock {
     pub fn new(seed: u64) -> Self {
-        Self { now: 0, wall_offset_ns: 0, cpu_time: 0, tick_rng: Random::new(seed, RngPurpose::ClockTicks) }
+        Self {
+            now: 0,
+            wall_offset_ns: 0,
+            cpu_time_ns: 0,
+            tick_length_rng: Random::new(seed, RngPurpose::ClockTickJitter),
+        }
     }
 
     pub fn now(&self) -> u64 {
@@ -68,26 +73,32 @@ impl VirtualClock {
     /// Returns a clock's reading in nanoseconds, after advancing virtual time by a random fraction of a microsecond. Two readings
     /// therefore always differ, and nodes that start together and seed a generator from the time get different sequences.
     pub fn read(&mut self, kind: ClockKind) -> u64 {
-        self.advance_ticks(1);
-        self.peek_reading(kind)
+        self.advance_by_random_ticks(1);
+        self.read_without_advancing(kind)
     }
 
     /// Reserves a batch of clock readings that the vDSO can return without a system call. The clock advances past all of them at
     /// once, whether or not the program uses them.
-    pub fn reserve_readings_for_vdso(&mut self) -> ClockLease {
-        let (monotonic, wall) = (self.peek_reading(ClockKind::Monotonic), self.peek_reading(ClockKind::Wall));
-        [CLOCK_READS_PER_VDSO_LEASE, self.advance_ticks(CLOCK_READS_PER_VDSO_LEASE), monotonic, wall]
+    pub fn lease_readings_to_vdso(&mut self) -> ClockLease {
+        let (monotonic, wall) =
+            (self.read_without_advancing(ClockKind::Monotonic), self.read_without_advancing(ClockKind::Wall));
+        [
+            CLOCK_READS_PER_VDSO_LEASE,
+            self.advance_by_random_ticks(CLOCK_READS_PER_VDSO_LEASE),
+            monotonic,
+            wall,
+        ]
     }
 
     /// Picks a random tick length of 50 to 299 ns, advances the clock by `count` such ticks, and returns the tick length.
-    fn advance_ticks(&mut self, count: u64) -> u64 {
-        let tick = 50 + self.tick_rng.below(250);
+    fn advance_by_random_ticks(&mut self, count: u64) -> u64 {
+        let tick = 50 + self.tick_length_rng.below(250);
         self.now = self.now.saturating_add(count * tick);
-        self.cpu_time += count * tick;
+        self.cpu_time_ns += count * tick;
         tick
     }
 
-    fn peek_reading(&self, kind: ClockKind) -> u64 {
+    fn read_without_advancing(&self, kind: ClockKind) -> u64 {
         saturate_to_u64(i128::from(self.now) + self.offset_from_virtual_time(kind))
     }
 
@@ -99,14 +110,18 @@ impl VirtualClock {
     /// Returns the virtual time at which the clock `kind` will show `reading`, assuming that the wall clock does not jump first.
     /// Both are in nanoseconds.
     pub fn deadline_for_clock_reading(&self, kind: ClockKind, reading: u64) -> u64 {
-        if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset_from_virtual_time(kind)) }
+        if reading == u64::MAX {
+            reading
+        } else {
+            saturate_to_u64(i128::from(reading) - self.offset_from_virtual_time(kind))
+        }
     }
 
     fn offset_from_virtual_time(&self, kind: ClockKind) -> i128 {
         match kind {
             ClockKind::Wall => self.wall_offset_ns,
             ClockKind::Monotonic => i128::from(INITIAL_UPTIME_NS),
-            ClockKind::CpuTime => i128::from(self.cpu_time) - i128::from(self.now),
+            ClockKind::CpuTime => i128::from(self.cpu_time_ns) - i128::from(self.now),
         }
     }
 }

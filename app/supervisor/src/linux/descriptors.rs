@@ -52,7 +52,7 @@ impl DescriptorTable {
             }
         } else if file.file_type().is_char_device() && RANDOM_DEVICES.contains(&file.rdev()) {
             DescriptorKind::RandomDevice
-        } else if (file.is_file() || file.is_dir()) && !is_pathless_fd(thread, fd) {
+        } else if (file.is_file() || file.is_dir()) && !has_no_file_path(thread, fd) {
             DescriptorKind::File
         } else {
             DescriptorKind::Other
@@ -73,7 +73,7 @@ impl DescriptorTable {
 
 /// Returns true if the descriptor has no file system path. This identifies an eventfd or a signalfd, which some kernels report as
 /// a regular file.
-fn is_pathless_fd(thread: Tracee, fd: i32) -> bool {
+fn has_no_file_path(thread: Tracee, fd: i32) -> bool {
     !std::fs::read_link(format!("/proc/{}/fd/{fd}", thread.0)).is_ok_and(|target| target.is_absolute())
 }
 

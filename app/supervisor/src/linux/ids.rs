@@ -11,7 +11,7 @@ const MIN_VIRTUAL_PID: i32 = 5_000_000;
 
 pub(super) struct VirtualPidMap {
     /// The single virtual ID that stands for every process outside the supervised program, such as the root process's parent.
-    external_pid: i32,
+    pid_for_unsupervised_processes: i32,
     last_assigned: i32,
     virtual_by_real: BTreeMap<Pid, i32>,
     real_by_virtual: BTreeMap<i32, Pid>,
@@ -20,11 +20,11 @@ pub(super) struct VirtualPidMap {
 impl VirtualPidMap {
     /// Creates an empty map whose first virtual ID depends on `seed`, because programs build unique IDs from their process ID.
     pub fn new(seed: u64) -> Self {
-        let external_pid =
+        let pid_for_unsupervised_processes =
             MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;
         Self {
-            external_pid,
-            last_assigned: external_pid,
+            pid_for_unsupervised_processes,
+            last_assigned: pid_for_unsupervised_processes,
             virtual_by_real: BTreeMap::new(),
             real_by_virtual: BTreeMap::new(),
         }
@@ -40,7 +40,7 @@ impl VirtualPidMap {
     }
 
     pub fn to_virtual(&self, real: Pid) -> i32 {
-        self.virtual_by_real.get(&real).copied().unwrap_or(self.external_pid)
+        self.virtual_by_real.get(&real).copied().unwrap_or(self.pid_for_unsupervised_processes)
     }
 
     /// Translates a virtual ID in a system call's argument to the real ID, or returns `None` if it is unknown. The wildcards 0

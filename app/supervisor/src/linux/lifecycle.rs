@@ -27,7 +27,7 @@ impl Tracer {
 
     /// Waits for one event of any thread, while the watchdog watches `watched`, and records threads that appear or end.
     fn wait_for_any_event(&mut self, watched: Tracee) -> Result<(Pid, TraceeEvent)> {
-        self.watchdog_state.record_waiting_for_thread(watched.0);
+        self.watchdog_state.set_awaited_thread(watched.0);
         let result = next_event();
         self.watchdog_state.clear_awaited_thread();
         let (tid, event) = result
@@ -71,13 +71,13 @@ impl Tracer {
         if tracee.0 == process {
             // The kernel reports a process's first thread last.
             self.timers.retain(|timer| timer.owner != process);
-            self.on_exit_or_exec(process);
+            self.release_process_resources(process);
             self.signals_may_be_pending = true;
             if process == self.root_pid {
                 self.root_exit = Some(exit);
             }
         } else if thread.is_exiting {
-            self.wake_joiners(process, thread.exit_futex_address);
+            self.wake_joiners(process, thread.clear_child_tid_address);
             if self.count_threads(process) == 1
                 && self.thread_mut(Tracee(process))?.state == ThreadState::ZombieGroupLeader
             {
@@ -95,7 +95,7 @@ impl Tracer {
 
     /// Updates the tracer after a process has exited or called `execve`: forgets its descriptors, retries I/O that closing them
     /// may have unblocked, and wakes a parent that is waiting in `vfork`.
-    fn on_exit_or_exec(&mut self, process: Pid) {
+    fn release_process_resources(&mut self, process: Pid) {
         self.descriptors.forget_process(process);
         self.retry_blocked_io();
         for parent in self
@@ -113,10 +113,10 @@ impl Tracer {
         self.dying_processes.retain(|&dying| dying != process);
         self.threads.retain(|thread| thread.process != process || thread.tracee.0 == process);
 
-        self.on_exit_or_exec(process);
+        self.release_process_resources(process);
         let lease_address = exec::patch_exec_image(Tracee(process), &mut self.entropy_rng)?;
         *self.thread_mut(Tracee(process))? = Thread::new(Tracee(process), process, lease_address);
-        self.clock_lease = None;
+        self.last_vdso_clock_lease = None;
         Ok(SchedulerAction::Reschedule)
     }
 
@@ -140,7 +140,7 @@ impl Tracer {
         let process = if has_flag(libc::CLONE_THREAD) { call.process } else { child.0 };
         let mut thread = Thread::new(child, process, self.thread_mut(call.tracee)?.vdso_clock_lease_address);
         if has_flag(libc::CLONE_CHILD_CLEARTID) {
-            thread.exit_futex_address = child_slot;
+            thread.clear_child_tid_address = child_slot;
         }
         self.threads.push(thread);
         if self.threads_stopped_before_clone_event.contains(&child.0) {
@@ -162,7 +162,7 @@ impl Tracer {
         if is_vfork {
             parent.state = ThreadState::WaitingForVforkChild(child.0);
         }
-        Ok(SyscallOutcome::ThreadSuspended)
+        Ok(SyscallOutcome::ThreadAlreadySuspended)
     }
 
     /// If the thread is stopped inside a `clone`, `fork` or `vfork`, completes that call and makes it return the child's virtual
@@ -186,9 +186,9 @@ impl Tracer {
             return Ok(SyscallOutcome::PassToKernel);
         }
         thread.state = ThreadState::ZombieGroupLeader;
-        let exit_futex = thread.exit_futex_address;
+        let exit_futex = thread.clear_child_tid_address;
         let _ = call.tracee.write(exit_futex, &[0; 4]);
         self.wake_joiners(call.process, exit_futex);
-        Ok(SyscallOutcome::ThreadSuspended)
+        Ok(SyscallOutcome::ThreadAlreadySuspended)
     }
 }

@@ -106,7 +106,7 @@ impl Process {
     fn wait_for_step_output(&self) -> Result<StepOutput, Error> {
         let mut watchdog = Watchdog::new(&self.shared_state, self.limits);
         loop {
-            match self.replies.recv_timeout(watchdog::INSPECTION_INTERVAL) {
+            match self.replies.recv_timeout(watchdog::WATCHDOG_CHECK_INTERVAL) {
                 Ok(reply) => return reply,
                 Err(RecvTimeoutError::Timeout) => watchdog.kill_process_if_runaway(),
                 Err(RecvTimeoutError::Disconnected) => {

@@ -5,7 +5,7 @@
 pub(super) enum RngPurpose {
     Entropy = 1,
     Scheduling,
-    ClockTicks,
+    ClockTickJitter,
     ProcessIds,
 }
 

@@ -27,13 +27,13 @@ pub(super) fn build_environment(
     inherit_parent_env: bool,
     extra: &[(OsString, OsString)],
 ) -> BTreeMap<OsString, OsString> {
-    let inherited =
-        std::env::vars_os().filter(|(name, _)| inherit_parent_env && !name.to_str().is_some_and(is_session_variable));
+    let inherited = std::env::vars_os()
+        .filter(|(name, _)| inherit_parent_env && !name.to_str().is_some_and(is_login_or_terminal_variable));
     let defaults = DEFAULT_ENV_VARS.iter().map(|&(name, value)| (name.into(), value.into()));
     inherited.chain(defaults).chain(extra.iter().cloned()).collect()
 }
 
-fn is_session_variable(name: &str) -> bool {
+fn is_login_or_terminal_variable(name: &str) -> bool {
     TERMINAL_DEPENDENT_ENV_VARS.contains(&name)
         || LOGIN_SESSION_ENV_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }

@@ -1,6 +1,6 @@
 //! Runs one thread at a time, in an order that the seed determines, and expires deadlines.
 
-use super::clock::{MICROSECOND, MILLISECOND, SECOND};
+use super::clock::{NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, SECOND};
 use super::thread::{ThreadState, WakeCondition};
 use super::tracee::{Result, Tracee, TraceeError, TraceeEvent};
 use super::tracer::Tracer;
@@ -8,25 +8,25 @@ use crate::Error;
 
 /// The longest wait that is completed within the current step by advancing the clock. A longer wait ends the step, and the caller
 /// has to schedule another one.
-const MAX_SKIPPED_WAIT_NS: u64 = 100 * MICROSECOND;
+const MAX_FAST_FORWARDED_WAIT_NS: u64 = 100 * NANOS_PER_MICROSECOND;
 /// The most virtual time that one step may skip to complete short waits. A wait that ends later is left for a later step.
-const MAX_STEP_CLOCK_ADVANCE_NS: u64 = 2 * MILLISECOND;
+const STEP_FAST_FORWARD_BUDGET_NS: u64 = 2 * NANOS_PER_MILLISECOND;
 /// Deadlines at or after this virtual time (about 146 years) are treated as never expiring.
-const NEVER_THRESHOLD_NS: u64 = 1 << 62;
+const INFINITE_DEADLINE_THRESHOLD_NS: u64 = 1 << 62;
 
 /// The number of polls between the forced sleeps of a thread that polls without waiting or doing I/O. It applies until the thread
 /// reaches `BUSY_WAIT_POLL_THRESHOLD`.
-const POLLS_PER_THROTTLE: u64 = 200;
+const INITIAL_POLLS_BETWEEN_THROTTLES: u64 = 200;
 /// The number of polls after which a thread is considered to be busy-waiting. Further polls are wasted work, so it is then put to
-/// sleep every `BUSY_POLLS_PER_THROTTLE` polls.
+/// sleep every `BUSY_WAIT_POLLS_BETWEEN_THROTTLES` polls.
 const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
-const BUSY_POLLS_PER_THROTTLE: u64 = 10;
-const MAX_THROTTLE_NS: u64 = 20 * MILLISECOND;
+const BUSY_WAIT_POLLS_BETWEEN_THROTTLES: u64 = 10;
+const MAX_THROTTLE_NS: u64 = 20 * NANOS_PER_MILLISECOND;
 /// The number of polls after which busy-waiting is an error, provided that input has also gone unanswered for
-/// `MAX_INPUT_UNANSWERED_NS`.
-const MAX_BUSY_WAIT_POLLS: u64 = 4_000;
+/// `BUSY_WAIT_OUTPUT_TIMEOUT_NS`.
+const BUSY_WAIT_ERROR_POLL_THRESHOLD: u64 = 4_000;
 /// How long a busy-waiting program may go without writing a line after it receives input, in virtual time.
-const MAX_INPUT_UNANSWERED_NS: u64 = 5 * SECOND;
+const BUSY_WAIT_OUTPUT_TIMEOUT_NS: u64 = 5 * SECOND;
 
 /// What the scheduler does after it has handled a stop of the running thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,11 +43,11 @@ impl Tracer {
     /// Runs the program's threads until all are blocked or the program has exited. Returns the virtual time of the earliest
     /// pending timeout or timer, or `None` if there is none or the program has exited.
     pub fn run_until_blocked(&mut self) -> Result<Option<u64>> {
-        let horizon = self.clock.deadline_after(MAX_STEP_CLOCK_ADVANCE_NS);
+        let horizon = self.clock.deadline_after(STEP_FAST_FORWARD_BUDGET_NS);
         let mut yielded = None;
         while self.root_exit.is_none() {
-            if self.streams.flush_input_backlog() {
-                self.wake_input_waiters();
+            if self.streams.try_flush_input_backlog() {
+                self.wake_threads_for_stdin_data();
             }
             self.fire_timers_and_thread_timeouts()?;
             if let Some(tracee) = self.pick_next_runnable_thread(yielded.take()) {
@@ -59,7 +59,9 @@ impl Tracer {
                 continue;
             }
             match self.earliest_deadline() {
-                Some(deadline) if deadline <= horizon.min(self.clock.deadline_after(MAX_SKIPPED_WAIT_NS)) => {
+                Some(deadline)
+                    if deadline <= horizon.min(self.clock.deadline_after(MAX_FAST_FORWARDED_WAIT_NS)) =>
+                {
                     self.clock.advance_to(deadline)
                 }
                 deadline => return Ok(deadline),
@@ -91,9 +93,9 @@ impl Tracer {
         }
         let mut signal = 0;
         loop {
-            if self.clock_lease != Some((process, self.clock.now())) {
-                tracee.write_words(lease_address, &self.clock.reserve_readings_for_vdso())?;
-                self.clock_lease = Some((process, self.clock.now()));
+            if self.last_vdso_clock_lease != Some((process, self.clock.now())) {
+                tracee.write_words(lease_address, &self.clock.lease_readings_to_vdso())?;
+                self.last_vdso_clock_lease = Some((process, self.clock.now()));
             }
             tracee.resume(std::mem::take(&mut signal))?;
             let event = self.wait_for_stop(tracee)?;
@@ -103,7 +105,7 @@ impl Tracer {
             }
             let next = match event {
                 TraceeEvent::SyscallEntry => self.handle_syscall(tracee)?,
-                TraceeEvent::Signal(number) if self.emulate_time_stamp_counter(tracee, number)? => {
+                TraceeEvent::Signal(number) if self.try_emulate_rdtsc(tracee, number)? => {
                     self.record_poll_and_back_off(tracee)?
                 }
                 TraceeEvent::Signal(number) => {
@@ -130,24 +132,25 @@ impl Tracer {
     pub fn record_poll_and_back_off(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let now = self.clock.now();
         let is_unresponsive =
-            self.first_unanswered_input_at.is_some_and(|since| now - since > MAX_INPUT_UNANSWERED_NS);
+            self.awaiting_output_since.is_some_and(|since| now - since > BUSY_WAIT_OUTPUT_TIMEOUT_NS);
         let thread = self.thread_mut(tracee)?;
-        thread.polls_since_wait_or_io += 1;
-        let period = if thread.polls_since_wait_or_io < BUSY_WAIT_POLL_THRESHOLD {
-            POLLS_PER_THROTTLE
+        thread.consecutive_busy_polls += 1;
+        let period = if thread.consecutive_busy_polls < BUSY_WAIT_POLL_THRESHOLD {
+            INITIAL_POLLS_BETWEEN_THROTTLES
         } else {
-            BUSY_POLLS_PER_THROTTLE
+            BUSY_WAIT_POLLS_BETWEEN_THROTTLES
         };
-        if thread.polls_since_wait_or_io % period != 0 {
+        if thread.consecutive_busy_polls % period != 0 {
             return Ok(SchedulerAction::Continue);
         }
-        if thread.polls_since_wait_or_io > MAX_BUSY_WAIT_POLLS && is_unresponsive {
+        if thread.consecutive_busy_polls > BUSY_WAIT_ERROR_POLL_THRESHOLD && is_unresponsive {
             return Err(Error::BusyWaiting.into());
         }
-        let doublings = thread.polls_since_wait_or_io.min(BUSY_WAIT_POLL_THRESHOLD) / POLLS_PER_THROTTLE;
+        let doublings =
+            thread.consecutive_busy_polls.min(BUSY_WAIT_POLL_THRESHOLD) / INITIAL_POLLS_BETWEEN_THROTTLES;
         thread.state = ThreadState::ThrottledForBusyWaiting;
         thread.wake_deadline =
-            Some(now.saturating_add((MAX_SKIPPED_WAIT_NS << doublings).min(MAX_THROTTLE_NS)));
+            Some(now.saturating_add((MAX_FAST_FORWARDED_WAIT_NS << doublings).min(MAX_THROTTLE_NS)));
         Ok(SchedulerAction::Reschedule)
     }
 
@@ -156,7 +159,7 @@ impl Tracer {
         threads
             .chain(self.timers.iter().filter_map(|timer| timer.deadline))
             .min()
-            .filter(|&deadline| deadline < NEVER_THRESHOLD_NS)
+            .filter(|&deadline| deadline < INFINITE_DEADLINE_THRESHOLD_NS)
     }
 
     fn fire_timers_and_thread_timeouts(&mut self) -> Result<()> {
@@ -175,7 +178,7 @@ impl Tracer {
         Ok(())
     }
 
-    fn wake_input_waiters(&mut self) {
+    fn wake_threads_for_stdin_data(&mut self) {
         for thread in &mut self.threads {
             if matches!(thread.state, ThreadState::BlockedOnIo { .. } | ThreadState::ThrottledForBusyWaiting)
             {

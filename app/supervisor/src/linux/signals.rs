@@ -8,7 +8,7 @@ use nix::libc;
 use nix::unistd::{Pid, getpgid};
 
 use super::clock::ClockKind;
-use super::syscalls::{Syscall, SyscallOutcome, error_result};
+use super::syscalls::{Syscall, SyscallOutcome, negated_errno};
 use super::thread::ThreadState;
 use super::timers::ExpiryAction;
 use super::tracee::{Result, SignalInfo, Tracee};
@@ -30,7 +30,7 @@ const SIGNALS_IGNORED_BY_DEFAULT_MASK: u64 = signal_bit(libc::SIGCHLD)
 
 /// Returns the mask of signals that would neither run a handler nor kill the thread. `ignored` and `caught` are the masks of the
 /// signals that it ignores and that it has handlers for.
-fn mask_of_harmless_signals(ignored: u64, caught: u64) -> u64 {
+fn effectively_ignored_signal_mask(ignored: u64, caught: u64) -> u64 {
     ignored | (SIGNALS_IGNORED_BY_DEFAULT_MASK & !caught)
 }
 
@@ -91,19 +91,21 @@ impl Tracer {
             } else {
                 shared & Tracee(thread.process).read_signal_masks_from_proc(["SigBlk:"])[0]
             };
-            if (own | shared) & !blocked & !mask_of_harmless_signals(ignored, caught) == 0 {
+            if (own | shared) & !blocked & !effectively_ignored_signal_mask(ignored, caught) == 0 {
                 continue;
             }
             match thread.state {
-                ThreadState::Sleeping { remainder_address } => {
+                ThreadState::Sleeping { remaining_time_address } => {
                     let _ = thread.tracee.write_timespec_or_timeval(
-                        remainder_address,
+                        remaining_time_address,
                         1,
                         thread.wake_deadline.unwrap_or(now).saturating_sub(now),
                     );
-                    thread.wake_with_syscall_result(error_result(Errno::EINTR));
+                    thread.wake_with_syscall_result(negated_errno(Errno::EINTR));
                 }
-                ThreadState::WaitingOnFutex(_) => thread.wake_with_syscall_result(error_result(Errno::EINTR)),
+                ThreadState::WaitingOnFutex(_) => {
+                    thread.wake_with_syscall_result(negated_errno(Errno::EINTR))
+                }
                 _ => thread.wake(),
             }
         }
@@ -133,11 +135,11 @@ impl Tracer {
             return Ok(signal);
         }
         let [ignored, caught] = tracee.read_signal_masks_from_proc(["SigIgn:", "SigCgt:"]);
-        if mask_of_harmless_signals(ignored, caught) & signal_bit(signal) != 0 {
+        if effectively_ignored_signal_mask(ignored, caught) & signal_bit(signal) != 0 {
             return Ok(0);
         }
         // The handler makes an interrupted call fail with EINTR, so the next call has a deadline of its own.
-        self.thread_mut(tracee)?.io_restart_deadline = None;
+        self.thread_mut(tracee)?.blocked_io_deadline = None;
         tracee.edit_signal_info(|info| self.virtualize_signal_info(info))?;
         Ok(signal)
     }
@@ -154,7 +156,7 @@ impl Tracer {
     }
 
     /// If the signal is the fault that `rdtsc` or `rdtscp` raises, performs the instruction in virtual time and returns true.
-    pub fn emulate_time_stamp_counter(&mut self, tracee: Tracee, signal: i32) -> Result<bool> {
+    pub fn try_emulate_rdtsc(&mut self, tracee: Tracee, signal: i32) -> Result<bool> {
         if signal != libc::SIGSEGV {
             return Ok(false);
         }

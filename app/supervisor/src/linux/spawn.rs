@@ -66,8 +66,8 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
     let mut filter = filter::build_bpf_program();
     let plan = ChildSetup {
         path: &c_string(path.as_os_str())?,
-        args: null_terminated(&args),
-        env: null_terminated(&env),
+        args: null_terminated_pointer_array(&args),
+        env: null_terminated_pointer_array(&env),
         seccomp_filter: libc::sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() },
         stdio: streams.child_descriptors(),
         supervisor_pid: getpid(),
@@ -104,7 +104,7 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
     }
 }
 
-fn null_terminated(strings: &[CString]) -> Vec<*const c_char> {
+fn null_terminated_pointer_array(strings: &[CString]) -> Vec<*const c_char> {
     strings.iter().map(|string| string.as_ptr()).chain([std::ptr::null()]).collect()
 }
 
@@ -138,7 +138,7 @@ fn attach(child: Tracee, streams: &mut StdioStreams) -> nix::Result<()> {
         | Options::PTRACE_O_TRACEFORK
         | Options::PTRACE_O_TRACEVFORK
         | Options::PTRACE_O_TRACEEXEC;
-    let attached = ptrace::seize(child.0, options).and_then(|()| streams.send_start_byte_to_child());
+    let attached = ptrace::seize(child.0, options).and_then(|()| streams.release_child_to_exec());
     if attached.is_err() {
         let _ = kill(child.0, Signal::SIGKILL);
     }

@@ -16,7 +16,7 @@ use crate::{Error, ProcessLimits};
 const MAX_INPUT_BACKLOG_BYTES: usize = 64 << 20;
 /// How long a line of output may stay unfinished, in virtual time.
 const UNFINISHED_LINE_TIMEOUT_NS: u64 = SECOND;
-const MAX_EXCERPT_CHARS: usize = 80;
+const MAX_UNFINISHED_LINE_EXCERPT_CHARS: usize = 80;
 
 pub(super) struct Pipe {
     pub reader: File,
@@ -51,7 +51,7 @@ pub(super) struct StdioStreams {
     input_backlog: VecDeque<u8>,
     stdout_bytes: Vec<u8>,
     stderr_bytes: Vec<u8>,
-    line_count_this_step: usize,
+    output_lines_this_step: usize,
     /// The virtual time, in nanoseconds, at which a step first ended with the current line of standard output still missing its
     /// newline.
     partial_line_since: Option<u64>,
@@ -67,7 +67,7 @@ impl StdioStreams {
             input_backlog: VecDeque::new(),
             stdout_bytes: Vec::new(),
             stderr_bytes: Vec::new(),
-            line_count_this_step: 0,
+            output_lines_this_step: 0,
             partial_line_since: None,
             limits,
         })
@@ -78,7 +78,7 @@ impl StdioStreams {
     }
 
     /// Sends the byte that the new child waits for before it loads the program.
-    pub fn send_start_byte_to_child(&mut self) -> nix::Result<()> {
+    pub fn release_child_to_exec(&mut self) -> nix::Result<()> {
         nix::unistd::write(&self.stdin.writer, &[0]).map(drop)
     }
 
@@ -92,7 +92,7 @@ impl StdioStreams {
     }
 
     /// Moves as much queued input into the pipe as fits. Returns true if it moved any.
-    pub fn flush_input_backlog(&mut self) -> bool {
+    pub fn try_flush_input_backlog(&mut self) -> bool {
         if self.input_backlog.is_empty() {
             return false;
         }
@@ -106,13 +106,13 @@ impl StdioStreams {
             OutputStream::Stdout => self.stdout_bytes.extend_from_slice(bytes),
             OutputStream::Stderr => self.stderr_bytes.extend_from_slice(bytes),
         }
-        self.line_count_this_step += bytes.iter().filter(|&&byte| byte == b'\n').count();
+        self.output_lines_this_step += bytes.iter().filter(|&&byte| byte == b'\n').count();
         let (stdout, stderr) = (self.stdout_bytes.len(), self.stderr_bytes.len());
         let stream = if stdout >= stderr { "standard output" } else { "standard error" };
-        if stdout + stderr > self.limits.max_bytes_per_step {
-            Err(Error::OutputFlood { stream, limit: self.limits.max_bytes_per_step, unit: "bytes" })
-        } else if self.line_count_this_step > self.limits.max_lines_per_step {
-            Err(Error::OutputFlood { stream, limit: self.limits.max_lines_per_step, unit: "lines" })
+        if stdout + stderr > self.limits.max_output_bytes_per_step {
+            Err(Error::OutputFlood { stream, limit: self.limits.max_output_bytes_per_step, unit: "bytes" })
+        } else if self.output_lines_this_step > self.limits.max_output_lines_per_step {
+            Err(Error::OutputFlood { stream, limit: self.limits.max_output_lines_per_step, unit: "lines" })
         } else {
             Ok(())
         }
@@ -144,13 +144,17 @@ impl StdioStreams {
         if complete > 0 {
             self.partial_line_since = None;
         }
-        self.line_count_this_step = 0;
+        self.output_lines_this_step = 0;
         (lines, String::from_utf8_lossy(&std::mem::take(&mut self.stderr_bytes)).into_owned())
     }
 
     /// Returns when the program needs its next step: at `alarm`, or earlier if an unfinished line of standard output would time
     /// out first. Fails if that line has already timed out, or if there is no `alarm` at which the program could finish it.
-    pub fn next_alarm_with_line_check(&mut self, now: u64, alarm: Option<u64>) -> Result<Option<u64>, Error> {
+    pub fn next_wakeup_or_line_timeout(
+        &mut self,
+        now: u64,
+        alarm: Option<u64>,
+    ) -> Result<Option<u64>, Error> {
         if self.stdout_bytes.trim_ascii().is_empty() {
             return Ok(alarm);
         }
@@ -158,8 +162,10 @@ impl StdioStreams {
         match alarm {
             Some(alarm) if now < due => Ok(Some(alarm.min(due))),
             _ => {
-                let excerpt =
-                    String::from_utf8_lossy(&self.stdout_bytes).chars().take(MAX_EXCERPT_CHARS).collect();
+                let excerpt = String::from_utf8_lossy(&self.stdout_bytes)
+                    .chars()
+                    .take(MAX_UNFINISHED_LINE_EXCERPT_CHARS)
+                    .collect();
                 Err(Error::OutputMissingNewline { excerpt })
             }
         }

@@ -18,16 +18,16 @@ pub(super) struct Thread {
     pub registers_to_set_on_resume: Option<Registers>,
     /// The virtual time at which the thread's blocked I/O call times out. It is saved so that restarting the call does not
     /// restart its timeout.
-    pub io_restart_deadline: Option<u64>,
+    pub blocked_io_deadline: Option<u64>,
     /// The virtual ID that an unfinished `clone`, `fork` or `vfork` has to return.
     pub pending_clone_result: Option<i32>,
     /// The address of the futex that is cleared and woken when the thread exits, or 0 if there is none.
-    pub exit_futex_address: u64,
+    pub clear_child_tid_address: u64,
     /// Whether the thread has called `exit`, which ends only this thread and not its process.
     pub is_exiting: bool,
     /// The number of times that the thread has polled or read a clock since it last waited or did I/O. It is used to detect
     /// busy-waiting.
-    pub polls_since_wait_or_io: u64,
+    pub consecutive_busy_polls: u64,
 }
 
 impl Thread {
@@ -39,11 +39,11 @@ impl Thread {
             state: ThreadState::Runnable,
             wake_deadline: None,
             registers_to_set_on_resume: None,
-            io_restart_deadline: None,
+            blocked_io_deadline: None,
             pending_clone_result: None,
-            exit_futex_address: 0,
+            clear_child_tid_address: 0,
             is_exiting: false,
-            polls_since_wait_or_io: 0,
+            consecutive_busy_polls: 0,
         }
     }
 
@@ -57,7 +57,7 @@ impl Thread {
         if let Some(registers) = &mut self.registers_to_set_on_resume {
             registers.rax = result as u64;
         }
-        self.io_restart_deadline = None;
+        self.blocked_io_deadline = None;
         self.wake();
     }
 }
@@ -66,10 +66,10 @@ impl Thread {
 pub(super) enum ThreadState {
     Runnable,
     WaitingOnFutex(FutexWait),
-    /// The thread is in a sleep call. If a signal interrupts it, the time left is written to `remainder_address`, unless that is
+    /// The thread is in a sleep call. If a signal interrupts it, the time left is written to `remaining_time_address`, unless that is
     /// null.
     Sleeping {
-        remainder_address: u64,
+        remaining_time_address: u64,
     },
     /// The thread's system call would block. Waking the thread makes the kernel restart the call, but a timeout makes the call
     /// return `syscall_result_on_timeout` instead, if that is set.

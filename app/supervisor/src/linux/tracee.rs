@@ -112,7 +112,7 @@ impl Tracee {
     }
 
     /// Lets the thread run its system call with an interrupt pending, so that the kernel returns instead of sleeping.
-    pub fn resume_nonblocking(self) -> Result<()> {
+    pub fn resume_with_pending_interrupt(self) -> Result<()> {
         map_ptrace_error(ptrace::interrupt(self.0))?;
         self.resume(0)
     }
@@ -218,11 +218,17 @@ impl Tracee {
 
     /// Writes `nanoseconds` to `address` as a `timespec` (if `subsecond_unit_ns` is 1) or a `timeval` (if it is 1,000). Does nothing if the
     /// address is null.
-    pub fn write_timespec_or_timeval(self, address: u64, subsecond_unit_ns: u64, nanoseconds: u64) -> Result<()> {
+    pub fn write_timespec_or_timeval(
+        self,
+        address: u64,
+        subsecond_unit_ns: u64,
+        nanoseconds: u64,
+    ) -> Result<()> {
         if address == 0 {
             return Ok(());
         }
-        let both = u128::from(nanoseconds / SECOND) | u128::from(nanoseconds % SECOND / subsecond_unit_ns) << 64;
+        let both =
+            u128::from(nanoseconds / SECOND) | u128::from(nanoseconds % SECOND / subsecond_unit_ns) << 64;
         self.write(address, &both.to_le_bytes())
     }
 

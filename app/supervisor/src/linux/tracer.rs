@@ -34,18 +34,18 @@ pub(super) struct Tracer {
     pub clock: VirtualClock,
     /// The process whose vDSO got the latest batch of reserved clock readings, and the virtual time of the last reading in that
     /// batch.
-    pub clock_lease: Option<(Pid, u64)>,
+    pub last_vdso_clock_lease: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
     pub pid_map: VirtualPidMap,
     pub streams: StdioStreams,
     pub descriptors: DescriptorTable,
     pub entropy_rng: Random,
     pub scheduler_rng: Random,
-    pub futex_wait_counter: u64,
+    pub last_futex_arrival_order: u64,
     pub limits: ProcessLimits,
     pub ptrace_stops_in_step: u64,
     /// The virtual time of the first input that the program has received since it last wrote a line to standard output, if any.
-    pub first_unanswered_input_at: Option<u64>,
+    pub awaiting_output_since: Option<u64>,
     pub watchdog_state: Arc<WatchdogState>,
 }
 
@@ -67,17 +67,17 @@ impl Tracer {
             root_pid: root.0,
             root_exit: None,
             clock: VirtualClock::new(launch.seed),
-            clock_lease: None,
+            last_vdso_clock_lease: None,
             timers: Vec::new(),
             pid_map: VirtualPidMap::new(launch.seed),
             streams,
             descriptors: DescriptorTable::default(),
             entropy_rng: Random::new(launch.seed, RngPurpose::Entropy),
             scheduler_rng: Random::new(launch.seed, RngPurpose::Scheduling),
-            futex_wait_counter: 0,
+            last_futex_arrival_order: 0,
             limits: launch.limits,
             ptrace_stops_in_step: 0,
-            first_unanswered_input_at: None,
+            awaiting_output_since: None,
             watchdog_state,
         };
         tracer.pid_map.assign(root.0);
@@ -91,19 +91,19 @@ impl Tracer {
         input: Option<&str>,
     ) -> std::result::Result<StepOutput, Error> {
         self.clock.sync_to(clocks);
-        self.clock_lease = None;
+        self.last_vdso_clock_lease = None;
         self.ptrace_stops_in_step = 0;
         if let Some(line) = input {
             self.streams.queue_input(line)?;
-            self.first_unanswered_input_at.get_or_insert(self.clock.now());
+            self.awaiting_output_since.get_or_insert(self.clock.now());
         }
         let alarm = self.run_until_blocked()?;
         let (stdout_lines, stderr) = self.streams.take_output(self.root_exit.is_some());
         if !stdout_lines.is_empty() {
-            self.first_unanswered_input_at = None;
+            self.awaiting_output_since = None;
         }
-        let next_alarm_ns = self.streams.next_alarm_with_line_check(self.clock.now(), alarm)?;
-        Ok(StepOutput { stdout_lines, stderr, next_alarm_ns, exit: self.root_exit })
+        let next_wakeup_ns = self.streams.next_wakeup_or_line_timeout(self.clock.now(), alarm)?;
+        Ok(StepOutput { stdout_lines, stderr, next_wakeup_ns, exit: self.root_exit })
     }
 
     pub fn thread_mut(&mut self, tracee: Tracee) -> Result<&mut Thread> {

@@ -13,7 +13,7 @@ pub(super) type ClockLease = [u64; 4];
 /// The x86-64 fast path of the vDSO's `clock_gettime(edi, rsi)`, which returns one of the reserved clock readings that `r8`
 /// points to. If none is left or the clock is unsupported, it jumps past its end, where the real system call follows.
 #[rustfmt::skip]
-const LEASED_CLOCK_READ_MACHINE_CODE: &[u8] = &[
+const CLOCK_GETTIME_FAST_PATH_CODE: &[u8] = &[
     0x83, 0xff, 0x07,               // cmp edi, 0x7
     0x77, 0x44,                     // ja end
     0xb8, 0xf3, 0x00, 0x00, 0x00,   // mov eax, 0b1111_0011 (the wall and monotonic clocks)
@@ -96,7 +96,7 @@ pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
         strings.extend(name.bytes().chain([0]));
         if number == libc::SYS_clock_gettime {
             code.extend([0x49, 0xb8].into_iter().chain(lease_address.to_le_bytes())); // mov r8, lease_address
-            code.extend(LEASED_CLOCK_READ_MACHINE_CODE);
+            code.extend(CLOCK_GETTIME_FAST_PATH_CODE);
         }
         code.extend([0xb8].into_iter().chain((number as u32).to_le_bytes())); // mov eax, number
         code.extend([0x0f, 0x05, 0xc3]); // syscall; ret

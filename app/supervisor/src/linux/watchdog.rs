@@ -13,10 +13,10 @@ use super::tracee::PAGE_SIZE;
 use crate::{Error, ProcessLimits};
 
 /// The real time between the watchdog's checks of the running thread.
-pub(super) const INSPECTION_INTERVAL: Duration = Duration::from_millis(100);
+pub(super) const WATCHDOG_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// The maximum number of consecutive watchdog checks that may find the running thread asleep in the kernel. After that, the
 /// program is killed as stuck.
-const MAX_CONSECUTIVE_ASLEEP_CHECKS: u32 = 300;
+const MAX_CHECKS_BLOCKED_IN_KERNEL: u32 = 300;
 /// The unit of the CPU times in `/proc`.
 const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
 
@@ -24,7 +24,7 @@ const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
 #[derive(Debug, Default)]
 pub(super) struct WatchdogState {
     /// The number of times that the tracer has started to wait for a thread. The watchdog uses it to tell one wait from the next.
-    thread_wait_count: AtomicU64,
+    current_wait_number: AtomicU64,
     /// The real ID of the thread that the tracer is waiting for, or 0 if it is not waiting.
     awaited_tid: AtomicI32,
     /// The limit violation for which the watchdog killed the program's running thread, if it has done so.
@@ -32,8 +32,8 @@ pub(super) struct WatchdogState {
 }
 
 impl WatchdogState {
-    pub fn record_waiting_for_thread(&self, tid: Pid) {
-        self.thread_wait_count.fetch_add(1, Ordering::SeqCst);
+    pub fn set_awaited_thread(&self, tid: Pid) {
+        self.current_wait_number.fetch_add(1, Ordering::SeqCst);
         self.awaited_tid.store(tid.as_raw(), Ordering::SeqCst);
     }
 
@@ -49,23 +49,23 @@ impl WatchdogState {
 pub(super) struct Watchdog<'a> {
     shared_state: &'a WatchdogState,
     limits: ProcessLimits,
-    /// The tracer's current wait for a thread: its `thread_wait_count`, and the thread's CPU time when the watchdog first saw
+    /// The tracer's current wait for a thread: its `current_wait_number`, and the thread's CPU time when the watchdog first saw
     /// this wait.
-    watched_wait: Option<(u64, Duration)>,
-    consecutive_asleep_checks: u32,
+    cpu_baseline_for_wait: Option<(u64, Duration)>,
+    consecutive_checks_blocked_in_kernel: u32,
 }
 
 impl<'a> Watchdog<'a> {
     pub fn new(shared_state: &'a WatchdogState, limits: ProcessLimits) -> Self {
-        Self { shared_state, limits, watched_wait: None, consecutive_asleep_checks: 0 }
+        Self { shared_state, limits, cpu_baseline_for_wait: None, consecutive_checks_blocked_in_kernel: 0 }
     }
 
     /// Kills the running thread's process if it uses too much memory, or if the thread is spinning or stuck.
     pub fn kill_process_if_runaway(&mut self) {
-        let wait = self.shared_state.thread_wait_count.load(Ordering::SeqCst);
+        let wait = self.shared_state.current_wait_number.load(Ordering::SeqCst);
         let tid = self.shared_state.awaited_tid.load(Ordering::SeqCst);
         let Some(usage) = ThreadUsage::read_from_proc(tid) else { return };
-        if wait == self.shared_state.thread_wait_count.load(Ordering::SeqCst)
+        if wait == self.shared_state.current_wait_number.load(Ordering::SeqCst)
             && let Some(error) = self.check_limits(wait, usage)
         {
             let _ = self.shared_state.kill_reason.set(error);
@@ -77,18 +77,19 @@ impl<'a> Watchdog<'a> {
         if usage.memory_bytes > self.limits.max_memory_bytes {
             return Some(Error::TooMuchMemory { limit: self.limits.max_memory_bytes });
         }
-        let Some((_, start)) = self.watched_wait.filter(|&(observed, _)| observed == wait_number) else {
-            self.watched_wait = Some((wait_number, usage.cpu_time));
-            self.consecutive_asleep_checks = 0;
+        let Some((_, start)) = self.cpu_baseline_for_wait.filter(|&(observed, _)| observed == wait_number)
+        else {
+            self.cpu_baseline_for_wait = Some((wait_number, usage.cpu_time));
+            self.consecutive_checks_blocked_in_kernel = 0;
             return None;
         };
-        self.consecutive_asleep_checks =
-            if usage.is_running { 0 } else { self.consecutive_asleep_checks + 1 };
+        self.consecutive_checks_blocked_in_kernel =
+            if usage.is_running { 0 } else { self.consecutive_checks_blocked_in_kernel + 1 };
         if usage.cpu_time.saturating_sub(start) >= self.limits.max_spin_time {
             Some(Error::ThreadSpinning { limit: self.limits.max_spin_time })
         } else {
-            (self.consecutive_asleep_checks > MAX_CONSECUTIVE_ASLEEP_CHECKS)
-                .then_some(Error::BlockedOutsideVirtualTime)
+            (self.consecutive_checks_blocked_in_kernel > MAX_CHECKS_BLOCKED_IN_KERNEL)
+                .then_some(Error::BlockedOnUnsimulatedResource)
         }
     }
 }
@@ -142,9 +143,9 @@ mod tests {
         let shared_state = WatchdogState::default();
         let mut watchdog = Watchdog::new(&shared_state, ProcessLimits::default());
         let asleep = ThreadUsage { is_running: false, cpu_time: Duration::ZERO, memory_bytes: 0 };
-        for _ in 0..=MAX_CONSECUTIVE_ASLEEP_CHECKS {
+        for _ in 0..=MAX_CHECKS_BLOCKED_IN_KERNEL {
             assert_eq!(watchdog.check_limits(1, asleep), None);
         }
-        assert_eq!(watchdog.check_limits(1, asleep), Some(Error::BlockedOutsideVirtualTime));
+        assert_eq!(watchdog.check_limits(1, asleep), Some(Error::BlockedOnUnsimulatedResource));
     }
 }

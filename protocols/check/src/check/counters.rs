@@ -8,15 +8,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::{History, Operation, Outcome};
-use crate::models::{CounterCall, CounterModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{CounterCall, CounterModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::Guarantee;
-use crate::read::{ImportedHistory, OperationSourceInfo};
+use crate::read::{ImportedHistory, OperationFileMetadata};
 
 use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness};
 
 /// The total number of range merges allowed while listing the sums that a counter's reads may return. The limit is needed because
 /// this is the subset sum problem, which is NP-complete.
-const MAX_SUM_RANGE_MERGES: usize = 4_000_000;
+const MAX_SUBSET_SUM_MERGES: usize = 4_000_000;
 /// The maximum number of ranges of valid sums that the counterexample for a counter lists.
 const MAX_SUM_RANGES_IN_MESSAGE: usize = 6;
 
@@ -38,8 +38,8 @@ pub(super) fn check_counters_converge(
     for (op_index, operation) in (0..).zip(history.operations()) {
         let counter = counters.entry(operation.key.as_ref()).or_default();
         match (
-            model_call_ignoring_outcome(&CounterModel, operation),
-            model_call_unless_failed(&CounterModel, operation),
+            to_call_ignoring_outcome(&CounterModel, operation),
+            to_call_unless_failed(&CounterModel, operation),
         ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 counter.additions_with_amounts.push((operation, delta))
@@ -50,8 +50,8 @@ pub(super) fn check_counters_converge(
             _ => {}
         }
     }
-    let is_marked = imported.origins.iter().any(OperationSourceInfo::ran_after_faults_healed);
-    let (mut count, mut undecided, mut merges_left) = (0, None, MAX_SUM_RANGE_MERGES);
+    let is_marked = imported.origins.iter().any(OperationFileMetadata::ran_after_faults_healed);
+    let (mut count, mut undecided, mut merges_left) = (0, None, MAX_SUBSET_SUM_MERGES);
     for counter in counters.values() {
         let reads = match is_marked {
             true => counter.reads_marked_final(imported),
@@ -104,7 +104,10 @@ pub(super) fn check_counters_converge(
 impl<'h> CounterOperations<'h> {
     fn reads_marked_final(&self, imported: &ImportedHistory) -> Vec<(u32, &'h Operation, i64)> {
         let is_final = |op_index: u32| {
-            imported.origins.get(op_index as usize).is_some_and(OperationSourceInfo::ran_after_faults_healed)
+            imported
+                .origins
+                .get(op_index as usize)
+                .is_some_and(OperationFileMetadata::ran_after_faults_healed)
         };
         self.indexed_reads_with_values.iter().copied().filter(|(op_index, ..)| is_final(*op_index)).collect()
     }
@@ -122,7 +125,7 @@ impl<'h> CounterOperations<'h> {
         let stopped = additions().map(|addition| addition.completed.unwrap_or(addition.invoked)).max();
         let stopped_at = additions().filter_map(|addition| origin(addition)?.completed_nanos()).max();
         let has_settled = |read: &Operation| {
-            let times = stopped_at.zip(origin(read).and_then(OperationSourceInfo::invoked_nanos));
+            let times = stopped_at.zip(origin(read).and_then(OperationFileMetadata::invoked_nanos));
             settle_nanos == 0
                 || times.is_none_or(|(stopped, began)| began >= stopped.saturating_add_unsigned(settle_nanos))
         };

@@ -4,7 +4,7 @@ use crate::kafka::{KafkaAnomaly, KafkaReport, check_kafka_history};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory};
 
-use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, CheckJob};
+use super::{CheckJob, Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness};
 
 /// The job that checks a Kafka history.
 pub(super) struct KafkaHistoryCheckJob {
@@ -55,7 +55,7 @@ impl CheckJob for KafkaHistoryCheckJob {
                     };
                     GuaranteeResult::undecided_because(*guarantee, reason)
                 }
-                None if !found.has_any_offset => {
+                None if !found.has_any_message_offset => {
                     GuaranteeResult::undecided_because(*guarantee, "the history does not record any offsets")
                 }
                 None => GuaranteeResult::satisfied_with_witness(

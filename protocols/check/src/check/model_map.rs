@@ -2,11 +2,11 @@
 //!
 //! ```
 //! use check::check::model_map::{ModelStatus, ModelStatusMap};
-//! use check::isolation::lattice::{Model, ModelHistoryKind};
+//! use check::isolation::lattice::{Model, OperationGranularity};
 //!
 //! // The guarantees of a run by name, and whether each holds (`None` if undecided).
 //! let guarantees = [("read-committed", Some(true)), ("snapshot-isolation", Some(false)), ("causal", None)];
-//! let map = ModelStatusMap::from_guarantees(guarantees, ModelHistoryKind::Transactions);
+//! let map = ModelStatusMap::from_guarantees(guarantees, OperationGranularity::Transactions);
 //! let serializable = map.entry(Model::Serializable);
 //! assert_eq!(serializable.standing, ModelStatus::Violated);
 //! assert_eq!(serializable.reason, "This model implies snapshot isolation, which is violated.");
@@ -30,12 +30,12 @@ use super::Counterexample;
 use crate::isolation::HistoryFormatAssumptions;
 pub use crate::isolation::lattice::ModelStatus;
 use crate::isolation::lattice::{
-    Model, ModelHierarchyDiagram, ModelHistoryKind, ModelSet, ModelStatuses, PartitionAvailability,
+    Model, ModelHierarchyDiagram, ModelSet, ModelStatuses, OperationGranularity, PartitionAvailability,
 };
 
 /// The result of checking one model directly.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DirectModelResult {
+pub struct CheckedModelResult {
     /// The consistency model that was checked.
     pub model: Model,
     /// Whether the model holds, is violated or is undecided.
@@ -85,7 +85,10 @@ fn models_in_display_order() -> &'static [Model] {
 impl ModelStatusMap {
     /// Builds the map from the direct results. `scope` says whether the history consists of operations or
     /// transactions.
-    pub fn new(direct_results: impl IntoIterator<Item = DirectModelResult>, scope: ModelHistoryKind) -> Self {
+    pub fn new(
+        direct_results: impl IntoIterator<Item = CheckedModelResult>,
+        scope: OperationGranularity,
+    ) -> Self {
         let direct_results = ModelStatusInference::from_direct_results(direct_results, scope);
         let node = |model: &Model| {
             let model = *model;
@@ -96,7 +99,7 @@ impl ModelStatusMap {
                 standing: status,
                 reason,
                 evidence,
-                judged: direct_results.direct_result_by_model.contains_key(&model),
+                judged: direct_results.checked_result_by_model.contains_key(&model),
                 availability: model.availability_under_partition(),
                 words: model.words(),
             }
@@ -108,7 +111,7 @@ impl ModelStatusMap {
     /// that are not in the hierarchy, such as `progress`, are ignored.
     pub fn from_guarantees<'a>(
         guarantees: impl IntoIterator<Item = (&'a str, Option<bool>)>,
-        scope: ModelHistoryKind,
+        scope: OperationGranularity,
     ) -> Self {
         let known = guarantees.into_iter().filter_map(|(name, holds)| {
             let model = model_for_guarantee_name(name, scope, &HistoryFormatAssumptions::jepsen())?;
@@ -117,7 +120,7 @@ impl ModelStatusMap {
                 Some(false) => (ModelStatus::Violated, "This run violated the guarantee."),
                 None => (ModelStatus::Undecided, "This guarantee has not been decided yet."),
             };
-            Some(DirectModelResult { model, standing: status, reason: reason.to_owned(), evidence: None })
+            Some(CheckedModelResult { model, standing: status, reason: reason.to_owned(), evidence: None })
         });
         Self::new(known, scope)
     }
@@ -146,12 +149,12 @@ impl ModelStatusMap {
 /// The consistency model that the guarantee called `name` refers to in this kind of history, if any.
 pub(super) fn model_for_guarantee_name(
     name: &str,
-    scope: ModelHistoryKind,
+    scope: OperationGranularity,
     conventions: &HistoryFormatAssumptions,
 ) -> Option<Model> {
     match scope {
-        ModelHistoryKind::SingleObjectOperations => Model::from_name(name),
-        ModelHistoryKind::Transactions => Model::from_guarantee_name(name, conventions),
+        OperationGranularity::SingleObjectOperations => Model::from_name(name),
+        OperationGranularity::Transactions => Model::from_guarantee_name(name, conventions),
     }
 }
 
@@ -161,7 +164,7 @@ const EQUIVALENT_MODEL_PAIRS: [(Model, Model); 2] =
 
 /// The transactional model that is equivalent to a single-object model, or the reverse, if there is one. For example,
 /// linearizability corresponds to strict serializability.
-fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
+fn transactional_or_single_object_equivalent(model: Model) -> Option<Model> {
     EQUIVALENT_MODEL_PAIRS.iter().find_map(|(one, other)| match model {
         _ if model == *one => Some(*other),
         _ if model == *other => Some(*one),
@@ -171,29 +174,29 @@ fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
 
 /// The results of the consistency models that were checked directly, and the status that they imply for every model.
 struct ModelStatusInference {
-    history_kind: ModelHistoryKind,
+    history_kind: OperationGranularity,
     /// The results of the models that were checked directly.
-    direct_result_by_model: LiteMap<Model, DirectModelResult>,
+    checked_result_by_model: LiteMap<Model, CheckedModelResult>,
     statuses: ModelStatuses,
 }
 
 impl ModelStatusInference {
     fn from_direct_results(
-        known: impl IntoIterator<Item = DirectModelResult>,
-        history_kind: ModelHistoryKind,
+        known: impl IntoIterator<Item = CheckedModelResult>,
+        history_kind: OperationGranularity,
     ) -> Self {
-        let mut direct_result_by_model: LiteMap<Model, DirectModelResult> = LiteMap::default();
+        let mut checked_result_by_model: LiteMap<Model, CheckedModelResult> = LiteMap::default();
         for known in known {
-            let is_better = |old: &DirectModelResult| {
+            let is_better = |old: &CheckedModelResult| {
                 old.standing == ModelStatus::Undecided && known.standing != ModelStatus::Undecided
             };
-            if direct_result_by_model.get(&known.model).is_none_or(is_better) {
-                direct_result_by_model.insert(known.model, known);
+            if checked_result_by_model.get(&known.model).is_none_or(is_better) {
+                checked_result_by_model.insert(known.model, known);
             }
         }
         let mut statuses = ModelStatuses::default();
-        for known in direct_result_by_model.values() {
-            let pair = [Some(known.model), equivalent_model_in_other_scope(known.model)];
+        for known in checked_result_by_model.values() {
+            let pair = [Some(known.model), transactional_or_single_object_equivalent(known.model)];
             for model in pair.into_iter().flatten() {
                 match known.standing {
                     ModelStatus::Holds => statuses.held = statuses.held.union(model.all_implied_models()),
@@ -205,23 +208,25 @@ impl ModelStatusInference {
                 }
             }
         }
-        Self { history_kind, direct_result_by_model, statuses }
+        Self { history_kind, checked_result_by_model, statuses }
     }
 
     /// Returns the status of `model`, a sentence that explains it, and the counterexample if there is one.
     fn explain_status(&self, model: Model) -> (ModelStatus, String, Option<Arc<Counterexample>>) {
         let status = self.statuses.get(model);
-        if let Some(known) = self.direct_result_by_model.get(&model).filter(|known| known.standing == status)
+        if let Some(known) = self.checked_result_by_model.get(&model).filter(|known| known.standing == status)
         {
             return (status, known.reason.clone(), known.evidence.clone());
         }
         let settled = match status {
-            ModelStatus::Holds => self.nearest_deciding_result(model, ModelStatus::Holds, |other| {
+            ModelStatus::Holds => self.closest_result_implying_status(model, ModelStatus::Holds, |other| {
                 other.is_at_least_as_strong_as(model)
             }),
-            ModelStatus::Violated => self.nearest_deciding_result(model, ModelStatus::Violated, |other| {
-                model.is_at_least_as_strong_as(other)
-            }),
+            ModelStatus::Violated => {
+                self.closest_result_implying_status(model, ModelStatus::Violated, |other| {
+                    model.is_at_least_as_strong_as(other)
+                })
+            }
             ModelStatus::Undecided => None,
         };
         if let Some((reason, known)) = settled {
@@ -232,16 +237,16 @@ impl ModelStatusInference {
 
     /// Among the directly checked models that have this `status` and pass it on to `model` according to `decides_model`, finds
     /// the one closest to `model` in the hierarchy. Returns a sentence that explains the inference, and that model's result.
-    fn nearest_deciding_result(
+    fn closest_result_implying_status(
         &self,
         model: Model,
         status: ModelStatus,
         decides_model: impl Fn(Model) -> bool,
-    ) -> Option<(String, &DirectModelResult)> {
-        let candidates = || self.direct_result_by_model.values().filter(|known| known.standing == status);
+    ) -> Option<(String, &CheckedModelResult)> {
+        let candidates = || self.checked_result_by_model.values().filter(|known| known.standing == status);
         let distance =
             |other: Model| other.all_implied_models().count().abs_diff(model.all_implied_models().count());
-        let plain = |known: &&DirectModelResult| decides_model(known.model);
+        let plain = |known: &&CheckedModelResult| decides_model(known.model);
         if let Some(known) = candidates().filter(plain).min_by_key(|known| distance(known.model)) {
             let name = known.model.name_in_prose();
             let reason = match status {
@@ -250,21 +255,23 @@ impl ModelStatusInference {
             };
             return Some((reason, known));
         }
-        let pair = |known: &&DirectModelResult| {
-            equivalent_model_in_other_scope(known.model).is_some_and(&decides_model)
+        let pair = |known: &&CheckedModelResult| {
+            transactional_or_single_object_equivalent(known.model).is_some_and(&decides_model)
         };
         let known = candidates().filter(pair).min_by_key(|known| distance(known.model))?;
-        let (name, other) =
-            (known.model.name_in_prose(), equivalent_model_in_other_scope(known.model)?.name_in_prose());
+        let (name, other) = (
+            known.model.name_in_prose(),
+            transactional_or_single_object_equivalent(known.model)?.name_in_prose(),
+        );
         let verb = if status == ModelStatus::Holds { "holds" } else { "is violated" };
         let reason = match self.history_kind {
-            ModelHistoryKind::SingleObjectOperations => {
+            OperationGranularity::SingleObjectOperations => {
                 format!(
                     "Each operation counts as its own transaction here, so {other} is equivalent to {name}, which \
                      {verb}."
                 )
             }
-            ModelHistoryKind::Transactions => {
+            OperationGranularity::Transactions => {
                 format!(
                     "Each transaction counts as one operation on the whole database here, so {other} is \
                      equivalent to {name}, which {verb}."
@@ -275,15 +282,15 @@ impl ModelStatusInference {
     }
 
     fn undecided_reason(&self, model: Model) -> String {
-        if let Some(known) = self.direct_result_by_model.get(&model) {
+        if let Some(known) = self.checked_result_by_model.get(&model) {
             return known.reason.clone();
         }
         let reason = match (self.history_kind, model.history_kind()) {
-            (ModelHistoryKind::SingleObjectOperations, ModelHistoryKind::Transactions) => {
+            (OperationGranularity::SingleObjectOperations, OperationGranularity::Transactions) => {
                 "This model applies to multi-step transactions, but each operation in this history touches a \
                  single object."
             }
-            (ModelHistoryKind::Transactions, ModelHistoryKind::SingleObjectOperations) => {
+            (OperationGranularity::Transactions, OperationGranularity::SingleObjectOperations) => {
                 "This model applies to single operations, but this history consists of transactions."
             }
             _ => "This model was not checked, and the other results do not decide it.",
@@ -298,13 +305,13 @@ crate::deprecated::aliases!(check::model_map);
 mod tests {
     use super::*;
 
-    fn known(model: Model, standing: ModelStatus) -> DirectModelResult {
-        DirectModelResult { model, standing, reason: "found".to_owned(), evidence: None }
+    fn known(model: Model, standing: ModelStatus) -> CheckedModelResult {
+        CheckedModelResult { model, standing, reason: "found".to_owned(), evidence: None }
     }
 
     #[test]
     fn no_results_leave_every_model_undecided() {
-        let map = ModelStatusMap::new([], ModelHistoryKind::SingleObjectOperations);
+        let map = ModelStatusMap::new([], OperationGranularity::SingleObjectOperations);
         assert_eq!(map.nodes.len(), Model::ALL.len());
         assert!(
             map.nodes.iter().all(|node| node.standing == ModelStatus::Undecided && !node.reason.is_empty())
@@ -317,7 +324,7 @@ mod tests {
     fn a_model_that_holds_implies_the_weaker_ones() {
         let map = ModelStatusMap::new(
             [known(Model::Sequential, ModelStatus::Holds)],
-            ModelHistoryKind::SingleObjectOperations,
+            OperationGranularity::SingleObjectOperations,
         );
         for node in &map.nodes {
             let follows = Model::Sequential.is_at_least_as_strong_as(node.model)
@@ -339,7 +346,7 @@ mod tests {
             known(Model::MonotonicReads, ModelStatus::Violated),
             known(Model::Causal, ModelStatus::Undecided),
         ];
-        let map = ModelStatusMap::new(broken, ModelHistoryKind::SingleObjectOperations);
+        let map = ModelStatusMap::new(broken, OperationGranularity::SingleObjectOperations);
         let standing = |model| map.entry(model).standing;
         assert_eq!(standing(Model::Causal), ModelStatus::Violated);
         assert_eq!(map.entry(Model::Causal).reason, "This model implies monotonic reads, which is violated.");
@@ -351,7 +358,7 @@ mod tests {
 
     #[test]
     fn every_model_has_a_title_and_definition() {
-        let map = ModelStatusMap::new([], ModelHistoryKind::Transactions);
+        let map = ModelStatusMap::new([], OperationGranularity::Transactions);
         for node in &map.nodes {
             assert!(node.words.ends_with('.') && node.words.contains(". "), "{}: {}", node.title, node.words);
             assert!(node.title.starts_with(char::is_uppercase), "{}", node.title);

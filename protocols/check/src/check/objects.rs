@@ -18,8 +18,8 @@ use super::kafka::KafkaHistoryCheckJob;
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::single_pass::{self, SinglePassCheckJob};
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness, HistoryCheckError,
-    HistoryCheckOptions, CheckJob, counterexample_from_explanation, guarantee_implies,
+    CheckJob, Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness,
+    HistoryCheckError, HistoryCheckOptions, counterexample_from_explanation, guarantee_implies,
 };
 
 /// Creates the jobs that check `guarantees` on a history of single-object operations, in the order in which they should run.
@@ -48,7 +48,7 @@ pub(super) fn plan_object_jobs(
             requested_guarantees: guarantees,
             request,
             consistency_check: None,
-            drain_expanded_history: None,
+            history_with_drains_as_dequeues: None,
         })
     };
     let mut jobs: Vec<Box<dyn CheckJob>> = Vec::new();
@@ -84,7 +84,7 @@ pub(super) fn is_queue(model: DataModelName) -> bool {
 
 /// Translates a proof about a rewritten history back to the operations of the original `history`. `id_scale_factor` is the factor
 /// by which the rewrite multiplied IDs and positions.
-pub(super) fn proof_with_original_ids(
+pub(super) fn map_proof_to_original_history(
     history: &History,
     proof: &ViolationProof,
     id_scale_factor: u64,
@@ -136,7 +136,11 @@ fn value_text_ignoring_type(value: &Value) -> String {
 
 /// Adds a hint if an observed value was never written but matches a written one except for its type. This usually
 /// means that the client logs numbers as strings, not that the store is faulty.
-fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, explanation: &mut ViolationExplanation) {
+fn add_type_mismatch_hint(
+    imported: &ImportedHistory,
+    history: &History,
+    explanation: &mut ViolationExplanation,
+) {
     // A set or a log is read as a list, even if it has only one element.
     if matches!(imported.model, DataModelName::Set | DataModelName::Log) {
         return;
@@ -159,8 +163,10 @@ fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, explana
         Some((seen, writer.input.last()?, history.index_of(writer.id)?))
     });
     let Some((seen, written, op_index)) = found else { return };
-    let line =
-        imported.origins.get(op_index as usize).map_or(0, crate::read::OperationSourceInfo::invocation_line);
+    let line = imported
+        .origins
+        .get(op_index as usize)
+        .map_or(0, crate::read::OperationFileMetadata::invocation_line);
     explanation.because.push(format!(
         "Line {line} writes {written}, which differs from {seen} only in its type. Check that the client logs \
          responses without converting them."
@@ -201,7 +207,7 @@ fn add_read_before_write_hint(
 
 /// For each append in `proof`, adds a read that returned the appended value unless the proof already has one, because such reads
 /// determined how the append was rewritten as a compare-and-set. Returns true if any read was added.
-pub(super) fn add_reads_observing_appends(history: &History, proof: &mut ViolationProof) -> bool {
+pub(super) fn complete_proof_with_append_readers(history: &History, proof: &mut ViolationProof) -> bool {
     let value = |one: &Operation| match SingleValueModel::KeyValue.call(one) {
         Ok(Some(RegisterCall::Read(Some(value)))) if one.outcome == Outcome::Ok => Some(value),
         _ => None,
@@ -235,7 +241,7 @@ struct WeakConsistencyCheckJob {
     request: HistoryCheckOptions,
     consistency_check: Option<Box<ConsistencyCheck>>,
     /// The history with its drains expanded, if it has any, and the factor by which its IDs are scaled.
-    drain_expanded_history: Option<(History, u64)>,
+    history_with_drains_as_dequeues: Option<(History, u64)>,
 }
 
 /// The timestamps of the history's events. If the file omits any, or they go backwards, the result has no timestamps and measures
@@ -266,7 +272,11 @@ fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes
 }
 
 impl CheckJob for WeakConsistencyCheckJob {
-    fn drop_decided_work(&mut self, _imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
+    fn skip_already_decided_checks(
+        &mut self,
+        _imported: &ImportedHistory,
+        known_claims: &[GuaranteeResult],
+    ) -> bool {
         let is_known = |guarantee: Guarantee| {
             known_claims.iter().any(|claim| match claim.holds {
                 Some(true) => guarantee_implies(claim.guarantee, guarantee),
@@ -286,9 +296,10 @@ impl CheckJob for WeakConsistencyCheckJob {
     fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool {
         let HistoryContents::Objects(history) = &imported.subject else { return true };
         if self.consistency_check.is_none() && is_queue(imported.model) {
-            self.drain_expanded_history = expand_drains_into_dequeues(history, false).ok().flatten();
+            self.history_with_drains_as_dequeues = expand_drains_into_dequeues(history, false).ok().flatten();
         }
-        let history = self.drain_expanded_history.as_ref().map_or(history, |(rewritten, _)| rewritten);
+        let history =
+            self.history_with_drains_as_dequeues.as_ref().map_or(history, |(rewritten, _)| rewritten);
         let examination = self.consistency_check.get_or_insert_with(|| {
             let setting = ConsistencyOptions {
                 times: event_timestamps(imported, history),
@@ -310,7 +321,7 @@ impl CheckJob for WeakConsistencyCheckJob {
             return Vec::new();
         };
         let id_scale_factor =
-            self.drain_expanded_history.as_ref().map_or(1, |(_, id_scale_factor)| *id_scale_factor);
+            self.history_with_drains_as_dequeues.as_ref().map_or(1, |(_, id_scale_factor)| *id_scale_factor);
         let claim = |guarantee: &Guarantee| match examination.result_for(*guarantee) {
             ConsistencyResult::Holds(witness) => {
                 let op_index = |id: &u64| history.index_of(*id / id_scale_factor).map(u64::from);
@@ -338,7 +349,7 @@ impl CheckJob for WeakConsistencyCheckJob {
                 let proof = if id_scale_factor == 1 {
                     proof
                 } else {
-                    proof_with_original_ids(history, &proof, id_scale_factor)
+                    map_proof_to_original_history(history, &proof, id_scale_factor)
                 };
                 GuaranteeResult::violated(*guarantee, counterexample_from_proof(imported, history, &proof))
             }

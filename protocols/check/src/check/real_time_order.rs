@@ -10,7 +10,7 @@ use std::sync::Arc;
 use smallvec::smallvec;
 
 use crate::append_rewrite::rewrite_appends_as_cas;
-use crate::history::{History, Operation, Outcome, ordered_invocations_and_completions};
+use crate::history::{History, Operation, Outcome, events_sorted_by_position};
 use crate::isolation::{MicroOp, ReadResult, TransactionHistory};
 use crate::linearizability_monitor::{
     LinearizabilityChecker, LinearizabilityVerdict, OfflineCheckOptions, checker_for_model_name,
@@ -19,19 +19,19 @@ use crate::linearizability_monitor::{
 use crate::models::{Any, MultiRegisterModel};
 use crate::names::{DataModelName, Guarantee};
 use crate::proof::{Explains, ViolationProof};
-use crate::read::{HistoryContents, ImportedHistory, OperationSourceInfo};
+use crate::read::{HistoryContents, ImportedHistory, OperationFileMetadata};
 use crate::value::{Value, Values};
 
 use super::drains::expand_drains_into_dequeues;
 use super::{
-    Counterexample, CounterexampleOperation, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET,
-    GuaranteeResult, GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, CheckJob,
+    CheckJob, Counterexample, CounterexampleOperation, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET,
+    GuaranteeResult, GuaranteeWitness, HistoryCheckError, HistoryCheckOptions,
     counterexample_from_explanation, objects,
 };
 
-/// Finding a counterexample may use at most 1/`COUNTEREXAMPLE_BUDGET_DIVISOR` of the step budget, so that it does not delay the
+/// Finding a counterexample may use at most 1/`STEP_BUDGET_TO_COUNTEREXAMPLE_RATIO` of the step budget, so that it does not delay the
 /// verdict.
-const COUNTEREXAMPLE_BUDGET_DIVISOR: u64 = 400;
+const STEP_BUDGET_TO_COUNTEREXAMPLE_RATIO: u64 = 400;
 
 /// The steps that the search for a linearization has left, and its memory limit.
 #[derive(Clone, Copy)]
@@ -47,10 +47,10 @@ struct RemainingSearchBudget {
 /// The job that checks linearizability or strict serializability.
 pub(super) struct RealTimeOrderCheckJob {
     /// The history that is actually checked, if appends, drains or transactions had to be rewritten.
-    rewritten_history: Option<History>,
+    history_rewritten_for_search: Option<History>,
     /// The factor by which operation IDs and history positions were multiplied to make room for the dequeues that replace a
     /// queue's drains. It is 1 if there are no drains.
-    id_and_position_scale: u64,
+    drain_expansion_id_multiplier: u64,
     /// The keys on which no matching of repeated appends to reads was linearizable, so that one of several had to be picked: see
     /// [`crate::append_rewrite`]. It is `None` if no appends were rewritten.
     keys_with_ambiguous_appends: Option<Vec<Option<Arc<str>>>>,
@@ -86,13 +86,16 @@ impl RealTimeOrderCheckJob {
         } else {
             None
         };
-        let (mut rewritten, id_and_position_scale) = drained
-            .map_or((None, 1), |(rewritten, id_and_position_scale)| (Some(rewritten), id_and_position_scale));
+        let (mut rewritten, drain_expansion_id_multiplier) = drained
+            .map_or((None, 1), |(rewritten, drain_expansion_id_multiplier)| {
+                (Some(rewritten), drain_expansion_id_multiplier)
+            });
         for operation in rewritten.as_ref().unwrap_or(history).operations() {
-            let origin =
-                || imported.origins.get(history.index_of(operation.id / id_and_position_scale)? as usize);
+            let origin = || {
+                imported.origins.get(history.index_of(operation.id / drain_expansion_id_multiplier)? as usize)
+            };
             let wrong = |error| HistoryCheckError::Model {
-                line: origin().map(OperationSourceInfo::invocation_line),
+                line: origin().map(OperationFileMetadata::invocation_line),
                 error,
             };
             checker.check(operation).map_err(wrong)?;
@@ -106,11 +109,11 @@ impl RealTimeOrderCheckJob {
         {
             (rewritten, keys_with_ambiguous_appends) = (Some(unfolded.history), Some(unfolded.ambiguous));
         }
-        let events = ordered_invocations_and_completions(rewritten.as_ref().unwrap_or(history).operations());
+        let events = events_sorted_by_position(rewritten.as_ref().unwrap_or(history).operations());
         let limits =
             if requested.len() == 1 { u64::MAX } else { request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / 2 };
         Ok(Some(Self {
-            id_and_position_scale,
+            drain_expansion_id_multiplier,
             keys_with_ambiguous_appends,
             ..Self::new(checker, rewritten, events, request, limits)
         }))
@@ -130,22 +133,22 @@ impl RealTimeOrderCheckJob {
             registers,
             Some(OfflineCheckOptions { max_memory_bytes: memory_limit_bytes(request) }),
         );
-        let events = ordered_invocations_and_completions(rewritten.operations());
+        let events = events_sorted_by_position(rewritten.operations());
         Some(Self::new(checker, Some(rewritten), events, request, u64::MAX))
     }
 
     fn new(
         checker: Box<dyn LinearizabilityChecker>,
-        rewritten_history: Option<History>,
+        history_rewritten_for_search: Option<History>,
         events_to_replay: Vec<(u64, u32, bool)>,
         request: &HistoryCheckOptions,
         verdict_steps_left: u64,
     ) -> Self {
         let counterexample_steps_left =
-            request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / COUNTEREXAMPLE_BUDGET_DIVISOR;
+            request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / STEP_BUDGET_TO_COUNTEREXAMPLE_RATIO;
         Self {
-            rewritten_history,
-            id_and_position_scale: 1,
+            history_rewritten_for_search,
+            drain_expansion_id_multiplier: 1,
             keys_with_ambiguous_appends: None,
             events_to_replay,
             replayed_event_count: 0,
@@ -172,9 +175,10 @@ impl RealTimeOrderCheckJob {
                 proof.explain_with_client_names(&|lane| super::client_name(imported, lane)),
             );
         };
-        let mut proof = objects::proof_with_original_ids(history, proof, self.id_and_position_scale);
+        let mut proof =
+            objects::map_proof_to_original_history(history, proof, self.drain_expansion_id_multiplier);
         let places = self.keys_with_ambiguous_appends.is_some()
-            && objects::add_reads_observing_appends(history, &mut proof);
+            && objects::complete_proof_with_append_readers(history, &mut proof);
         let mut evidence = objects::counterexample_from_proof(imported, history, &proof);
         let because = &mut evidence.because;
         if places {
@@ -196,15 +200,16 @@ impl RealTimeOrderCheckJob {
 
     /// Builds a counterexample that contains only the operation that completed at `violation_position`. It is used when the
     /// search for a minimal counterexample ran out of time.
-    fn fallback_counterexample(
+    fn counterexample_of_violating_operation(
         &self,
         imported: &ImportedHistory,
         history: &History,
         violation_position: u64,
     ) -> Counterexample {
         let reader = history.operations().iter().find(|one| one.completed == Some(violation_position));
-        let op_index = reader
-            .and_then(|reader| super::history_index_of_id(imported, reader.id / self.id_and_position_scale));
+        let op_index = reader.and_then(|reader| {
+            super::history_index_of_id(imported, reader.id / self.drain_expansion_id_multiplier)
+        });
         let Some(op_index) = op_index else { return Counterexample::default() };
         let shown = CounterexampleOperation::from_history_index(imported, op_index);
         let line = shown.completed_line.map_or_else(String::new, |line| format!(" (line {line})"));
@@ -217,7 +222,7 @@ impl RealTimeOrderCheckJob {
     }
 
     fn result_for(&self, imported: &ImportedHistory, guarantee: Guarantee) -> GuaranteeResult {
-        let history = match (&self.rewritten_history, &imported.subject) {
+        let history = match (&self.history_rewritten_for_search, &imported.subject) {
             (Some(history), _) | (None, HistoryContents::Objects(history)) => history,
             (None, HistoryContents::Transactions(_)) => {
                 return GuaranteeResult::undecided_because(
@@ -232,12 +237,14 @@ impl RealTimeOrderCheckJob {
                 let evidence = found.map(|found| self.counterexample_from_proof(imported, found));
                 GuaranteeResult::violated(
                     guarantee,
-                    evidence.unwrap_or_else(|| self.fallback_counterexample(imported, history, at)),
+                    evidence
+                        .unwrap_or_else(|| self.counterexample_of_violating_operation(imported, history, at)),
                 )
             }
             LinearizabilityVerdict::Holds if self.is_finished => {
                 let op_index = |id: &u64| {
-                    super::history_index_of_id(imported, *id / self.id_and_position_scale).map(u64::from)
+                    super::history_index_of_id(imported, *id / self.drain_expansion_id_multiplier)
+                        .map(u64::from)
                 };
                 let order = self.checker.witness(history).iter().flatten().filter_map(op_index).collect();
                 let sentence = match imported.subject {
@@ -309,7 +316,11 @@ fn transaction_as_operation(history: &TransactionHistory, op_index: u32) -> Oper
 }
 
 impl CheckJob for RealTimeOrderCheckJob {
-    fn drop_decided_work(&mut self, imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
+    fn skip_already_decided_checks(
+        &mut self,
+        imported: &ImportedHistory,
+        known_claims: &[GuaranteeResult],
+    ) -> bool {
         match imported.subject {
             // Any other violation is left to the search, which often gives a simpler counterexample.
             HistoryContents::Objects(_) => !known_claims
@@ -320,7 +331,7 @@ impl CheckJob for RealTimeOrderCheckJob {
     }
 
     fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool {
-        let history = match (&self.rewritten_history, &imported.subject) {
+        let history = match (&self.history_rewritten_for_search, &imported.subject) {
             (Some(history), _) | (None, HistoryContents::Objects(history)) => history,
             (None, HistoryContents::Transactions(_)) => return true,
         };

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::history::{History, Outcome};
-use crate::models::{BankCall, BankModel, model_call_unless_failed};
+use crate::models::{BankCall, BankModel, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, CheckJob, counters};
+use super::{CheckJob, Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, counters};
 
 /// The guarantees that one pass over a history of this data model can decide, without a search.
 pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
@@ -54,7 +54,7 @@ impl CheckJob for SinglePassCheckJob {
 /// Checks that no read shows an overdrawn account, as Jepsen's bank test does by default.
 fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> GuaranteeResult {
     for (op_index, operation) in (0..).zip(history.operations()) {
-        let Some(BankCall::Read(Some(balances))) = model_call_unless_failed(&BankModel::default(), operation)
+        let Some(BankCall::Read(Some(balances))) = to_call_unless_failed(&BankModel::default(), operation)
         else {
             continue;
         };

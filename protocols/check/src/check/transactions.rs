@@ -5,19 +5,19 @@
 
 use std::sync::Arc;
 
-use crate::isolation::lattice::{Model, ModelHistoryKind};
+use crate::isolation::lattice::{Model, OperationGranularity};
 use crate::isolation::{
     AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, LevelsRequiringSessionOrder, ModelVerdict,
-    ModelsToDecide, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
+    RequestedModels, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
 };
 use crate::names::Guarantee;
 use crate::read::ImportedHistory;
 
-use super::model_map::{DirectModelResult, ModelStatus};
+use super::model_map::{CheckedModelResult, ModelStatus};
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult, GuaranteeWitness,
-    HistoryCheckOptions, CheckJob, counterexample_from_explanation,
+    CheckJob, Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult,
+    GuaranteeWitness, HistoryCheckOptions, counterexample_from_explanation,
 };
 
 /// Creates the jobs that check the `requested` guarantees on a history of transactions, in the order in which they must run.
@@ -29,15 +29,15 @@ pub(super) fn plan_transaction_jobs(
     let model = |guarantee: &Guarantee| {
         super::consistency_model_for_guarantee(
             *guarantee,
-            ModelHistoryKind::Transactions,
+            OperationGranularity::Transactions,
             history.conventions(),
         )
     };
     let requested_models: Vec<(Guarantee, Model)> =
         requested.iter().filter_map(|guarantee| Some((*guarantee, model(guarantee)?))).collect();
     let goal = match requested_models.as_slice() {
-        [(_, only)] if *only != Model::RepeatableRead => ModelsToDecide::One(*only),
-        _ => ModelsToDecide::All,
+        [(_, only)] if *only != Model::RepeatableRead => RequestedModels::One(*only),
+        _ => RequestedModels::All,
     };
     let steps = request.steps.unwrap_or(DEFAULT_STEP_BUDGET);
     let isolation_check = IsolationCheck::new(Arc::clone(history), goal, steps)
@@ -157,14 +157,14 @@ impl CheckJob for IsolationJob {
         self.requested_models.iter().map(claim).collect()
     }
 
-    fn model_results(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn model_results(&self, imported: &ImportedHistory) -> Vec<CheckedModelResult> {
         let Some(report) = self.isolation_check.report() else { return Vec::new() };
         let history = self.isolation_check.history();
         // Models that are violated by the same finding share its evidence.
         let mut proofs: Vec<(AnomalyFinding, Arc<Counterexample>)> = Vec::new();
         let mut known = Vec::new();
         for model in
-            Model::ALL.into_iter().filter(|model| model.history_kind() == ModelHistoryKind::Transactions)
+            Model::ALL.into_iter().filter(|model| model.history_kind() == OperationGranularity::Transactions)
         {
             let (standing, reason, evidence) = match report.verdict_for(model) {
                 ModelVerdict::Holds(_) => match report.witness_for(model) {
@@ -193,7 +193,7 @@ impl CheckJob for IsolationJob {
                     (ModelStatus::Violated, proof.sentence.clone(), Some(proof))
                 }
             };
-            known.push(DirectModelResult { model, standing, reason, evidence });
+            known.push(CheckedModelResult { model, standing, reason, evidence });
         }
         known
     }

@@ -3,7 +3,7 @@
 
 use crate::history::{Operation, Outcome};
 use crate::isolation::{MicroOp, ReadResult};
-use crate::models::{MultiRegisterModel, RegisterCall, model_call_unless_failed};
+use crate::models::{MultiRegisterModel, RegisterCall, to_call_unless_failed};
 use crate::names::DataModelName;
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
@@ -11,9 +11,10 @@ use crate::value::Value;
 /// Whether any response could have revealed a violation.
 pub(super) fn responses_could_reveal_violation(imported: &ImportedHistory) -> bool {
     match &imported.subject {
-        HistoryContents::Objects(history) => {
-            history.operations().iter().any(|operation| reveals_object_state(imported.model, operation))
-        }
+        HistoryContents::Objects(history) => history
+            .operations()
+            .iter()
+            .any(|operation| outcome_depends_on_object_state(imported.model, operation)),
         HistoryContents::Transactions(history) => (0..history.len()).any(|op_index| {
             history.outcome_of(op_index) == Outcome::Ok
                 && history
@@ -24,7 +25,7 @@ pub(super) fn responses_could_reveal_violation(imported: &ImportedHistory) -> bo
 }
 
 /// Whether the history has successful additions and does not even try to read. Jepsen's counter checker accepts that.
-pub(super) fn has_additions_but_no_reads(imported: &ImportedHistory) -> bool {
+pub(super) fn has_counter_updates_without_reads(imported: &ImportedHistory) -> bool {
     let HistoryContents::Objects(history) = &imported.subject else { return false };
     history.operations().iter().any(|operation| operation.outcome == Outcome::Ok)
         && !history.operations().iter().any(is_read)
@@ -50,7 +51,7 @@ pub(super) fn reads_cannot_reveal_lost_write(imported: &ImportedHistory) -> bool
         _ => true,
     };
     let could_show_loss = |operation: &Operation| {
-        reveals_object_state(imported.model, operation)
+        outcome_depends_on_object_state(imported.model, operation)
             && (shows_something(operation) || acknowledged.is_some_and(|at| at < operation.invoked))
     };
     writes().next().is_some() && !operations.iter().any(could_show_loss)
@@ -61,10 +62,10 @@ fn is_read(operation: &Operation) -> bool {
 }
 
 /// Whether an operation's outcome reveals anything about its object's state. The acknowledgement of a write does not.
-fn reveals_object_state(model: DataModelName, operation: &Operation) -> bool {
+fn outcome_depends_on_object_state(model: DataModelName, operation: &Operation) -> bool {
     match (model, operation.output.first()) {
         (DataModelName::MultiRegister, _) if operation.function == "txn" => {
-            let steps = model_call_unless_failed(&MultiRegisterModel::default(), operation);
+            let steps = to_call_unless_failed(&MultiRegisterModel::default(), operation);
             return steps.is_some_and(|steps| {
                 steps.0.iter().any(|(_, call)| matches!(call, RegisterCall::Read(Some(_))))
             });

@@ -21,10 +21,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleShrinkStart, OpIndexes};
+use super::{ConsistencyOptions, CounterexampleCandidates, OpIndexes};
 use crate::append_rewrite::AppendFragmentInterner;
 use crate::history::{History, Operation, Outcome};
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -59,7 +59,7 @@ impl PramOrderSearch {
     /// what they found.
     pub(super) fn new(history: &History, options: &ConsistencyOptions) -> Self {
         let is_swap = |one: &Operation| {
-            let call = model_call_ignoring_outcome(&SingleValueModel::KeyValue, one);
+            let call = to_call_ignoring_outcome(&SingleValueModel::KeyValue, one);
             !matches!(
                 call,
                 None | Some(RegisterCall::Read(_) | RegisterCall::Write(_) | RegisterCall::Append(_))
@@ -91,7 +91,7 @@ impl PramOrderSearch {
 
 fn is_update(operation: &Operation) -> bool {
     matches!(
-        model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation),
+        to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation),
         Some(RegisterCall::Write(_) | RegisterCall::Append(_))
     )
 }
@@ -111,7 +111,7 @@ impl Decider for PramOrderSearch {
                 let view = self.subhistory_for_process(process);
                 *budget = budget.saturating_sub(1 + view.operations().len() as u64);
                 self.current_search =
-                    Some(sequential::new_general_order_search(DataModelName::Kv, &view, &self.options));
+                    Some(sequential::new_depth_first_order_search(DataModelName::Kv, &view, &self.options));
                 continue;
             };
             let before = *budget;
@@ -132,14 +132,14 @@ impl Decider for PramOrderSearch {
 /// The violations of the four session guarantees that were found in a history with appends.
 pub(super) struct AppendSessionViolations {
     /// The violated guarantees, each with its counterexample.
-    pub violations: Vec<(Guarantee, CounterexampleShrinkStart)>,
+    pub violations: Vec<(Guarantee, CounterexampleCandidates)>,
 }
 
 /// The message that explains why a session guarantee is undecided when the checker cannot tell which appends each read saw.
-pub(super) const AMBIGUOUS_VISIBILITY_REASON: &str = "this guarantee can only be checked on appends if each value is appended once and nothing else modifies the \
+pub(super) const AMBIGUOUS_APPEND_VISIBILITY_REASON: &str = "this guarantee can only be checked on appends if each value is appended once and nothing else modifies the \
      keys; no stronger guarantee was shown to hold either";
 /// The message that explains why a guarantee is undecided when it cannot be checked directly on a history with appends.
-pub(super) const APPENDS_UNCHECKED_REASON: &str =
+pub(super) const UNSUPPORTED_ON_APPENDS_REASON: &str =
     "for histories with appends, this guarantee is only decided when a stronger guarantee holds";
 
 /// One string or list element that was appended to a key, described by the operation that appended it.
@@ -182,7 +182,7 @@ struct ReadOfAppendedFragments<'a> {
 type LatestObservedFragmentByWriter = BTreeMap<u64, (u32, u32, u32)>;
 
 /// The session guarantees that can be checked on a history with appends, by comparing which appends each read saw.
-pub(super) const SESSION_GUARANTEES_CHECKED_BY_VISIBILITY: [Guarantee; 4] = [
+pub(super) const SESSION_GUARANTEES_CHECKABLE_ON_APPENDS: [Guarantee; 4] = [
     Guarantee::ReadYourWrites,
     Guarantee::MonotonicReads,
     Guarantee::MonotonicWrites,
@@ -216,11 +216,11 @@ impl AppendSessionViolations {
                 }
                 continue;
             }
-            let seen = model_call_unless_failed(&SingleValueModel::KeyValue, operation)
+            let seen = to_call_unless_failed(&SingleValueModel::KeyValue, operation)
                 .filter(|_| operation.outcome == Outcome::Ok);
             let Some(RegisterCall::Read(Some(value))) = seen else { continue };
             let Some(returned_fragments) = appended.split_into_fragments(key, &value) else {
-                SESSION_GUARANTEES_CHECKED_BY_VISIBILITY
+                SESSION_GUARANTEES_CHECKABLE_ON_APPENDS
                     .into_iter()
                     .for_each(|one| visible.record_violation(one, &[op_index]));
                 return Some(visible);
@@ -260,7 +260,7 @@ impl AppendSessionViolations {
         for latest in returned_fragments {
             let AppendedFragment { process, sequence_number, op_index: by, has_failed } = piece(*latest);
             if has_failed {
-                SESSION_GUARANTEES_CHECKED_BY_VISIBILITY
+                SESSION_GUARANTEES_CHECKABLE_ON_APPENDS
                     .into_iter()
                     .for_each(|one| self.record_violation(one, &[*op_index, by]));
             }
@@ -317,7 +317,7 @@ impl AppendSessionViolations {
             let mut op_indexes = OpIndexes::from_slice(op_indexes);
             op_indexes.sort_unstable();
             op_indexes.dedup();
-            self.violations.push((guarantee, CounterexampleShrinkStart::ExactCounterexample(op_indexes)));
+            self.violations.push((guarantee, CounterexampleCandidates::ExactCounterexample(op_indexes)));
         }
     }
 }
@@ -341,7 +341,7 @@ impl<'a> AppendedFragmentIndex<'a> {
         for (op_index, operation) in (0..).zip(history.operations()) {
             let step = steps.entry(operation.process).or_default();
             *step += 1;
-            let piece = match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
+            let piece = match to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
                 RegisterCall::Append(_) => operation.input.first()?,
                 RegisterCall::Read(_) => continue,
                 _ => return None,

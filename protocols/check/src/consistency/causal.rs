@@ -16,7 +16,7 @@
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{LastReadByKey, NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation};
-use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
+use super::{CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::isolation::DynamicTopologicalOrder;
 use crate::names::Guarantee;
 
@@ -26,9 +26,9 @@ pub(super) struct CausalChecker {
     /// The graph of causal and conflict edges between writes, kept in topological order to detect cycles.
     write_order: DynamicTopologicalOrder,
     /// How many of the writes that are known to have taken effect have had their causal edges added.
-    causally_linked_write_count: usize,
+    writes_with_causal_edges_count: usize,
     /// For each session, the writes that it has read since its own last write.
-    writes_read_since_own_write: Vec<Vec<u32>>,
+    next_write_dependencies_by_session: Vec<Vec<u32>>,
     /// For each session, the ordering constraints between writes that have already been derived from its last read of each key,
     /// so that they are not derived again.
     last_reads_by_session: Vec<LastReadByKey>,
@@ -53,7 +53,7 @@ impl CausalChecker {
                 return;
             }
         };
-        let mut others = reads_from.latest_write_per_session(step.key_id, past, step.own_write_id);
+        let mut others = reads_from.latest_write_per_session(step.key_id, past, step.produced_write_id);
         let replaced = match observed_write {
             None => others.next(),
             Some(observed_write) => others.find(|other| {
@@ -70,12 +70,12 @@ impl CausalChecker {
             violations.record(
                 Guarantee::WeakCausal,
                 position,
-                CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
+                CounterexampleCandidates::ShrinkFromOperations(found.clone()),
             );
             violations.record(
                 Guarantee::CausalConvergence,
                 position,
-                CounterexampleShrinkStart::ShrinkFromOperations(found),
+                CounterexampleCandidates::ShrinkFromOperations(found),
             );
         }
         self.check_causal_convergence(reads_from, session, step, observed_write, position, violations);
@@ -95,18 +95,19 @@ impl CausalChecker {
             return;
         }
         if let Some(observed_write) = observed_write {
-            if self.writes_read_since_own_write.len() <= session as usize {
-                self.writes_read_since_own_write.resize_with(session as usize + 1, Vec::new);
+            if self.next_write_dependencies_by_session.len() <= session as usize {
+                self.next_write_dependencies_by_session.resize_with(session as usize + 1, Vec::new);
                 self.last_reads_by_session.resize_with(session as usize + 1, LastReadByKey::default);
             }
-            self.writes_read_since_own_write[session as usize].push(observed_write);
+            self.next_write_dependencies_by_session[session as usize].push(observed_write);
         }
         self.add_causal_edges(reads_from);
         let Some(observed_write) = observed_write else { return };
         let past = &reads_from.session_by_process[session as usize].causal_past;
         let settled = &mut self.last_reads_by_session[session as usize];
-        let others = settled.writes_to_check_read_against(reads_from, step.key_id, past, step.own_write_id);
-        settled.record_observed_write(reads_from, step.key_id, observed_write, past, step.own_write_id);
+        let others =
+            settled.writes_to_check_read_against(reads_from, step.key_id, past, step.produced_write_id);
+        settled.record_observed_write(reads_from, step.key_id, observed_write, past, step.produced_write_id);
         for other in others {
             if other != observed_write
                 && !reads_from
@@ -116,7 +117,7 @@ impl CausalChecker {
                 violations.record(
                     Guarantee::CausalConvergence,
                     position,
-                    CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    CounterexampleCandidates::ShrinkFromAllOperations,
                 );
                 return;
             }
@@ -131,15 +132,15 @@ impl CausalChecker {
     /// Adds to `write_order` the causal edges into each write that has been acknowledged or observed since the last call.
     fn add_causal_edges(&mut self, reads_from: &ReadsFromGraph) {
         self.write_order.grow_to(reads_from.writes.len() as u32);
-        for number in &reads_from.acknowledged_or_observed_writes[self.causally_linked_write_count..] {
+        for number in &reads_from.acknowledged_or_observed_writes[self.writes_with_causal_edges_count..] {
             let write = reads_from.write_by_id(*number);
             if let Some(before) = write.sequence_number.checked_sub(2) {
-                let before = reads_from.session_by_process[write.session as usize].writes_known_applied
-                    [before as usize];
+                let before =
+                    reads_from.session_by_process[write.session as usize].applied_write_ids[before as usize];
                 self.add_edge_if_acyclic(before, *number);
             }
             let fresh = self
-                .writes_read_since_own_write
+                .next_write_dependencies_by_session
                 .get_mut(write.session as usize)
                 .map(std::mem::take)
                 .unwrap_or_default();
@@ -149,7 +150,7 @@ impl CausalChecker {
                 self.add_edge_if_acyclic(before, *number);
             }
         }
-        self.causally_linked_write_count = reads_from.acknowledged_or_observed_writes.len();
+        self.writes_with_causal_edges_count = reads_from.acknowledged_or_observed_writes.len();
     }
 }
 

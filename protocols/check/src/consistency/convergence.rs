@@ -13,10 +13,10 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{AnomalyInterval, CounterexampleShrinkStart, EventTimestampsByPosition, OpIndexes};
+use super::{AnomalyInterval, CounterexampleCandidates, EventTimestampsByPosition, OpIndexes};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{
-    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
+    RegisterCall, SetCall, SetModel, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed,
 };
 use crate::value::Value;
 
@@ -53,13 +53,13 @@ pub(super) struct ConvergenceChecker {
     pub divergence_intervals: Vec<AnomalyInterval>,
     /// The periods during which some key had been read by at least two processes since its writes stopped. Outside these periods,
     /// convergence is undecided.
-    pub multi_reader_intervals: Vec<AnomalyInterval>,
+    pub convergence_checkable_intervals: Vec<AnomalyInterval>,
     /// The number of keys that at least two processes have read since the writes to that key stopped. Only such keys can show
     /// whether clients converged.
-    multi_reader_key_count: u32,
+    convergence_checkable_key_count: u32,
     /// The longest time after the last write to a key at which reads of it still disagreed. It is in nanoseconds if the history
     /// has timestamps, and otherwise in history positions.
-    pub longest_divergence_after_writes: u64,
+    pub longest_time_to_converge: u64,
 }
 
 impl ConvergenceChecker {
@@ -69,9 +69,9 @@ impl ConvergenceChecker {
             settle_time,
             state_by_key: BTreeMap::new(),
             divergence_intervals: Vec::new(),
-            multi_reader_intervals: Vec::new(),
-            multi_reader_key_count: 0,
-            longest_divergence_after_writes: 0,
+            convergence_checkable_intervals: Vec::new(),
+            convergence_checkable_key_count: 0,
+            longest_time_to_converge: 0,
         }
     }
 
@@ -79,13 +79,13 @@ impl ConvergenceChecker {
     fn written_value(&self, operation: &Operation) -> Option<Value> {
         match self.data_type {
             ConvergentDataType::Registers => {
-                match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
+                match to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
                     RegisterCall::Write(value) | RegisterCall::Append(value) => Some(value),
                     RegisterCall::Cas { to, .. } => Some(to),
                     _ => None,
                 }
             }
-            ConvergentDataType::Set => match model_call_ignoring_outcome(&SetModel, operation)? {
+            ConvergentDataType::Set => match to_call_ignoring_outcome(&SetModel, operation)? {
                 SetCall::Add(value) | SetCall::Remove(value) => Some(value),
                 _ => None,
             },
@@ -96,13 +96,13 @@ impl ConvergenceChecker {
     fn observed_value(&self, operation: &Operation) -> Option<Value> {
         match self.data_type {
             ConvergentDataType::Registers => {
-                match model_call_unless_failed(&SingleValueModel::KeyValue, operation)? {
+                match to_call_unless_failed(&SingleValueModel::KeyValue, operation)? {
                     RegisterCall::Read(observed) => observed,
                     RegisterCall::Mismatch { seen: observed, .. } => Some(observed),
                     _ => None,
                 }
             }
-            ConvergentDataType::Set => match model_call_unless_failed(&SetModel, operation)? {
+            ConvergentDataType::Set => match to_call_unless_failed(&SetModel, operation)? {
                 SetCall::Read(observed) => observed.map(Value::List),
                 _ => None,
             },
@@ -122,13 +122,17 @@ impl ConvergenceChecker {
     /// Discards a key's reads so far, because a write has intervened.
     fn discard_reads_before_write(&mut self, key: &Option<Arc<str>>, position: u64) {
         let Self {
-            state_by_key, divergence_intervals, multi_reader_intervals, multi_reader_key_count, ..
+            state_by_key,
+            divergence_intervals,
+            convergence_checkable_intervals,
+            convergence_checkable_key_count,
+            ..
         } = self;
         let Some(key) = state_by_key.get_mut(key) else { return };
         if key.last_read_by_process.len() > 1 {
-            *multi_reader_key_count -= 1;
-            if *multi_reader_key_count == 0
-                && let Some(span) = multi_reader_intervals.last_mut()
+            *convergence_checkable_key_count -= 1;
+            if *convergence_checkable_key_count == 0
+                && let Some(span) = convergence_checkable_intervals.last_mut()
             {
                 span.end_position = Some(position);
             }
@@ -177,7 +181,7 @@ impl ConvergenceChecker {
         times: &EventTimestampsByPosition,
     ) {
         let key = self.state_by_key.entry(operation.key.clone()).or_default();
-        if claim_unobserved_indeterminate_write(key, &observed) {
+        if mark_indeterminate_write_observed(key, &observed) {
             key.last_write_end_position = Some(position);
             self.discard_reads_before_write(&operation.key, position);
             return;
@@ -193,14 +197,14 @@ impl ConvergenceChecker {
         let before = key.last_read_by_process.len();
         key.last_read_by_process.insert(operation.process, (observed.clone(), op_index));
         if before < 2 && key.last_read_by_process.len() == 2 {
-            if self.multi_reader_key_count == 0 {
-                self.multi_reader_intervals.push(AnomalyInterval {
+            if self.convergence_checkable_key_count == 0 {
+                self.convergence_checkable_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    suspect_operations: CounterexampleCandidates::ShrinkFromAllOperations,
                 });
             }
-            self.multi_reader_key_count += 1;
+            self.convergence_checkable_key_count += 1;
         }
         let other = key.last_read_by_process.values().find(|(value, _)| *value != observed).cloned();
         match (other, key.divergence_interval_index) {
@@ -217,20 +221,20 @@ impl ConvergenceChecker {
                     found.extend(writer.iter().copied());
                 }
                 let suspect_operations = match self.data_type {
-                    ConvergentDataType::Registers => CounterexampleShrinkStart::ShrinkFromOperations(found),
-                    ConvergentDataType::Set => CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    ConvergentDataType::Registers => CounterexampleCandidates::ShrinkFromOperations(found),
+                    ConvergentDataType::Set => CounterexampleCandidates::ShrinkFromAllOperations,
                 };
                 self.divergence_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations,
                 });
-                self.longest_divergence_after_writes =
-                    self.longest_divergence_after_writes.max(if ceased.is_some() { since } else { 0 });
+                self.longest_time_to_converge =
+                    self.longest_time_to_converge.max(if ceased.is_some() { since } else { 0 });
             }
             (Some(_), Some(_)) => {
-                self.longest_divergence_after_writes =
-                    self.longest_divergence_after_writes.max(if ceased.is_some() { since } else { 0 })
+                self.longest_time_to_converge =
+                    self.longest_time_to_converge.max(if ceased.is_some() { since } else { 0 })
             }
             (None, None) => {}
         }
@@ -239,7 +243,7 @@ impl ConvergenceChecker {
 
 /// Returns true if `observed`, the value that a read returned, shows a write whose outcome is unknown and that is still marked as
 /// unobserved. That mark is then cleared, unless another write of the same value could explain the read.
-fn claim_unobserved_indeterminate_write(key: &mut KeyConvergenceState, observed: &Value) -> bool {
+fn mark_indeterminate_write_observed(key: &mut KeyConvergenceState, observed: &Value) -> bool {
     let elements = match observed {
         Value::List(items) if !key.unobserved_indeterminate_writes.contains_key(observed) => items.to_vec(),
         other => vec![other.clone()],

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 
 use super::appends::{
-    AMBIGUOUS_VISIBILITY_REASON, APPENDS_UNCHECKED_REASON, AppendSessionViolations,
-    MAX_PRAM_SEARCH_OPERATIONS, PramOrderSearch, SESSION_GUARANTEES_CHECKED_BY_VISIBILITY, has_appends,
+    AMBIGUOUS_APPEND_VISIBILITY_REASON, AppendSessionViolations, MAX_PRAM_SEARCH_OPERATIONS, PramOrderSearch,
+    SESSION_GUARANTEES_CHECKABLE_ON_APPENDS, UNSUPPORTED_ON_APPENDS_REASON, has_appends,
 };
 use super::causal::is_causal_consistency_variant;
 use super::incremental::{
@@ -15,11 +15,11 @@ use super::normalize::{NormalizedHistory, normalize_history};
 use super::proof::CounterexampleSearch;
 use super::reorder::{ReorderedHistory, reorder_by_reads_from};
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleShrinkStart, ViolationProof};
+use super::{ConsistencyOptions, CounterexampleCandidates, ViolationProof};
 use crate::explanation;
 use crate::history::History;
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedAggregates;
+use crate::proof::ExpectedReadTotals;
 
 /// The guarantees weaker than linearizability that can be checked for `model`.
 pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
@@ -76,12 +76,12 @@ pub struct ConsistencyCheck {
     model: DataModelName,
     options: ConsistencyOptions,
     normalized_history: NormalizedHistory,
-    check_in_real_time_order: Option<ReplayCheck>,
+    real_time_order_replay: Option<GuaranteeCheckByReplay>,
     /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
-    reordered_check: Option<(ReorderedHistory, ReplayCheck)>,
+    reordered_history_replay: Option<(ReorderedHistory, GuaranteeCheckByReplay)>,
     sequential_search: Option<Box<dyn Decider>>,
     /// The extra checks for what the incremental checkers cannot decide, such as a history with appends or a causal cycle.
-    fallback_checks: FallbackConsistencyChecks,
+    non_incremental_checks: NonIncrementalChecks,
     /// Violated guarantees that do not have a counterexample yet.
     violations_awaiting_counterexample: VecDeque<Guarantee>,
     counterexample_search: Option<CounterexampleSearch>,
@@ -92,22 +92,22 @@ pub struct ConsistencyCheck {
 /// The checks for PRAM and the session guarantees on histories that the incremental checkers cannot decide: those with appends,
 /// causal cycles or reads whose writer is ambiguous.
 #[derive(Default)]
-struct FallbackConsistencyChecks {
+struct NonIncrementalChecks {
     /// The guarantees that cannot be checked incrementally because the history has appends.
     non_incremental_guarantees: Vec<Guarantee>,
     /// The result of checking the session guarantees on a history with appends. It is `None` until that check has run, and
     /// `Some(None)` if the check was inconclusive.
-    append_visibility_check_result: Option<Option<AppendSessionViolations>>,
+    append_session_check_result: Option<Option<AppendSessionViolations>>,
     pram_search: Option<PramOrderSearch>,
 }
 
 /// A group of guarantees, and the replay that checks them by feeding the history to an incremental checker.
-struct ReplayCheck {
+struct GuaranteeCheckByReplay {
     guarantees: Vec<Guarantee>,
     replayer: HistoryReplayer,
 }
 
-impl ReplayCheck {
+impl GuaranteeCheckByReplay {
     fn new(
         history: &History,
         model: DataModelName,
@@ -135,8 +135,8 @@ impl ConsistencyCheck {
             .copied()
             .filter(|one| incrementally_checkable_guarantees(model).contains(one))
             .collect();
-        let mut reordered_check = None;
-        let mut fallback = FallbackConsistencyChecks::default();
+        let mut reordered_history_replay = None;
+        let mut fallback = NonIncrementalChecks::default();
         if has_appends(history, model) {
             let is_grown = |one: &mut Guarantee| {
                 SESSION_ORDER_GUARANTEES.contains(one) || REAL_TIME_GUARANTEES.contains(one)
@@ -151,24 +151,24 @@ impl ConsistencyCheck {
             && let Some(reordering) = reorder_by_reads_from(effective, model)
         {
             let without_time = live.extract_if(.., |one| SESSION_ORDER_GUARANTEES.contains(one)).collect();
-            let mut watched = ReplayCheck::new(
+            let mut watched = GuaranteeCheckByReplay::new(
                 reordering.history_if_changed.as_ref().unwrap_or(effective),
                 model,
                 without_time,
                 options,
             );
             watched.replayer.checker =
-                watched.replayer.checker.with_known_ambiguous_writers(&reordering.ambiguous_writers);
+                watched.replayer.checker.with_precomputed_ambiguous_writers(&reordering.ambiguous_writers);
             if reordering.has_causal_cycle {
-                watched.replayer.discard_events_to_replay();
+                watched.replayer.skip_remaining_events();
                 if model.is_register_like() && watched.guarantees.contains(&Guarantee::Pram) {
                     fallback.pram_search = Some(PramOrderSearch::new(effective, options));
                 }
             }
-            reordered_check = Some((reordering, watched));
+            reordered_history_replay = Some((reordering, watched));
         }
-        let check_in_real_time_order =
-            (!live.is_empty()).then(|| ReplayCheck::new(effective, model, live, options));
+        let real_time_order_replay =
+            (!live.is_empty()).then(|| GuaranteeCheckByReplay::new(effective, model, live, options));
         let is_known = |one: &Guarantee| supported_guarantees(model).contains(one);
         let unknown = |one: &Guarantee| {
             (!is_known(one))
@@ -177,10 +177,10 @@ impl ConsistencyCheck {
         Self {
             model,
             options: options.clone(),
-            check_in_real_time_order,
-            reordered_check,
+            real_time_order_replay,
+            reordered_history_replay,
             sequential_search: None,
-            fallback_checks: fallback,
+            non_incremental_checks: fallback,
             violations_awaiting_counterexample: VecDeque::new(),
             counterexample_search: None,
             wants_counterexamples: true,
@@ -214,26 +214,26 @@ impl ConsistencyCheck {
         while steps_left > 0 {
             if self.has_unreplayed_events() {
                 self.replay_history_into_checkers(history, &mut steps_left);
-            } else if self.fallback_checks.append_visibility_check_result.is_none()
+            } else if self.non_incremental_checks.append_session_check_result.is_none()
                 && self
-                    .fallback_checks
+                    .non_incremental_checks
                     .non_incremental_guarantees
                     .iter()
-                    .any(|one| SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(one))
+                    .any(|one| SESSION_GUARANTEES_CHECKABLE_ON_APPENDS.contains(one))
             {
                 steps_left = steps_left.saturating_sub(history.operations().len() as u64);
-                self.fallback_checks.append_visibility_check_result =
+                self.non_incremental_checks.append_session_check_result =
                     Some(AppendSessionViolations::check_history(history));
             } else if self
                 .results_by_guarantee
                 .iter()
-                .any(|(one, found)| self.is_ready_to_record(*one, found))
+                .any(|(one, found)| self.is_result_ready_to_record(*one, found))
             {
                 self.record_replay_results(history);
             } else if let Some(guarantee) = self.violations_awaiting_counterexample.front().copied() {
                 self.advance_counterexample_search(history, guarantee, &mut steps_left);
             } else if let Some(pram) = self
-                .fallback_checks
+                .non_incremental_checks
                 .pram_search
                 .as_mut()
                 .filter(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -254,17 +254,17 @@ impl ConsistencyCheck {
     }
 
     fn has_unreplayed_events(&self) -> bool {
-        let fallback = self.reordered_check.as_ref().map(|(_, watched)| watched);
-        self.check_in_real_time_order.iter().chain(fallback).any(|watched| !watched.replayer.is_finished())
+        let fallback = self.reordered_history_replay.as_ref().map(|(_, watched)| watched);
+        self.real_time_order_replay.iter().chain(fallback).any(|watched| !watched.replayer.is_finished())
     }
 
     fn replay_history_into_checkers(&mut self, history: &History, steps_left: &mut u64) {
-        let Self { normalized_history, check_in_real_time_order, reordered_check, .. } = self;
+        let Self { normalized_history, real_time_order_replay, reordered_history_replay, .. } = self;
         let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
-        if let Some(watched) = check_in_real_time_order {
+        if let Some(watched) = real_time_order_replay {
             watched.replayer.replay_events(effective, steps_left);
         }
-        if let Some((reordering, watched)) = reordered_check {
+        if let Some((reordering, watched)) = reordered_history_replay {
             watched
                 .replayer
                 .replay_events(reordering.history_if_changed.as_ref().unwrap_or(effective), steps_left);
@@ -273,35 +273,35 @@ impl ConsistencyCheck {
 
     /// The status of any guarantee other than sequential consistency, after the replay.
     fn status_after_history_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
-        if let Some(pram) = self.fallback_checks.pram_search.as_ref().filter(|pram| {
+        if let Some(pram) = self.non_incremental_checks.pram_search.as_ref().filter(|pram| {
             let is_known = *pram.answer() != OrderSearchStatus::Unsupported
-                || !self.fallback_checks.non_incremental_guarantees.is_empty();
+                || !self.non_incremental_checks.non_incremental_guarantees.is_empty();
             guarantee == Guarantee::Pram && is_known
         }) {
             return match pram.answer() {
                 OrderSearchStatus::Holds(_) => GuaranteeStatus::Holds,
                 OrderSearchStatus::Violated => GuaranteeStatus::Broken { at: u64::MAX },
                 OrderSearchStatus::Unsupported => {
-                    GuaranteeStatus::Undecided(APPENDS_UNCHECKED_REASON.to_string())
+                    GuaranteeStatus::Undecided(UNSUPPORTED_ON_APPENDS_REASON.to_string())
                 }
                 OrderSearchStatus::Running | OrderSearchStatus::LimitExceeded => GuaranteeStatus::Undecided(
                     "the search for an order for each session timed out; use a shorter history".to_string(),
                 ),
             };
         }
-        if self.fallback_checks.non_incremental_guarantees.contains(&guarantee) {
-            if !SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(&guarantee) {
-                return GuaranteeStatus::Undecided(APPENDS_UNCHECKED_REASON.to_string());
+        if self.non_incremental_checks.non_incremental_guarantees.contains(&guarantee) {
+            if !SESSION_GUARANTEES_CHECKABLE_ON_APPENDS.contains(&guarantee) {
+                return GuaranteeStatus::Undecided(UNSUPPORTED_ON_APPENDS_REASON.to_string());
             }
             let visible =
-                self.fallback_checks.append_visibility_check_result.as_ref().and_then(Option::as_ref);
+                self.non_incremental_checks.append_session_check_result.as_ref().and_then(Option::as_ref);
             return match visible.map(|visible| visible.violations.iter().any(|(one, _)| *one == guarantee)) {
                 Some(true) => GuaranteeStatus::Broken { at: u64::MAX },
                 Some(false) => GuaranteeStatus::Holds,
-                None => GuaranteeStatus::Undecided(AMBIGUOUS_VISIBILITY_REASON.to_string()),
+                None => GuaranteeStatus::Undecided(AMBIGUOUS_APPEND_VISIBILITY_REASON.to_string()),
             };
         }
-        if let Some((reordering, watched)) = &self.reordered_check
+        if let Some((reordering, watched)) = &self.reordered_history_replay
             && watched.guarantees.contains(&guarantee)
         {
             return match reordering.has_causal_cycle {
@@ -310,7 +310,7 @@ impl ConsistencyCheck {
                 false => watched.replayer.checker.status_at(guarantee, u64::MAX),
             };
         }
-        match &self.check_in_real_time_order {
+        match &self.real_time_order_replay {
             Some(watched) => watched.replayer.checker.status_at(guarantee, u64::MAX),
             None => GuaranteeStatus::Undecided(
                 "this guarantee is not checked for this kind of history".to_string(),
@@ -324,23 +324,25 @@ impl ConsistencyCheck {
     fn record_replay_results(&mut self, history: &History) {
         let mut found = Vec::new();
         let mut search = false;
-        for (guarantee, _) in
-            self.results_by_guarantee.iter().filter(|(one, found)| self.is_ready_to_record(*one, found))
+        for (guarantee, _) in self
+            .results_by_guarantee
+            .iter()
+            .filter(|(one, found)| self.is_result_ready_to_record(*one, found))
         {
             let finding = match self.status_after_history_replay(*guarantee) {
                 GuaranteeStatus::Undecided(_)
-                    if *guarantee == Guarantee::Pram && self.can_pram_use_search_fallback(history) =>
+                    if *guarantee == Guarantee::Pram && self.can_start_pram_search(history) =>
                 {
                     search = true;
                     continue;
                 }
                 GuaranteeStatus::Holds => ConsistencyResult::Holds(ConsistencyWitness {
                     order: None,
-                    figures: self.describe_witness_stats(*guarantee),
+                    figures: self.describe_staleness_or_convergence_time(*guarantee),
                 }),
                 GuaranteeStatus::Undecided(why) => ConsistencyResult::Undecided(why),
                 GuaranteeStatus::Broken { .. }
-                    if !self.fallback_checks.non_incremental_guarantees.contains(guarantee)
+                    if !self.non_incremental_checks.non_incremental_guarantees.contains(guarantee)
                         && self.could_violation_be_spurious(*guarantee) =>
                 {
                     ConsistencyResult::Undecided(AMBIGUOUS_APPENDS_REASON.to_string())
@@ -350,7 +352,7 @@ impl ConsistencyCheck {
             found.push((*guarantee, finding));
         }
         if search {
-            self.fallback_checks.pram_search =
+            self.non_incremental_checks.pram_search =
                 Some(PramOrderSearch::new(self.normalized_or_original(history), &self.options));
         }
         for (guarantee, finding) in found {
@@ -363,20 +365,20 @@ impl ConsistencyCheck {
 
     /// Whether PRAM can be checked by a search after the incremental checker left it undecided. That requires a short enough
     /// register history without appends, on which no such search has been started yet.
-    fn can_pram_use_search_fallback(&self, history: &History) -> bool {
+    fn can_start_pram_search(&self, history: &History) -> bool {
         let is_cell = self.model.is_register_like();
         let is_small = history.operations().len() <= MAX_PRAM_SEARCH_OPERATIONS;
         is_cell
             && is_small
-            && self.fallback_checks.pram_search.is_none()
-            && self.fallback_checks.non_incremental_guarantees.is_empty()
+            && self.non_incremental_checks.pram_search.is_none()
+            && self.non_incremental_checks.non_incremental_guarantees.is_empty()
     }
 
     /// Whether the result of `guarantee` can be recorded now: `result` is still `None`, and the guarantee is not waiting for the
     /// sequential consistency or PRAM search.
-    fn is_ready_to_record(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
+    fn is_result_ready_to_record(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
         let searched = || {
-            self.fallback_checks
+            self.non_incremental_checks
                 .pram_search
                 .as_ref()
                 .is_some_and(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -389,7 +391,7 @@ impl ConsistencyCheck {
     /// to guess which append each read saw.
     fn could_violation_be_spurious(&self, guarantee: Guarantee) -> bool {
         let counted = matches!(guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation);
-        self.normalized_history.has_ambiguous_append_matching && !counted
+        self.normalized_history.has_guessed_append_visibility && !counted
     }
 
     fn set_result(&mut self, guarantee: Guarantee, finding: ConsistencyResult) {
@@ -402,11 +404,11 @@ impl ConsistencyCheck {
 
     /// A sentence that reports what was measured while checking `guarantee`: how stale the reads were, or how long they took to
     /// converge. Returns `None` if there is nothing to report.
-    fn describe_witness_stats(&self, guarantee: Guarantee) -> Option<String> {
-        let watch = &self.check_in_real_time_order.as_ref()?.replayer.checker;
+    fn describe_staleness_or_convergence_time(&self, guarantee: Guarantee) -> Option<String> {
+        let watch = &self.real_time_order_replay.as_ref()?.replayer.checker;
         match guarantee {
             Guarantee::BoundedStaleness => {
-                let (versions, time) = watch.stalest_reads()?;
+                let (versions, time) = watch.stalest_read_per_metric()?;
                 Some(explanation::describe_staleness(
                     versions.versions,
                     time.time,
@@ -444,7 +446,7 @@ impl ConsistencyCheck {
         let effective = self.normalized_or_original(history);
         let whole = |effective: &History| {
             let (all, figures) =
-                (CounterexampleShrinkStart::ShrinkFromAllOperations, ExpectedAggregates::default());
+                (CounterexampleCandidates::ShrinkFromAllOperations, ExpectedReadTotals::default());
             CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -455,20 +457,23 @@ impl ConsistencyCheck {
                 figures,
             )
         };
-        if guarantee == Guarantee::Pram && self.fallback_checks.pram_search.is_some() {
+        if guarantee == Guarantee::Pram && self.non_incremental_checks.pram_search.is_some() {
             // Use the original history if it has appends, and otherwise the one without the synthetic initial writes.
-            let effective =
-                if self.fallback_checks.non_incremental_guarantees.is_empty() { effective } else { history };
+            let effective = if self.non_incremental_checks.non_incremental_guarantees.is_empty() {
+                effective
+            } else {
+                history
+            };
             return whole(effective).with_pram_checked_by_search();
         }
-        if self.fallback_checks.non_incremental_guarantees.contains(&guarantee) {
+        if self.non_incremental_checks.non_incremental_guarantees.contains(&guarantee) {
             let visible =
-                self.fallback_checks.append_visibility_check_result.as_ref().and_then(Option::as_ref);
+                self.non_incremental_checks.append_session_check_result.as_ref().and_then(Option::as_ref);
             let broken =
                 visible.iter().flat_map(|visible| &visible.violations).find(|(one, _)| *one == guarantee);
             let suspects = broken
-                .map_or(CounterexampleShrinkStart::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
-            let figures = ExpectedAggregates::default();
+                .map_or(CounterexampleCandidates::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
+            let figures = ExpectedReadTotals::default();
             return CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -479,7 +484,7 @@ impl ConsistencyCheck {
                 figures,
             );
         }
-        if let Some((reordering, watched)) = &self.reordered_check
+        if let Some((reordering, watched)) = &self.reordered_history_replay
             && watched.guarantees.contains(&guarantee)
         {
             let effective = reordering
@@ -491,7 +496,7 @@ impl ConsistencyCheck {
                 watched.replayer.checker.start_counterexample_search(effective, guarantee, u64::MAX);
             return watched.unwrap_or_else(|| whole(effective)).ignoring_real_time();
         }
-        let watched = self.check_in_real_time_order.as_ref().and_then(|watched| {
+        let watched = self.real_time_order_replay.as_ref().and_then(|watched| {
             watched.replayer.checker.start_counterexample_search(effective, guarantee, u64::MAX)
         });
         watched.unwrap_or_else(|| whole(effective))
@@ -499,7 +504,7 @@ impl ConsistencyCheck {
 
     fn advance_sequential_search(&mut self, history: &History, steps_left: &mut u64) {
         if self.sequential_search.is_none() {
-            let decider = sequential::choose_sequential_search(
+            let decider = sequential::choose_sequential_consistency_search(
                 self.model,
                 self.normalized_or_original(history),
                 &self.options,
@@ -518,8 +523,8 @@ impl ConsistencyCheck {
             }
             OrderSearchStatus::Violated if self.could_violation_be_spurious(Guarantee::Sequential) => {
                 // Search the original history, whose appends need no matching.
-                self.normalized_history = NormalizedHistory { history_if_changed: None, has_ambiguous_append_matching: false };
-                self.sequential_search = Some(sequential::new_general_order_search(self.model, history, &self.options));
+                self.normalized_history = NormalizedHistory { history_if_changed: None, has_guessed_append_visibility: false };
+                self.sequential_search = Some(sequential::new_depth_first_order_search(self.model, history, &self.options));
                 return;
             }
             OrderSearchStatus::Violated => {

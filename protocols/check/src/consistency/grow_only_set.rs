@@ -25,9 +25,9 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{OUT_OF_MEMORY_REASON, VectorClock, VectorClockEntryLimit};
-use super::{AnomalyInterval, CounterexampleShrinkStart, FirstViolationByGuarantee};
+use super::{AnomalyInterval, CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::history::{History, Operation, Outcome};
-use crate::models::{SetCall, SetModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{SetCall, SetModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::Guarantee;
 use crate::value::Value;
 
@@ -58,7 +58,7 @@ struct SetElementState {
     /// there is no such read.
     last_seen_absent_at: u64,
     /// While the element counts as lost, the index of that period in the checker's list of losses.
-    lost_interval_index: Option<usize>,
+    ongoing_loss_interval_index: Option<usize>,
     /// Whether the element is known in advance to be added more than once.
     is_added_repeatedly: bool,
 }
@@ -85,7 +85,7 @@ pub(super) struct GrowOnlySetChecker {
     session_by_process: BTreeMap<u64, u32>,
     /// The history position from which the guarantees that depend on session order can no longer be checked, and a message that
     /// says why.
-    uncheckable_position_and_reason: Option<(u64, String)>,
+    session_guarantees_undecidable_from: Option<(u64, String)>,
     /// The total number of entries in all vector clocks.
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
@@ -136,7 +136,7 @@ impl GrowOnlySetChecker {
             return None;
         }
         if let Some((_, why)) =
-            self.uncheckable_position_and_reason.as_ref().filter(|(since, _)| *since <= position)
+            self.session_guarantees_undecidable_from.as_ref().filter(|(since, _)| *since <= position)
         {
             return Some(why.clone());
         }
@@ -176,24 +176,24 @@ impl GrowOnlySetChecker {
         let session = self.intern_session(operation.process);
         if self.sessions[session as usize].pending_op_index.replace(op_index).is_some() {
             let process = operation.process;
-            self.uncheckable_position_and_reason.get_or_insert_with(|| {
+            self.session_guarantees_undecidable_from.get_or_insert_with(|| {
                 let why = "has two operations in flight at once, or continues after an operation with an unknown outcome";
                 (operation.invoked, format!("process {process} {why}"))
             });
         }
-        match model_call_ignoring_outcome(&SetModel, operation) {
+        match to_call_ignoring_outcome(&SetModel, operation) {
             Some(SetCall::Add(value)) => {
                 let element = self.intern_element(&operation.key, &value);
                 let own_session = &mut self.sessions[session as usize];
                 own_session.addition_count += 1;
-                let kept = self.uncheckable_position_and_reason.is_none();
+                let kept = self.session_guarantees_undecidable_from.is_none();
                 let (sequence_number, causal_past) = (
                     own_session.addition_count,
                     if kept { own_session.causal_past.clone() } else { VectorClock::default() },
                 );
                 self.vector_clock_entry_count += causal_past.entry_count();
                 if self.vector_clock_entry_count > self.clock_entry_limit.0 {
-                    self.uncheckable_position_and_reason
+                    self.session_guarantees_undecidable_from
                         .get_or_insert_with(|| (operation.invoked, OUT_OF_MEMORY_REASON.to_string()));
                 }
                 let added = ElementAddition {
@@ -230,10 +230,7 @@ impl GrowOnlySetChecker {
             self.sessions[session as usize].pending_op_index = None;
         }
         let position = operation.completed.unwrap_or(operation.invoked);
-        match (
-            model_call_ignoring_outcome(&SetModel, operation),
-            model_call_unless_failed(&SetModel, operation),
-        ) {
+        match (to_call_ignoring_outcome(&SetModel, operation), to_call_unless_failed(&SetModel, operation)) {
             (Some(SetCall::Add(value)), known) => {
                 let element = self.intern_element(&operation.key, &value);
                 let succeeded = known.is_some();
@@ -273,7 +270,7 @@ impl GrowOnlySetChecker {
             element.failed_additions.push(op_index);
             if let Some((_, by)) = element.first_known_present.filter(|_| element.additions.is_empty()) {
                 let suspect_operations =
-                    CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, by]);
+                    CounterexampleCandidates::ShrinkFromOperations(smallvec![op_index, by]);
                 violations.record_violation_of_all_guarantees(position, &suspect_operations);
                 self.lost_element_intervals.push(AnomalyInterval {
                     start_position: position,
@@ -338,7 +335,7 @@ impl GrowOnlySetChecker {
             sessions,
             lost_element_intervals,
             first_ambiguous_read_position,
-            uncheckable_position_and_reason,
+            session_guarantees_undecidable_from,
             vector_clock_entry_count,
             clock_entry_limit,
             ..
@@ -350,24 +347,24 @@ impl GrowOnlySetChecker {
             lost_element_intervals.push(AnomalyInterval {
                 start_position: position,
                 end_position: None,
-                suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
+                suspect_operations: CounterexampleCandidates::ShrinkFromOperations(found.clone()),
             });
             violations.record_violation_of_all_guarantees(
                 position,
-                &CounterexampleShrinkStart::ShrinkFromOperations(found),
+                &CounterexampleCandidates::ShrinkFromOperations(found),
             );
             return;
         }
         element.first_known_present.get_or_insert((position + 1, op_index));
         element.last_seen_present_at = element.last_seen_present_at.max(read_invoked_at);
         if element.last_seen_present_at > element.last_seen_absent_at
-            && let Some(span) = element.lost_interval_index.take()
+            && let Some(span) = element.ongoing_loss_interval_index.take()
         {
             lost_element_intervals[span].end_position = Some(position);
         }
         let own_session = &mut sessions[session as usize];
         let count = own_session.addition_count;
-        if uncheckable_position_and_reason.is_some()
+        if session_guarantees_undecidable_from.is_some()
             || own_session.first_observation_by_element.contains_key(&element_id)
         {
             return;
@@ -375,7 +372,7 @@ impl GrowOnlySetChecker {
         // An entry of `first_observation_by_element` takes about as much memory as six numbers of a clock.
         *vector_clock_entry_count += 6;
         if *vector_clock_entry_count > clock_entry_limit.0 {
-            *uncheckable_position_and_reason = Some((position, OUT_OF_MEMORY_REASON.to_string()));
+            *session_guarantees_undecidable_from = Some((position, OUT_OF_MEMORY_REASON.to_string()));
         }
         own_session.first_observation_by_element.insert(element_id, (count, op_index));
         match element.additions.as_slice() {
@@ -407,12 +404,12 @@ impl GrowOnlySetChecker {
             let mut found: SmallVec<[u32; 6]> = smallvec![op_index];
             found.extend(element.additions.iter().map(|added| added.op_index));
             found.extend_from_slice(others);
-            CounterexampleShrinkStart::ShrinkFromOperations(found)
+            CounterexampleCandidates::ShrinkFromOperations(found)
         };
         if let Some((_, by)) = element.first_known_present.filter(|(known, _)| *known < read_invoked_at) {
             violations.record(Guarantee::NoLostOrStaleElement, position, these(&[by]));
         }
-        if self.uncheckable_position_and_reason.is_some() {
+        if self.session_guarantees_undecidable_from.is_some() {
             self.mark_element_if_lost(op_index, element_id, position, read_invoked_at);
             return;
         }
@@ -428,16 +425,12 @@ impl GrowOnlySetChecker {
                 violations.record(
                     Guarantee::Pram,
                     position,
-                    CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    CounterexampleCandidates::ShrinkFromAllOperations,
                 );
             }
             if own_session.causal_past.get(added.session) >= added.sequence_number {
                 for guarantee in [Guarantee::Causal, Guarantee::WeakCausal, Guarantee::CausalConvergence] {
-                    violations.record(
-                        guarantee,
-                        position,
-                        CounterexampleShrinkStart::ShrinkFromAllOperations,
-                    );
+                    violations.record(guarantee, position, CounterexampleCandidates::ShrinkFromAllOperations);
                 }
             }
             if seen_by.is_none()
@@ -446,7 +439,7 @@ impl GrowOnlySetChecker {
                 violations.record(
                     Guarantee::MonotonicWrites,
                     position,
-                    CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    CounterexampleCandidates::ShrinkFromAllOperations,
                 );
             }
         }
@@ -465,7 +458,7 @@ impl GrowOnlySetChecker {
             violations.record(
                 Guarantee::WritesFollowReads,
                 position,
-                CounterexampleShrinkStart::ShrinkFromAllOperations,
+                CounterexampleCandidates::ShrinkFromAllOperations,
             );
         }
         self.mark_element_if_lost(op_index, element_id, position, read_invoked_at);
@@ -479,16 +472,16 @@ impl GrowOnlySetChecker {
         if element.acknowledged_at.is_some_and(|acknowledged| acknowledged < read_invoked_at) {
             element.last_seen_absent_at = element.last_seen_absent_at.max(read_invoked_at);
             if element.last_seen_absent_at > element.last_seen_present_at
-                && element.lost_interval_index.is_none()
+                && element.ongoing_loss_interval_index.is_none()
             {
-                element.lost_interval_index = Some(lost_element_intervals.len());
+                element.ongoing_loss_interval_index = Some(lost_element_intervals.len());
                 let found = std::iter::once(op_index)
                     .chain(element.additions.iter().map(|added| added.op_index))
                     .collect();
                 lost_element_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found),
+                    suspect_operations: CounterexampleCandidates::ShrinkFromOperations(found),
                 });
             }
         }

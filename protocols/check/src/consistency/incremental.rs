@@ -11,7 +11,7 @@ use super::convergence::{ConvergenceChecker, ConvergentDataType};
 use super::grow_only_set::GrowOnlySetChecker;
 use super::proof::CounterexampleSearch;
 use super::reads_from::{
-    CompletionEffect, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
+    CompletionFinding, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
 };
 use super::recency::{StaleReadChecker, Staleness};
 use super::reorder::AmbiguousWriters;
@@ -19,12 +19,12 @@ use super::session_views::SessionViewChecker;
 use super::sessions::SessionGuaranteeChecker;
 use super::sums::{BalanceConservationChecker, CounterBoundsChecker};
 use super::{
-    AnomalyInterval, ConsistencyOptions, CounterexampleShrinkStart, EventTimestampsByPosition,
+    AnomalyInterval, ConsistencyOptions, CounterexampleCandidates, EventTimestampsByPosition,
     FirstViolationByGuarantee, OpIndexes,
 };
-use crate::history::{History, Operation, ordered_invocations_and_completions};
+use crate::history::{History, Operation, events_sorted_by_position};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedAggregates;
+use crate::proof::ExpectedReadTotals;
 
 /// The status of a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ struct RegisterCheckers {
     reads_from: ReadsFromGraph,
     session_checker: SessionGuaranteeChecker,
     causal_checker: Option<CausalChecker>,
-    view_checkers: Vec<SessionViewChecker>,
+    pram_or_causal_memory_checkers: Vec<SessionViewChecker>,
     stale_read_checker: Option<StaleReadChecker>,
 }
 
@@ -58,10 +58,7 @@ enum CheckersByDataType {
     Set(Box<GrowOnlySetChecker>),
     Counter(BTreeMap<Option<Arc<str>>, CounterBoundsChecker>),
     /// The balance checkers for a bank history: one for each key, and an unused one that is cloned for each new key.
-    BankCheckersAndTemplate(
-        BTreeMap<Option<Arc<str>>, BalanceConservationChecker>,
-        BalanceConservationChecker,
-    ),
+    BankCheckersByKey(BTreeMap<Option<Arc<str>>, BalanceConservationChecker>, BalanceConservationChecker),
     Unsupported,
 }
 
@@ -123,7 +120,7 @@ impl IncrementalConsistencyChecker {
                     session_checker: SessionGuaranteeChecker::default(),
                     causal_checker: has(&[Guarantee::WeakCausal, Guarantee::CausalConvergence])
                         .then(CausalChecker::default),
-                    view_checkers: of_views
+                    pram_or_causal_memory_checkers: of_views
                         .into_iter()
                         .filter(|one| has(&[*one]))
                         .map(|one| SessionViewChecker::new(one, limit))
@@ -137,7 +134,7 @@ impl IncrementalConsistencyChecker {
                 CheckersByDataType::Set(Box::new(GrowOnlySetChecker::new(limit)))
             }
             DataModelName::Counter => CheckersByDataType::Counter(BTreeMap::new()),
-            DataModelName::Bank => CheckersByDataType::BankCheckersAndTemplate(
+            DataModelName::Bank => CheckersByDataType::BankCheckersByKey(
                 BTreeMap::new(),
                 BalanceConservationChecker::new(options.accounts.as_ref()),
             ),
@@ -156,16 +153,16 @@ impl IncrementalConsistencyChecker {
 
     /// Tells the checker in advance which values have more than one possible writer. Only a caller that has the complete history
     /// can know this.
-    pub(super) fn with_known_ambiguous_writers(mut self, ambiguities: &AmbiguousWriters) -> Self {
+    pub(super) fn with_precomputed_ambiguous_writers(mut self, ambiguities: &AmbiguousWriters) -> Self {
         match &mut self.data_type_checkers {
             CheckersByDataType::Registers(cells) => {
-                cells.reads_from.set_known_ambiguous_operations(ambiguities.ambiguous_op_indexes.clone())
+                cells.reads_from.set_ops_with_ambiguous_writer(ambiguities.ambiguous_op_indexes.clone())
             }
             CheckersByDataType::Set(elements) => {
                 elements.set_repeatedly_added_elements(ambiguities.repeatedly_added_elements.clone())
             }
             CheckersByDataType::Counter(_)
-            | CheckersByDataType::BankCheckersAndTemplate(..)
+            | CheckersByDataType::BankCheckersByKey(..)
             | CheckersByDataType::Unsupported => {}
         }
         self
@@ -192,7 +189,7 @@ impl IncrementalConsistencyChecker {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_invoke(history, op_index);
             }
-            CheckersByDataType::BankCheckersAndTemplate(..) | CheckersByDataType::Unsupported => {}
+            CheckersByDataType::BankCheckersByKey(..) | CheckersByDataType::Unsupported => {}
         }
         if let Some(convergence) = &mut self.convergence_checker {
             convergence.on_invoke(history, op_index);
@@ -210,7 +207,7 @@ impl IncrementalConsistencyChecker {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_complete(history, op_index, violations);
             }
-            CheckersByDataType::BankCheckersAndTemplate(banks, first) => {
+            CheckersByDataType::BankCheckersByKey(banks, first) => {
                 let key = history.operations()[op_index as usize].key.clone();
                 banks.entry(key).or_insert_with(|| first.clone()).on_complete(history, op_index, violations);
             }
@@ -227,14 +224,14 @@ impl IncrementalConsistencyChecker {
             CheckersByDataType::Set(elements) => elements.estimated_steps_to_check(operation),
             CheckersByDataType::Registers(cells) => cells.reads_from.session_by_process.len() as u64 / 32,
             CheckersByDataType::Counter(_)
-            | CheckersByDataType::BankCheckersAndTemplate(..)
+            | CheckersByDataType::BankCheckersByKey(..)
             | CheckersByDataType::Unsupported => 0,
         }
     }
 
     /// The status of a guarantee just after the event at `position`.
     pub fn status_at(&self, guarantee: Guarantee, position: u64) -> GuaranteeStatus {
-        if let Some((at, _)) = self.violation_at(guarantee, position) {
+        if let Some((at, _)) = self.violation_as_of(guarantee, position) {
             return GuaranteeStatus::Broken { at };
         }
         match self.undecided_reason(guarantee, position) {
@@ -251,12 +248,12 @@ impl IncrementalConsistencyChecker {
         guarantee: Guarantee,
         position: u64,
     ) -> Option<CounterexampleSearch> {
-        let (since, suspects) = self.violation_at(guarantee, position)?;
+        let (since, suspects) = self.violation_as_of(guarantee, position)?;
         // Later reads can undo these violations, so the counterexample must consider the whole prefix.
         let whole = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         let at = if whole { position } else { since };
-        let mut figures = ExpectedAggregates::default();
-        if let CounterexampleShrinkStart::ExactCounterexample(op_indexes) = suspects
+        let mut figures = ExpectedReadTotals::default();
+        if let CounterexampleCandidates::ExactCounterexample(op_indexes) = suspects
             && let Some(op_index) = op_indexes.last()
         {
             figures.counter_read_bounds = self.counter_read_bounds(*op_index);
@@ -267,7 +264,7 @@ impl IncrementalConsistencyChecker {
 
     /// Returns the two stalest reads so far: the one that missed the most versions, and the one that was out of date for the
     /// longest time. Returns `None` if staleness is not being measured.
-    pub fn stalest_reads(&self) -> Option<(Staleness, Staleness)> {
+    pub fn stalest_read_per_metric(&self) -> Option<(Staleness, Staleness)> {
         let CheckersByDataType::Registers(cells) = &self.data_type_checkers else { return None };
         let recency = cells.stale_read_checker.as_ref()?;
         Some((recency.stalest_read_by_versions, recency.stalest_read_by_time))
@@ -276,7 +273,7 @@ impl IncrementalConsistencyChecker {
     /// The longest time after the last write to a key at which reads of it still disagreed, in the units of
     /// [`ConsistencyOptions::times`]. Returns `None` if convergence is not being checked.
     pub(super) fn longest_divergence_time(&self) -> Option<u64> {
-        self.convergence_checker.as_ref().map(|convergence| convergence.longest_divergence_after_writes)
+        self.convergence_checker.as_ref().map(|convergence| convergence.longest_time_to_converge)
     }
 
     /// The lowest and highest values that the counter read at `op_index` was allowed to return, if the checker recorded them.
@@ -287,7 +284,7 @@ impl IncrementalConsistencyChecker {
 
     /// The sum that the balances of the bank stored under `key` must add up to, if it is known.
     fn expected_bank_total(&self, key: &Option<Arc<str>>) -> Option<i128> {
-        let CheckersByDataType::BankCheckersAndTemplate(banks, _) = &self.data_type_checkers else {
+        let CheckersByDataType::BankCheckersByKey(banks, _) = &self.data_type_checkers else {
             return None;
         };
         banks.get(key)?.expected_total()
@@ -309,7 +306,11 @@ impl IncrementalConsistencyChecker {
 
     /// If `guarantee` is violated as of history position `position`, returns the position at which that violation began and the
     /// operations from which to search for a counterexample.
-    fn violation_at(&self, guarantee: Guarantee, position: u64) -> Option<(u64, &CounterexampleShrinkStart)> {
+    fn violation_as_of(
+        &self,
+        guarantee: Guarantee,
+        position: u64,
+    ) -> Option<(u64, &CounterexampleCandidates)> {
         let in_spans = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         if in_spans && self.violations.requested_guarantees.contains(&guarantee) {
             let span = self.violation_intervals(guarantee).iter().find(|span| span.contains(position))?;
@@ -327,7 +328,7 @@ impl IncrementalConsistencyChecker {
             let compared = self
                 .convergence_checker
                 .as_ref()
-                .map_or(&[][..], |convergence| &convergence.multi_reader_intervals);
+                .map_or(&[][..], |convergence| &convergence.convergence_checkable_intervals);
             let never = !compared.iter().any(|span| span.contains(position));
             return never.then(|| {
                 "no two processes read the same key after the writes stopped, so the history does not show \
@@ -338,7 +339,7 @@ impl IncrementalConsistencyChecker {
         match &self.data_type_checkers {
             CheckersByDataType::Registers(cells) => cells.undecided_reason(guarantee, position),
             CheckersByDataType::Set(elements) => elements.undecided_reason(guarantee, position),
-            CheckersByDataType::BankCheckersAndTemplate(..) | CheckersByDataType::Counter(_) => None,
+            CheckersByDataType::BankCheckersByKey(..) | CheckersByDataType::Counter(_) => None,
             CheckersByDataType::Unsupported => {
                 Some("this guarantee does not apply to this kind of object".to_string())
             }
@@ -363,7 +364,7 @@ impl RegisterCheckers {
             return;
         }
         match self.reads_from.on_complete(history, op_index) {
-            Some(CompletionEffect::ReadOrWrote { session, operation: step }) => {
+            Some(CompletionFinding::AccessedKey { session, operation: step }) => {
                 if step.read_source == Some(ReadSource::NeverWritten) {
                     let mut found: OpIndexes = smallvec![step.op_index];
                     if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_requested_and_unviolated(*one))
@@ -372,7 +373,7 @@ impl RegisterCheckers {
                         record_all_session_violations(
                             violations,
                             at,
-                            &CounterexampleShrinkStart::ShrinkFromOperations(found),
+                            &CounterexampleCandidates::ShrinkFromOperations(found),
                         );
                     }
                 }
@@ -381,15 +382,15 @@ impl RegisterCheckers {
                 if let Some(causal) = &mut self.causal_checker {
                     causal.check_operation(reads_from, session, step, at, violations);
                 }
-                for views in &mut self.view_checkers {
+                for views in &mut self.pram_or_causal_memory_checkers {
                     views.check_operation(reads_from, session, step, at, violations);
                 }
             }
-            Some(CompletionEffect::WriteFailedAfterBeingRead { op_index, observer_op_index }) => {
+            Some(CompletionFinding::WriteFailedAfterBeingRead { op_index, observer_op_index }) => {
                 record_all_session_violations(
                     violations,
                     at,
-                    &CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
+                    &CounterexampleCandidates::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
                 );
             }
             None => {}
@@ -400,13 +401,12 @@ impl RegisterCheckers {
         if REAL_TIME_GUARANTEES.contains(&guarantee) {
             let recency = self.stale_read_checker.as_ref()?;
             let by_then = |since: Option<u64>| since.is_some_and(|since| since <= position);
-            return if by_then(recency.first_append_at) {
+            return if by_then(recency.uncheckable_since_append_at) {
                 Some(
                     "the appended values are not all distinct, so it is unclear which appends a read observed"
                         .to_string(),
                 )
-            } else if guarantee == Guarantee::NoLostWrite && by_then(recency.first_observed_write_failure_at)
-            {
+            } else if guarantee == Guarantee::NoLostWrite && by_then(recency.aborted_read_detected_at) {
                 Some(
                     "a read returned a value that a failed write had also tried to write, so it is unclear which \
                      write the read observed"
@@ -430,10 +430,10 @@ impl RegisterCheckers {
             return Some(why.clone());
         }
         let full = self
-            .view_checkers
+            .pram_or_causal_memory_checkers
             .iter()
             .find(|views| views.guarantee() == guarantee)
-            .and_then(|views| views.gave_up_at_position);
+            .and_then(|views| views.limit_exceeded_at_position);
         if full.is_some_and(|since| since <= position) {
             return Some(OUT_OF_MEMORY_REASON.to_string());
         }
@@ -450,7 +450,7 @@ impl RegisterCheckers {
 fn record_all_session_violations(
     violations: &mut FirstViolationByGuarantee,
     position: u64,
-    suspects: &CounterexampleShrinkStart,
+    suspects: &CounterexampleCandidates,
 ) {
     for guarantee in SESSION_ORDER_GUARANTEES {
         violations.record(guarantee, position, suspects.clone());
@@ -468,7 +468,7 @@ impl HistoryReplayer {
     pub(super) fn new(checker: IncrementalConsistencyChecker, history: &History) -> Self {
         Self {
             checker,
-            events_to_replay: ordered_invocations_and_completions(history.operations()),
+            events_to_replay: events_sorted_by_position(history.operations()),
             replayed_event_count: 0,
         }
     }
@@ -498,7 +498,7 @@ impl HistoryReplayer {
     }
 
     /// Discards the events, so that nothing is replayed.
-    pub(super) fn discard_events_to_replay(&mut self) {
+    pub(super) fn skip_remaining_events(&mut self) {
         self.events_to_replay.clear();
     }
 }

@@ -106,13 +106,16 @@ pub struct EventTimestampsByPosition {
     timestamps_by_position: Option<Arc<Vec<(u64, u64)>>>,
     /// How far the history's positions have been shifted since the timestamps were recorded. It is subtracted from a position
     /// before the lookup.
-    position_offset: u64,
+    position_shift_since_recording: u64,
 }
 
 impl EventTimestampsByPosition {
     /// Creates a clock from pairs of position and timestamp in nanoseconds, sorted by position.
     pub fn from_timestamps(clock: impl IntoIterator<Item = (u64, u64)>) -> Self {
-        Self { timestamps_by_position: Some(Arc::new(clock.into_iter().collect())), position_offset: 0 }
+        Self {
+            timestamps_by_position: Some(Arc::new(clock.into_iter().collect())),
+            position_shift_since_recording: 0,
+        }
     }
 
     /// Appends the timestamp of a new event. Does nothing if there is no clock.
@@ -130,13 +133,13 @@ impl EventTimestampsByPosition {
     fn with_position_offset(&self, offset: u64) -> Self {
         Self {
             timestamps_by_position: self.timestamps_by_position.clone(),
-            position_offset: self.position_offset + offset,
+            position_shift_since_recording: self.position_shift_since_recording + offset,
         }
     }
 
     /// The time of the last event at or before `position`.
     fn time_at_history_position(&self, position: u64) -> u64 {
-        let position = position.saturating_sub(self.position_offset);
+        let position = position.saturating_sub(self.position_shift_since_recording);
         let Some(clock) = &self.timestamps_by_position else { return position };
         let upto = clock.partition_point(|(other, _)| *other <= position);
         upto.checked_sub(1).map_or(0, |last| clock[last].1)
@@ -155,7 +158,7 @@ type OpIndexes = SmallVec<[u32; 6]>;
 /// The operations from which the search for a minimal counterexample starts. The search then removes those that the violation
 /// does not need.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum CounterexampleShrinkStart {
+enum CounterexampleCandidates {
     /// The search for a minimal counterexample starts from the operations with these indexes.
     ShrinkFromOperations(OpIndexes),
     /// Shrinking starts from all operations up to the violation.
@@ -171,7 +174,7 @@ enum CounterexampleShrinkStart {
 struct AnomalyInterval {
     start_position: u64,
     end_position: Option<u64>,
-    suspect_operations: CounterexampleShrinkStart,
+    suspect_operations: CounterexampleCandidates,
 }
 
 impl AnomalyInterval {
@@ -184,7 +187,7 @@ impl AnomalyInterval {
 #[derive(Clone, Debug, Default)]
 struct FirstViolationByGuarantee {
     requested_guarantees: Vec<Guarantee>,
-    recorded_violations: Vec<(Guarantee, u64, CounterexampleShrinkStart)>,
+    recorded_violations: Vec<(Guarantee, u64, CounterexampleCandidates)>,
 }
 
 impl FirstViolationByGuarantee {
@@ -197,21 +200,21 @@ impl FirstViolationByGuarantee {
         self.requested_guarantees.contains(&guarantee) && self.first_violation_of(guarantee).is_none()
     }
 
-    fn first_violation_of(&self, guarantee: Guarantee) -> Option<(u64, &CounterexampleShrinkStart)> {
+    fn first_violation_of(&self, guarantee: Guarantee) -> Option<(u64, &CounterexampleCandidates)> {
         let found = self.recorded_violations.iter().find(|(broken, ..)| *broken == guarantee)?;
         Some((found.1, &found.2))
     }
 
     /// Records that `guarantee` was violated at this history position, unless it was not requested or already has a violation.
     /// `suspects` are the operations from which to search for a counterexample.
-    fn record(&mut self, guarantee: Guarantee, position: u64, suspects: CounterexampleShrinkStart) {
+    fn record(&mut self, guarantee: Guarantee, position: u64, suspects: CounterexampleCandidates) {
         if self.is_requested_and_unviolated(guarantee) {
             self.recorded_violations.push((guarantee, position, suspects));
         }
     }
 
     /// Records a violation of every requested guarantee.
-    fn record_violation_of_all_guarantees(&mut self, position: u64, suspects: &CounterexampleShrinkStart) {
+    fn record_violation_of_all_guarantees(&mut self, position: u64, suspects: &CounterexampleCandidates) {
         for guarantee in self.requested_guarantees.clone() {
             self.record(guarantee, position, suspects.clone());
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::ConsistencyOptions;
 use crate::append_rewrite::rewrite_appends_as_cas;
 use crate::history::{History, Operation};
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome};
 use crate::names::DataModelName;
 use crate::value::Value;
 
@@ -16,7 +16,7 @@ pub(super) struct NormalizedHistory {
     pub history_if_changed: Option<History>,
     /// Whether the same value was appended to a key more than once, so that normalising had to guess which append each read saw.
     /// A guarantee that holds on the result really holds, but a violation may be due to a wrong guess.
-    pub has_ambiguous_append_matching: bool,
+    pub has_guessed_append_visibility: bool,
 }
 
 /// Prepares a register or key-value history for the checkers: appends become compare-and-sets where possible, and initial values
@@ -26,12 +26,12 @@ pub(super) fn normalize_history(
     model: DataModelName,
     options: &ConsistencyOptions,
 ) -> NormalizedHistory {
-    let mut normalized = NormalizedHistory { history_if_changed: None, has_ambiguous_append_matching: false };
+    let mut normalized = NormalizedHistory { history_if_changed: None, has_guessed_append_visibility: false };
     if !model.is_register_like() {
         return normalized;
     }
     if let Ok(Some(unfolded)) = rewrite_appends_as_cas(history) {
-        normalized.has_ambiguous_append_matching = has_duplicate_appends(history);
+        normalized.has_guessed_append_visibility = has_duplicate_appends(history);
         normalized.history_if_changed = Some(unfolded.history);
     }
     if options.made_up > 0 {
@@ -58,7 +58,7 @@ fn without_synthetic_initial_writes(history: &History, synthetic_count: u32) -> 
     let mut initial = BTreeMap::new();
     for operation in first {
         let Some(RegisterCall::Write(value)) =
-            model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
+            to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
         else {
             return None;
         };

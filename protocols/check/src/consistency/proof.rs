@@ -11,11 +11,11 @@ use super::causal::is_causal_consistency_variant;
 use super::incremental::{HistoryReplayer, IncrementalConsistencyChecker};
 use super::reorder::reorder_by_reads_from;
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleShrinkStart, GuaranteeStatus};
+use super::{ConsistencyOptions, CounterexampleCandidates, GuaranteeStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{Any, SingleValueModel};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::{ExpectedAggregates, ProofCandidateOperations, ProofShrinker, ViolationProof};
+use crate::proof::{ExpectedReadTotals, ProofCandidateOperations, ProofShrinker, ViolationProof};
 use crate::value::Values;
 
 /// The maximum number of steps to spend searching for a legal order of one candidate counterexample. After that, the candidate
@@ -35,17 +35,17 @@ pub struct CounterexampleSearch {
     consistency_options: ConsistencyOptions,
     violation_position: u64,
     has_several_keys: bool,
-    expected_aggregates: ExpectedAggregates,
+    expected_aggregates: ExpectedReadTotals,
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
     /// Whether each trial must first reorder its history: see [`super::reorder`].
     reorders_history_before_each_trial: bool,
     /// Whether candidate counterexamples are checked with [`PramOrderSearch`] instead of the incremental checker.
-    uses_pram_search: bool,
+    uses_pram_order_search: bool,
     /// Whether the search has yet to confirm that the operations it started from violate the guarantee on their own. If they do
     /// not, it starts again from all operations.
-    needs_initial_suspects_check: bool,
+    is_starting_subset_unconfirmed: bool,
     is_finished: bool,
 }
 
@@ -58,15 +58,15 @@ impl CounterexampleSearch {
         options: &ConsistencyOptions,
         history: &History,
         position: u64,
-        suspects: &CounterexampleShrinkStart,
-        expected_aggregates: ExpectedAggregates,
+        suspects: &CounterexampleCandidates,
+        expected_aggregates: ExpectedReadTotals,
     ) -> Self {
         let candidate_operations: Vec<Operation> =
             history.operations().iter().map_while(|one| one.as_of_position(position)).collect();
         let mut keep =
-            vec![*suspects == CounterexampleShrinkStart::ShrinkFromAllOperations; candidate_operations.len()];
-        if let CounterexampleShrinkStart::ShrinkFromOperations(op_indexes)
-        | CounterexampleShrinkStart::ExactCounterexample(op_indexes) = suspects
+            vec![*suspects == CounterexampleCandidates::ShrinkFromAllOperations; candidate_operations.len()];
+        if let CounterexampleCandidates::ShrinkFromOperations(op_indexes)
+        | CounterexampleCandidates::ExactCounterexample(op_indexes) = suspects
         {
             for op_index in op_indexes {
                 keep[*op_index as usize] = true;
@@ -90,12 +90,12 @@ impl CounterexampleSearch {
             candidate_operations,
             running_shrink_trial: None,
             reorders_history_before_each_trial: false,
-            uses_pram_search: false,
-            needs_initial_suspects_check: matches!(
+            uses_pram_order_search: false,
+            is_starting_subset_unconfirmed: matches!(
                 suspects,
-                CounterexampleShrinkStart::ShrinkFromOperations(_)
+                CounterexampleCandidates::ShrinkFromOperations(_)
             ),
-            is_finished: matches!(suspects, CounterexampleShrinkStart::ExactCounterexample(_)),
+            is_finished: matches!(suspects, CounterexampleCandidates::ExactCounterexample(_)),
         }
     }
 
@@ -107,7 +107,7 @@ impl CounterexampleSearch {
 
     /// Makes the search check candidate counterexamples with [`PramOrderSearch`] instead of the incremental checker.
     pub(super) fn with_pram_checked_by_search(self) -> Self {
-        Self { uses_pram_search: true, ..self }
+        Self { uses_pram_order_search: true, ..self }
     }
 
     /// Runs for about `steps` steps. Returns true once the counterexample has been found.
@@ -120,7 +120,7 @@ impl CounterexampleSearch {
         while !self.is_finished && *steps_left > 0 {
             *steps_left = steps_left.saturating_sub(1);
             match self.running_shrink_trial.take() {
-                None if self.needs_initial_suspects_check => {
+                None if self.is_starting_subset_unconfirmed => {
                     self.start_trial(&self.shrinker.is_operation_kept.clone(), steps_left)
                 }
                 None => {
@@ -140,7 +140,7 @@ impl CounterexampleSearch {
 
     /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
     fn record_trial_result(&mut self, is_violated: Option<bool>) {
-        if !std::mem::take(&mut self.needs_initial_suspects_check) {
+        if !std::mem::take(&mut self.is_starting_subset_unconfirmed) {
             self.shrinker.record_removal_trial_result(is_violated);
         } else if is_violated != Some(true) {
             // The initial suspects are not enough, so start from all operations.
@@ -152,7 +152,7 @@ impl CounterexampleSearch {
     /// Starts checking whether the operations marked in `is_operation_kept` still violate the guarantee on their own.
     fn start_trial(&mut self, is_operation_kept: &[bool], steps_left: &mut u64) {
         *steps_left = steps_left.saturating_sub(self.candidate_operations.operations.len() as u64 / 4);
-        let Some((history, shift)) = self.history_of_kept_operations(is_operation_kept) else {
+        let Some((history, shift)) = self.build_trial_history(is_operation_kept) else {
             // The result is not a well-formed history, so the trial is inconclusive.
             self.record_trial_result(None);
             return;
@@ -161,8 +161,11 @@ impl CounterexampleSearch {
         setting.times = setting.times.with_position_offset(shift);
         setting.made_up = 0;
         self.running_shrink_trial = Some(if self.guarantee == Guarantee::Sequential {
-            ShrinkTrial::OrderSearch(sequential::choose_sequential_search(self.model, &history, &setting), 0)
-        } else if self.uses_pram_search {
+            ShrinkTrial::OrderSearch(
+                sequential::choose_sequential_consistency_search(self.model, &history, &setting),
+                0,
+            )
+        } else if self.uses_pram_order_search {
             ShrinkTrial::OrderSearch(Box::new(PramOrderSearch::new(&history, &setting)), 0)
         } else {
             let mut watch = IncrementalConsistencyChecker::new(self.model, &[self.guarantee], &setting);
@@ -174,7 +177,7 @@ impl CounterexampleSearch {
                     self.record_trial_result(is_causal_consistency_variant(self.guarantee).then_some(true));
                     return;
                 }
-                watch = watch.with_known_ambiguous_writers(&timeless.ambiguous_writers);
+                watch = watch.with_precomputed_ambiguous_writers(&timeless.ambiguous_writers);
                 history = timeless.history_if_changed.unwrap_or(history);
             }
             ShrinkTrial::IncrementalCheck(Box::new((HistoryReplayer::new(watch, &history), history)))
@@ -184,9 +187,9 @@ impl CounterexampleSearch {
     /// Builds a history of the operations marked in `is_operation_kept`. Other operations that they may depend on, such as the
     /// writes that they read, are placed at the start with an unknown outcome. Also returns the offset that this adds to the kept
     /// operations' positions. Returns `None` if the result is not well formed.
-    fn history_of_kept_operations(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
+    fn build_trial_history(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
-        let helps = self.candidate_operations.find_enabling_ops(is_operation_kept, false);
+        let helps = self.candidate_operations.find_ops_justifying_kept_ops(is_operation_kept, false);
         let forgotten: Vec<usize> = (0..pool.len()).filter(|index| helps[*index]).collect();
         let shift = forgotten.len() as u64 * 2;
         let mut operations = Vec::new();

@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 
 use crate::history::{History, Outcome};
 use crate::intern::InternMap;
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::value::Value;
 
 pub(super) const NO_INDEX: u32 = u32::MAX;
@@ -129,13 +129,13 @@ pub(super) struct SessionOperation {
     /// The source of the value that it read, or `None` for a plain write.
     pub read_source: Option<ReadSource>,
     /// The write that the operation made, or `NO_INDEX` if it only read.
-    pub own_write_id: u32,
+    pub produced_write_id: u32,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct RegisterSessionState {
+pub(super) struct ClientSessionState {
     /// The session's writes that are known to have taken effect, in order.
-    pub writes_known_applied: Vec<u32>,
+    pub applied_write_ids: Vec<u32>,
     /// The session's completed operations, in session order.
     pub completed_operations: Vec<SessionOperation>,
     /// The writes that causally precede the session's last completed operation, and that operation's own write, if any.
@@ -156,9 +156,9 @@ pub(super) struct SessionWritesToKey {
 
 /// What the reads-from graph learned from an operation's completion, for the checkers to act on.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum CompletionEffect {
+pub(super) enum CompletionFinding {
     /// `operation` of `session` read a value, wrote one, or did both in that order (a compare-and-set).
-    ReadOrWrote { session: u32, operation: SessionOperation },
+    AccessedKey { session: u32, operation: SessionOperation },
     /// A write failed although its value had been read.
     WriteFailedAfterBeingRead { op_index: u32, observer_op_index: u32 },
 }
@@ -167,7 +167,7 @@ pub(super) enum CompletionEffect {
 /// need not be checked again against the writes in that past.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastReadByKey {
-    write_and_clock_by_key: BTreeMap<u32, (u32, VectorClock)>,
+    last_read_by_key_id: BTreeMap<u32, (u32, VectorClock)>,
 }
 
 impl LastReadByKey {
@@ -181,7 +181,7 @@ impl LastReadByKey {
         past: &VectorClock,
         excluded_write: u32,
     ) -> SmallVec<[u32; 8]> {
-        let Some((last, then)) = self.write_and_clock_by_key.get(&key) else {
+        let Some((last, then)) = self.last_read_by_key_id.get(&key) else {
             return reads_from.latest_write_per_session(key, past, excluded_write).collect();
         };
         let news = reads_from
@@ -190,7 +190,7 @@ impl LastReadByKey {
             .filter(|session_writes| past.get(session_writes.session) > then.get(session_writes.session));
         let mut others: SmallVec<[u32; 8]> = news
             .filter_map(|session_writes| {
-                reads_from.last_visible_write_except(session_writes, past, excluded_write)
+                reads_from.last_write_in_clock_except(session_writes, past, excluded_write)
             })
             .filter(|other| other != last)
             .collect();
@@ -214,7 +214,7 @@ impl LastReadByKey {
         {
             past.0[*session as usize] = sequence_number.saturating_sub(1);
         }
-        self.write_and_clock_by_key.insert(key, (observed_write, past));
+        self.last_read_by_key_id.insert(key, (observed_write, past));
     }
 }
 
@@ -225,16 +225,16 @@ pub(super) struct ReadsFromGraph {
     /// known.
     pub acknowledged_or_observed_writes: Vec<u32>,
     /// The state of each session, keyed by process ID. A session's index in this map is its session number.
-    pub session_by_process: InternMap<u64, RegisterSessionState>,
+    pub session_by_process: InternMap<u64, ClientSessionState>,
     /// For each key, the writes that are known to have taken effect, grouped by session. A key's index in this map is its key ID.
     writes_by_key: InternMap<Option<Arc<str>>, Vec<SessionWritesToKey>>,
     /// Maps each (key ID, value) pair to the writes that may have stored that value in that key. A pair's index in this map is
     /// its value ID.
     writes_by_value: InternMap<(u32, Value), WriteIds>,
     /// For each operation of the history, the ID of the write that it attempts, or `NO_INDEX` if it attempts none.
-    write_by_op_index: Vec<u32>,
+    write_id_by_op_index: Vec<u32>,
     /// For each write, the operation whose completion showed that the write took effect, or `NO_INDEX`.
-    confirming_op_by_write: Vec<u32>,
+    first_evidence_op_by_write: Vec<u32>,
     /// The position from which the history cannot be analysed, and the reason.
     uncheckable_position_and_reason: Option<(u64, String)>,
     /// A running count of the entries in this graph's vector clocks, which is checked against `clock_entry_limit` to bound memory
@@ -245,7 +245,7 @@ pub(super) struct ReadsFromGraph {
     first_ambiguous_read_at: Option<u64>,
     /// The history indexes of the operations whose read value has several possible writers, as found by an earlier pass over the
     /// whole history.
-    known_ambiguous_operations: BTreeSet<u32>,
+    ops_with_ambiguous_writer: BTreeSet<u32>,
 }
 
 impl ReadsFromGraph {
@@ -254,8 +254,8 @@ impl ReadsFromGraph {
     }
 
     /// Declares in advance which operations have an ambiguous writer.
-    pub(super) fn set_known_ambiguous_operations(&mut self, ambiguous: BTreeSet<u32>) {
-        self.known_ambiguous_operations = ambiguous;
+    pub(super) fn set_ops_with_ambiguous_writer(&mut self, ambiguous: BTreeSet<u32>) {
+        self.ops_with_ambiguous_writer = ambiguous;
     }
 
     /// The position from which the history cannot be analysed, and the reason.
@@ -322,11 +322,11 @@ impl ReadsFromGraph {
         excluded_write: u32,
     ) -> impl Iterator<Item = u32> + 'a {
         self.key_writes_by_session(key).iter().filter_map(move |session_writes| {
-            self.last_visible_write_except(session_writes, clock, excluded_write)
+            self.last_write_in_clock_except(session_writes, clock, excluded_write)
         })
     }
 
-    fn last_visible_write_except(
+    fn last_write_in_clock_except(
         &self,
         session_writes: &SessionWritesToKey,
         clock: &VectorClock,
@@ -368,7 +368,7 @@ impl ReadsFromGraph {
                 // An unacknowledged compare-and-set.
                 _ => {
                     match self
-                        .write_by_op_index
+                        .write_id_by_op_index
                         .get(op_index as usize)
                         .and_then(|own| self.writes.get(*own as usize))
                     {
@@ -407,9 +407,9 @@ impl ReadsFromGraph {
                 ),
             });
         }
-        self.write_by_op_index.push(NO_INDEX);
+        self.write_id_by_op_index.push(NO_INDEX);
         let (value_id, cas_expected_value_id) =
-            match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
+            match to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
                 Some(RegisterCall::Write(value_id)) => (value_id, None),
                 Some(RegisterCall::Cas { from: cas_expected_value_id, to }) => {
                     (to, Some(cas_expected_value_id))
@@ -439,23 +439,23 @@ impl ReadsFromGraph {
             cas_expected_value_id,
             write_replaced_by_cas: NO_INDEX,
         });
-        self.confirming_op_by_write.push(NO_INDEX);
+        self.first_evidence_op_by_write.push(NO_INDEX);
         self.writes_by_value[value_id as usize].push(write);
-        self.write_by_op_index[op_index as usize] = write;
+        self.write_id_by_op_index[op_index as usize] = write;
     }
 
     /// Updates the graph for the completion of the operation at `op_index`. Returns what the checkers must now examine, or `None`
     /// if the completion tells them nothing or the graph has exceeded its memory limit.
-    pub(super) fn on_complete(&mut self, history: &History, op_index: u32) -> Option<CompletionEffect> {
+    pub(super) fn on_complete(&mut self, history: &History, op_index: u32) -> Option<CompletionFinding> {
         if self.total_vector_clock_entries > self.clock_entry_limit.0 {
             return None;
         }
         let operation = &history.operations()[op_index as usize];
         let position = operation.completed.unwrap_or(operation.invoked);
         let session = self.intern_session(operation.process);
-        let write = self.write_by_op_index[op_index as usize];
+        let write = self.write_id_by_op_index[op_index as usize];
         let known = match operation.outcome {
-            Outcome::Ok | Outcome::Failed => model_call_unless_failed(&SingleValueModel::KeyValue, operation),
+            Outcome::Ok | Outcome::Failed => to_call_unless_failed(&SingleValueModel::KeyValue, operation),
             // An indeterminate operation ends its session.
             Outcome::Pending | Outcome::Unknown => return None,
         };
@@ -465,16 +465,16 @@ impl ReadsFromGraph {
         }
         if operation.outcome == Outcome::Failed && write != NO_INDEX {
             if self.writes[write as usize].sequence_number > 0 {
-                return Some(CompletionEffect::WriteFailedAfterBeingRead {
+                return Some(CompletionFinding::WriteFailedAfterBeingRead {
                     op_index,
-                    observer_op_index: self.confirming_op_by_write[write as usize],
+                    observer_op_index: self.first_evidence_op_by_write[write as usize],
                 });
             }
             let value = self.writes[write as usize].value_id;
             self.writes_by_value[value as usize].retain(|writer| *writer != write);
         }
         let key_id = self.intern_key(operation.key.as_ref());
-        let mut step = SessionOperation { op_index, key_id, read_source: None, own_write_id: NO_INDEX };
+        let mut step = SessionOperation { op_index, key_id, read_source: None, produced_write_id: NO_INDEX };
         match known {
             None | Some(RegisterCall::Read(None) | RegisterCall::Append(_)) => return None,
             Some(RegisterCall::Refused { .. }) => {
@@ -488,16 +488,16 @@ impl ReadsFromGraph {
             }
             Some(RegisterCall::Write(_)) => {
                 self.try_mark_write_took_effect(write, op_index, position);
-                step.own_write_id = write;
+                step.produced_write_id = write;
             }
             Some(RegisterCall::Cas { from, .. }) => {
                 let from = self.intern_value(key_id, &from);
                 step.read_source = Some(self.resolve_read_source(from, op_index, position));
-                step.own_write_id = write;
+                step.produced_write_id = write;
             }
         }
         self.extend_causal_past(session, step, position);
-        Some(CompletionEffect::ReadOrWrote { session, operation: step })
+        Some(CompletionFinding::AccessedKey { session, operation: step })
     }
 
     /// The history indexes of the failed operations that were invoked before the one at `op_index` and tried to write the value
@@ -505,14 +505,14 @@ impl ReadsFromGraph {
     pub(super) fn failed_writers_of_value(&self, history: &History, op_index: u32) -> SmallVec<[u32; 6]> {
         let all = history.operations();
         let reader = &all[op_index as usize];
-        let Some(seen) = model_call_unless_failed(&SingleValueModel::KeyValue, reader) else {
+        let Some(seen) = to_call_unless_failed(&SingleValueModel::KeyValue, reader) else {
             return SmallVec::new();
         };
         let wrote = |other: &&u32| {
             let other = &all[**other as usize];
             let failed = other.outcome == Outcome::Failed && other.key == reader.key;
             failed
-                && model_call_ignoring_outcome(&SingleValueModel::KeyValue, other)
+                && to_call_ignoring_outcome(&SingleValueModel::KeyValue, other)
                     .is_some_and(|call| call.written_value() == seen.observed_value())
         };
         let before: Vec<u32> = (0..op_index).collect();
@@ -525,14 +525,17 @@ impl ReadsFromGraph {
         let held = past.entry_count();
         if let Some(ReadSource::Write(seen)) = operation.read_source {
             self.join_write_into_clock(&mut past, seen);
-            if let Some(write) = self.writes.get_mut(operation.own_write_id as usize) {
+            if let Some(write) = self.writes.get_mut(operation.produced_write_id as usize) {
                 write.causal_past.join(&past);
                 write.write_replaced_by_cas = seen;
             }
         }
-        if operation.own_write_id != NO_INDEX {
-            self.try_mark_write_took_effect(operation.own_write_id, operation.op_index, position);
-            past.raise_to_at_least(session, self.writes[operation.own_write_id as usize].sequence_number);
+        if operation.produced_write_id != NO_INDEX {
+            self.try_mark_write_took_effect(operation.produced_write_id, operation.op_index, position);
+            past.raise_to_at_least(
+                session,
+                self.writes[operation.produced_write_id as usize].sequence_number,
+            );
         }
         self.count_clock_entries_against_limit(past.entry_count() - held, position);
         let session = &mut self.session_by_process[session as usize];
@@ -543,7 +546,7 @@ impl ReadsFromGraph {
     /// Finds the source of `value`, which the operation at `observer_op_index` read. If exactly one write can have produced it,
     /// also records that this write took effect.
     fn resolve_read_source(&mut self, value: u32, observer_op_index: u32, position: u64) -> ReadSource {
-        if self.known_ambiguous_operations.contains(&observer_op_index) {
+        if self.ops_with_ambiguous_writer.contains(&observer_op_index) {
             self.first_ambiguous_read_at.get_or_insert(position);
             return ReadSource::Ambiguous;
         }
@@ -577,7 +580,7 @@ impl ReadsFromGraph {
             if cas_expected_value_id == NO_INDEX {
                 break;
             }
-            if self.known_ambiguous_operations.contains(&self.writes[next as usize].op_index) {
+            if self.ops_with_ambiguous_writer.contains(&self.writes[next as usize].op_index) {
                 self.first_ambiguous_read_at.get_or_insert(position);
                 break;
             }
@@ -596,7 +599,7 @@ impl ReadsFromGraph {
             let TrackedWrite { session, key_id, cas_expected_value_id, op_index, .. } =
                 self.writes[write as usize];
             let is_plain =
-                cas_expected_value_id != NO_INDEX && !self.known_ambiguous_operations.contains(&op_index);
+                cas_expected_value_id != NO_INDEX && !self.ops_with_ambiguous_writer.contains(&op_index);
             if is_plain && let ([parent], false) = self.possible_writers(cas_expected_value_id) {
                 let parent = *parent;
                 let mut clock = std::mem::take(&mut self.writes[write as usize].causal_past);
@@ -605,10 +608,10 @@ impl ReadsFromGraph {
                 self.writes[write as usize].write_replaced_by_cas = parent;
             }
             self.acknowledged_or_observed_writes.push(write);
-            let own = &mut self.session_by_process[session as usize].writes_known_applied;
+            let own = &mut self.session_by_process[session as usize].applied_write_ids;
             own.push(write);
             self.writes[write as usize].sequence_number = own.len() as u32;
-            self.confirming_op_by_write[write as usize] = observer_op_index;
+            self.first_evidence_op_by_write[write as usize] = observer_op_index;
             let rows = &mut self.writes_by_key[key_id as usize];
             match rows.iter_mut().find(|session_writes| session_writes.session == session) {
                 Some(session_writes) => session_writes.writes.push(write),
@@ -628,8 +631,8 @@ impl ReadsFromGraph {
     fn intern_session(&mut self, process: u64) -> u32 {
         let entry = self.session_by_process.entry(process);
         let number = entry.index() as u32;
-        entry.or_insert_with(|| RegisterSessionState {
-            writes_known_applied: Vec::new(),
+        entry.or_insert_with(|| ClientSessionState {
+            applied_write_ids: Vec::new(),
             completed_operations: Vec::new(),
             causal_past: VectorClock::default(),
             pending_op_index: NO_INDEX,

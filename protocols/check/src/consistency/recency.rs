@@ -20,19 +20,19 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::{
-    AnomalyInterval, CounterexampleShrinkStart, EventTimestampsByPosition, FirstViolationByGuarantee,
+    AnomalyInterval, CounterexampleCandidates, EventTimestampsByPosition, FirstViolationByGuarantee,
     OpIndexes, StalenessBound,
 };
 use crate::history::{History, Operation, Outcome};
 use crate::intern::InternMap;
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::Guarantee;
 use crate::value::Value;
 
 /// A write or attempted write, with the times of its invocation and acknowledgement. A time is a history position plus one, which
 /// leaves 0 for the pseudo-write of the initial value.
 #[derive(Clone, Copy, Debug)]
-struct TimedWrite {
+struct WriteInterval {
     op_index: u32,
     invoked_at: u64,
     /// When it was acknowledged, or `u64::MAX` if it has not been.
@@ -40,8 +40,8 @@ struct TimedWrite {
     has_failed: bool,
 }
 
-const INITIAL_WRITE: TimedWrite =
-    TimedWrite { op_index: u32::MAX, invoked_at: 0, acknowledged_at: 0, has_failed: false };
+const INITIAL_WRITE: WriteInterval =
+    WriteInterval { op_index: u32::MAX, invoked_at: 0, acknowledged_at: 0, has_failed: false };
 
 /// How far one read lagged behind the acknowledged writes, in versions and in time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -59,7 +59,7 @@ pub struct Staleness {
 /// An acknowledged write that a later read failed to see, and that no read has seen since.
 #[derive(Clone, Copy, Debug)]
 struct MissedWrite {
-    missed_write: TimedWrite,
+    missed_write: WriteInterval,
     /// The invocation time (history position plus one) of the latest read that missed the write.
     stale_read_invoked_at: u64,
     /// The index of the interval during which this write is missing, in the checker's `missed_write_intervals` or
@@ -74,27 +74,27 @@ struct StaleRead {
     op_index: u32,
     invoked_at: u64,
     completed_at: u64,
-    returned_write: TimedWrite,
+    returned_write: WriteInterval,
 }
 
 #[derive(Clone, Debug, Default)]
 struct KeyStalenessState {
     /// The key's acknowledged writes in completion order. Each is paired with the latest invocation time among it and the writes
     /// before it.
-    acked_writes_with_latest_start: Vec<(TimedWrite, u64)>,
+    acked_writes_with_max_invocation: Vec<(WriteInterval, u64)>,
     /// For past reads of this key, (acknowledgement time of the returned write, invocation time of the read), sorted by the
     /// former. A pair is dropped once another is at least as late in both.
-    ack_and_read_start_times: Vec<(u64, u64)>,
+    read_freshness_frontier: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
     missed_writes: Vec<MissedWrite>,
     /// The acknowledged writes that two non-overlapping reads have missed.
     lost_writes: Vec<MissedWrite>,
     stale_reads: Vec<StaleRead>,
     /// For each value, the operations that wrote it or may have written it.
-    writers_by_value: Vec<SmallVec<[TimedWrite; 1]>>,
+    writers_by_value: Vec<SmallVec<[WriteInterval; 1]>>,
     /// For each value ID, the history indexes of the reads that returned the value while a write of it was still unacknowledged.
     /// They are checked again if that write fails.
-    reads_of_unconfirmed_values: Vec<SmallVec<[u32; 1]>>,
+    provisional_reads_by_value: Vec<SmallVec<[u32; 1]>>,
 }
 
 /// The incremental checker for regularity, bounded staleness and lost writes.
@@ -106,10 +106,10 @@ pub(super) struct StaleReadChecker {
     staleness_bound: StalenessBound,
     /// The history position of the first append, if any. From then on, a value that was read can no longer be matched to a single
     /// write.
-    pub first_append_at: Option<u64>,
+    pub uncheckable_since_append_at: Option<u64>,
     /// The history position at which a write first failed after its value had been read. That read may have wrongly cleared a
     /// missing write, so the missed and lost writes are unreliable from then on.
-    pub first_observed_write_failure_at: Option<u64>,
+    pub aborted_read_detected_at: Option<u64>,
     pub stalest_read_by_versions: Staleness,
     pub stalest_read_by_time: Staleness,
     /// The periods during which at least one read had missed an acknowledged write.
@@ -124,8 +124,8 @@ impl StaleReadChecker {
             state_by_key: BTreeMap::new(),
             value_ids: InternMap::default(),
             staleness_bound,
-            first_append_at: None,
-            first_observed_write_failure_at: None,
+            uncheckable_since_append_at: None,
+            aborted_read_detected_at: None,
             stalest_read_by_versions: Staleness::default(),
             stalest_read_by_time: Staleness::default(),
             missed_write_intervals: Vec::new(),
@@ -137,7 +137,7 @@ impl StaleReadChecker {
         let Self { state_by_key, value_ids, .. } = self;
         *value_ids.entry((key.clone(), value.clone())).or_insert_with(|| {
             let home = state_by_key.entry(key.clone()).or_default();
-            home.reads_of_unconfirmed_values.push(SmallVec::new());
+            home.provisional_reads_by_value.push(SmallVec::new());
             home.writers_by_value.push(if *value == Value::Nil {
                 smallvec![INITIAL_WRITE]
             } else {
@@ -150,18 +150,18 @@ impl StaleReadChecker {
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         let operation = &history.operations()[op_index as usize];
-        let value = match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
+        let value = match to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
             Some(RegisterCall::Write(value)) => value,
             Some(RegisterCall::Cas { to, .. }) => to,
             Some(RegisterCall::Append(_)) => {
-                self.first_append_at.get_or_insert(operation.invoked);
+                self.uncheckable_since_append_at.get_or_insert(operation.invoked);
                 return;
             }
             _ => return,
         };
         let value = self.intern_value(&operation.key, &value);
         let invoked_at = operation.invoked + 1;
-        let writer = TimedWrite { op_index, invoked_at, acknowledged_at: u64::MAX, has_failed: false };
+        let writer = WriteInterval { op_index, invoked_at, acknowledged_at: u64::MAX, has_failed: false };
         self.key_state_mut(operation).writers_by_value[value as usize].push(writer);
     }
 
@@ -181,7 +181,7 @@ impl StaleReadChecker {
         let Some(completed) = operation.completed.filter(|_| operation.outcome != Outcome::Unknown) else {
             return;
         };
-        let known = model_call_unless_failed(&SingleValueModel::KeyValue, operation);
+        let known = to_call_unless_failed(&SingleValueModel::KeyValue, operation);
         let (writes, sees) = match &known {
             Some(RegisterCall::Read(Some(seen)) | RegisterCall::Mismatch { seen, .. }) => {
                 (None, Some(seen.clone()))
@@ -205,13 +205,13 @@ impl StaleReadChecker {
             writer.acknowledged_at = now;
             let writer = *writer;
             let latest = key
-                .acked_writes_with_latest_start
+                .acked_writes_with_max_invocation
                 .last()
                 .map_or(0, |(_, latest)| *latest)
                 .max(writer.invoked_at);
-            key.acked_writes_with_latest_start.push((writer, latest));
+            key.acked_writes_with_max_invocation.push((writer, latest));
         } else if operation.outcome == Outcome::Failed {
-            let asked = model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
+            let asked = to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
             if let Some(value) = asked.as_ref().and_then(RegisterCall::written_value) {
                 let number = self.intern_value(&operation.key, value);
                 let key = self.key_state_mut(operation);
@@ -221,9 +221,9 @@ impl StaleReadChecker {
                     .filter(|writer| writer.op_index == op_index)
                     .for_each(|writer| writer.has_failed = true);
                 // The readers of this value cannot have observed this write, so check them again.
-                let affected_reads = std::mem::take(&mut key.reads_of_unconfirmed_values[number as usize]);
+                let affected_reads = std::mem::take(&mut key.provisional_reads_by_value[number as usize]);
                 if !affected_reads.is_empty() {
-                    self.first_observed_write_failure_at.get_or_insert(completed);
+                    self.aborted_read_detected_at.get_or_insert(completed);
                 }
                 for reader in affected_reads {
                     let reader_op = &history.operations()[reader as usize];
@@ -246,11 +246,12 @@ impl StaleReadChecker {
     ) {
         let read_invoked_at = operation.invoked + 1;
         let value = self.intern_value(&operation.key, observed);
-        let grows = self.first_append_at.is_some() && matches!(observed, Value::Text(_) | Value::List(_));
+        let grows =
+            self.uncheckable_since_append_at.is_some() && matches!(observed, Value::Text(_) | Value::List(_));
         let key = self.key_state_mut(operation);
         let writers = &key.writers_by_value[value as usize];
         if writers.iter().any(|writer| writer.acknowledged_at == u64::MAX && !writer.has_failed) {
-            key.reads_of_unconfirmed_values[value as usize].push(op_index);
+            key.provisional_reads_by_value[value as usize].push(op_index);
         }
         // The most favourable possible writer is the one that completed last.
         let ended = operation.completed.map_or(u64::MAX, |completed| completed + 1);
@@ -265,13 +266,13 @@ impl StaleReadChecker {
                     violations.record(
                         guarantee,
                         position,
-                        CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
+                        CounterexampleCandidates::ShrinkFromOperations(found.clone()),
                     );
                 }
                 self.lost_write_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found),
+                    suspect_operations: CounterexampleCandidates::ShrinkFromOperations(found),
                 });
             }
             return;
@@ -288,7 +289,7 @@ impl StaleReadChecker {
                 violations.record(
                     Guarantee::BoundedStaleness,
                     position,
-                    CounterexampleShrinkStart::ShrinkFromOperations(found),
+                    CounterexampleCandidates::ShrinkFromOperations(found),
                 );
             }
             let found = [op_index, newer.earliest_acknowledged_write.op_index]
@@ -298,7 +299,7 @@ impl StaleReadChecker {
             violations.record(
                 Guarantee::RegularRegister,
                 position,
-                CounterexampleShrinkStart::ShrinkFromOperations(found),
+                CounterexampleCandidates::ShrinkFromOperations(found),
             );
             let stale = Staleness { versions: newer.count, time, operation: operation.id };
             if stale.versions > self.stalest_read_by_versions.versions {
@@ -307,17 +308,22 @@ impl StaleReadChecker {
             if stale.time > self.stalest_read_by_time.time {
                 self.stalest_read_by_time = stale;
             }
-            self.clear_missed_writes(operation, writer, position);
+            self.end_missed_write_intervals(operation, writer, position);
             self.mark_write_missed(operation, op_index, writer, newer.last_invoked_write, position);
             self.mark_lost_writes(operation, op_index, writer, position);
         } else {
-            self.clear_missed_writes(operation, writer, position);
+            self.end_missed_write_intervals(operation, writer, position);
         }
     }
 
     /// Records that the read `operation` returned `returned_write`. A write that an earlier read missed stops counting as missing
     /// or lost, unless it is newer than `returned_write`.
-    fn clear_missed_writes(&mut self, operation: &Operation, returned_write: TimedWrite, position: u64) {
+    fn end_missed_write_intervals(
+        &mut self,
+        operation: &Operation,
+        returned_write: WriteInterval,
+        position: u64,
+    ) {
         let Self { state_by_key, missed_write_intervals, lost_write_intervals, .. } = self;
         let Some(key) = state_by_key.get_mut(&operation.key) else { return };
         let read_invoked_at = operation.invoked + 1;
@@ -342,13 +348,13 @@ impl StaleReadChecker {
         &mut self,
         operation: &Operation,
         op_index: u32,
-        returned_write: TimedWrite,
-        missed_write: TimedWrite,
+        returned_write: WriteInterval,
+        missed_write: WriteInterval,
         position: u64,
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
         let read_invoked_at = operation.invoked + 1;
-        if key.latest_read_start_for_writes_since(missed_write.invoked_at) < read_invoked_at {
+        if key.latest_read_of_writes_since(missed_write.invoked_at) < read_invoked_at {
             let found =
                 [op_index, missed_write.op_index].into_iter().chain(returned_write.history_index()).collect();
             record_missed_write(
@@ -366,7 +372,7 @@ impl StaleReadChecker {
         &mut self,
         operation: &Operation,
         op_index: u32,
-        returned_write: TimedWrite,
+        returned_write: WriteInterval,
         position: u64,
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
@@ -391,9 +397,10 @@ impl StaleReadChecker {
             else {
                 continue;
             };
-            if key.latest_read_start_for_writes_since(write.invoked_at) < first.invoked_at {
-                let writers =
-                    [returned_write, first.returned_write].into_iter().filter_map(TimedWrite::history_index);
+            if key.latest_read_of_writes_since(write.invoked_at) < first.invoked_at {
+                let writers = [returned_write, first.returned_write]
+                    .into_iter()
+                    .filter_map(WriteInterval::history_index);
                 let mut found: OpIndexes =
                     [op_index, first.op_index, write.op_index].into_iter().chain(writers).collect();
                 found.sort_unstable();
@@ -415,7 +422,7 @@ impl StaleReadChecker {
 fn record_missed_write(
     writes: &mut Vec<MissedWrite>,
     spans: &mut Vec<AnomalyInterval>,
-    (missed_write, read_invoked_at): (TimedWrite, u64),
+    (missed_write, read_invoked_at): (WriteInterval, u64),
     position: u64,
     suspects: OpIndexes,
 ) {
@@ -441,7 +448,7 @@ fn record_missed_write(
     spans.push(AnomalyInterval {
         start_position: position,
         end_position: None,
-        suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(suspects),
+        suspect_operations: CounterexampleCandidates::ShrinkFromOperations(suspects),
     });
 }
 
@@ -451,12 +458,12 @@ fn record_missed_write(
 struct NewerWritesSummary {
     count: u64,
     /// Among the writes newer than the one that the read returned, the one that was acknowledged first.
-    earliest_acknowledged_write: TimedWrite,
+    earliest_acknowledged_write: WriteInterval,
     /// Among the writes newer than the one that the read returned, the one that was invoked last.
-    last_invoked_write: TimedWrite,
+    last_invoked_write: WriteInterval,
 }
 
-impl TimedWrite {
+impl WriteInterval {
     /// The history index of the write's operation, or `None` for the pseudo-write of the initial value.
     fn history_index(self) -> Option<u32> {
         (self.op_index != INITIAL_WRITE.op_index).then_some(self.op_index)
@@ -469,16 +476,16 @@ impl KeyStalenessState {
         &self,
         write_acknowledged_at: u64,
         read_invoked_at: u64,
-    ) -> impl Iterator<Item = TimedWrite> {
+    ) -> impl Iterator<Item = WriteInterval> {
         let end = self
-            .acked_writes_with_latest_start
+            .acked_writes_with_max_invocation
             .partition_point(|(writer, _)| writer.acknowledged_at < read_invoked_at);
         // Fast path: the running maximum of the invocation times usually shows that there are none.
-        let none = end == 0 || self.acked_writes_with_latest_start[end - 1].1 <= write_acknowledged_at;
+        let none = end == 0 || self.acked_writes_with_max_invocation[end - 1].1 <= write_acknowledged_at;
         let end = if none { 0 } else { end };
-        let start = self.acked_writes_with_latest_start[..end]
+        let start = self.acked_writes_with_max_invocation[..end]
             .partition_point(|(writer, _)| writer.acknowledged_at <= write_acknowledged_at);
-        let within = self.acked_writes_with_latest_start[start..end].iter().map(|(writer, _)| *writer);
+        let within = self.acked_writes_with_max_invocation[start..end].iter().map(|(writer, _)| *writer);
         within.filter(move |writer| writer.invoked_at > write_acknowledged_at)
     }
 
@@ -505,22 +512,21 @@ impl KeyStalenessState {
 
     /// Records that a read invoked at `read_invoked_at` returned a write acknowledged at `write_acknowledged_at`.
     fn record_read(&mut self, write_acknowledged_at: u64, read_invoked_at: u64) {
-        if self.latest_read_start_for_writes_since(write_acknowledged_at) >= read_invoked_at {
+        if self.latest_read_of_writes_since(write_acknowledged_at) >= read_invoked_at {
             return;
         }
-        self.ack_and_read_start_times
+        self.read_freshness_frontier
             .retain(|(other, other_began)| *other > write_acknowledged_at || *other_began > read_invoked_at);
-        let index =
-            self.ack_and_read_start_times.partition_point(|(other, _)| *other < write_acknowledged_at);
-        self.ack_and_read_start_times.insert(index, (write_acknowledged_at, read_invoked_at));
+        let index = self.read_freshness_frontier.partition_point(|(other, _)| *other < write_acknowledged_at);
+        self.read_freshness_frontier.insert(index, (write_acknowledged_at, read_invoked_at));
     }
 
     /// Among the reads that returned a write acknowledged at or after `acknowledged_since`, the latest invocation time, or 0 if
     /// there are no such reads.
-    fn latest_read_start_for_writes_since(&self, acknowledged_since: u64) -> u64 {
+    fn latest_read_of_writes_since(&self, acknowledged_since: u64) -> u64 {
         let index =
-            self.ack_and_read_start_times.partition_point(|(completed, _)| *completed < acknowledged_since);
-        self.ack_and_read_start_times[index..]
+            self.read_freshness_frontier.partition_point(|(completed, _)| *completed < acknowledged_since);
+        self.read_freshness_frontier[index..]
             .iter()
             .map(|(_, read_invoked_at)| *read_invoked_at)
             .max()

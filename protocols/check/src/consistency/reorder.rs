@@ -19,9 +19,9 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::history::{History, Operation, Outcome, ordered_invocations_and_completions};
+use crate::history::{History, Operation, Outcome, events_sorted_by_position};
 use crate::models::{
-    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
+    RegisterCall, SetCall, SetModel, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::value::Value;
@@ -60,12 +60,12 @@ struct ValuesReadAndWritten {
 
 /// The operations that may have written one value, and those that are waiting for it while the history is reordered.
 #[derive(Clone, Debug, Default)]
-struct ValueWriteState {
+struct ValueWritersAndWaiters {
     writers: SmallVec<[u32; 2]>,
     is_initial: bool,
     /// Whether readers may see this value yet: it is the initial value, or a write of it has been invoked and is not a
     /// compare-and-set that is still waiting for its expected value.
-    is_available: bool,
+    is_visible_to_readers: bool,
     /// The processes that have read this value and are blocked until its write is invoked.
     blocked_processes: Vec<u64>,
     /// The history indexes of the compare-and-sets that expect this value. Their own writes are held back until it has been
@@ -99,7 +99,7 @@ pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> 
 
 struct EventReorderer<'a> {
     values_read_and_written: Vec<ValuesReadAndWritten>,
-    value_states: Vec<ValueWriteState>,
+    value_states: Vec<ValueWritersAndWaiters>,
     value_ids: BTreeMap<(Option<&'a Arc<str>>, Value), u32>,
     is_set_model: bool,
 }
@@ -123,24 +123,24 @@ impl<'a> EventReorderer<'a> {
         };
         for (op_index, operation) in history.operations().iter().enumerate() {
             let access = if facts.is_set_model {
-                facts.set_op_values(operation)
+                facts.intern_set_model_values(operation)
             } else {
-                facts.register_op_values(operation)
+                facts.intern_register_model_values(operation)
             };
             if let Some(wrote) = access.written_value_id {
                 facts.value_states[wrote as usize].writers.push(op_index as u32);
             }
             facts.values_read_and_written.push(access);
         }
-        facts.drop_impossible_cas_writes();
+        facts.drop_unsatisfiable_cas_writes();
         facts
     }
 
     /// Discards the writes of compare-and-sets whose expected value no other operation can have written.
-    fn drop_impossible_cas_writes(&mut self) {
+    fn drop_unsatisfiable_cas_writes(&mut self) {
         loop {
             let can = |(op_index, needs): (u32, u32)| {
-                let ValueWriteState { is_initial, writers, .. } = &self.value_states[needs as usize];
+                let ValueWritersAndWaiters { is_initial, writers, .. } = &self.value_states[needs as usize];
                 *is_initial || writers.iter().any(|writer| *writer != op_index)
             };
             let swaps = self
@@ -166,27 +166,27 @@ impl<'a> EventReorderer<'a> {
         let Self { value_states, value_ids, is_set_model, .. } = self;
         *value_ids.entry((key, value.clone())).or_insert_with(|| {
             let is_initial = !*is_set_model && *value == Value::Nil;
-            value_states.push(ValueWriteState {
+            value_states.push(ValueWritersAndWaiters {
                 is_initial,
-                is_available: is_initial,
-                ..ValueWriteState::default()
+                is_visible_to_readers: is_initial,
+                ..ValueWritersAndWaiters::default()
             });
             value_states.len() as u32 - 1
         })
     }
 
-    fn register_op_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn intern_register_model_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
         if has_definite_outcome(operation)
-            && let Some(seen) = model_call_unless_failed(&SingleValueModel::KeyValue, operation)
+            && let Some(seen) = to_call_unless_failed(&SingleValueModel::KeyValue, operation)
                 .as_ref()
                 .and_then(RegisterCall::observed_value)
         {
             access.read_value_ids.push(self.intern_value(key, seen));
         }
         if operation.outcome != Outcome::Failed {
-            let asked = model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
+            let asked = to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
             access.written_value_id = asked
                 .as_ref()
                 .and_then(RegisterCall::written_value)
@@ -198,10 +198,10 @@ impl<'a> EventReorderer<'a> {
         access
     }
 
-    fn set_op_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn intern_set_model_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
-        match model_call_unless_failed(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
+        match to_call_unless_failed(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
             Some(SetCall::Read(Some(all))) => {
                 access.read_value_ids = all.iter().map(|value| self.intern_value(key, value)).collect();
             }
@@ -211,7 +211,7 @@ impl<'a> EventReorderer<'a> {
             _ => {}
         }
         if operation.outcome != Outcome::Failed
-            && let Some(SetCall::Add(value)) = model_call_ignoring_outcome(&SetModel, operation)
+            && let Some(SetCall::Add(value)) = to_call_ignoring_outcome(&SetModel, operation)
         {
             access.written_value_id = Some(self.intern_value(key, &value));
         }
@@ -220,30 +220,30 @@ impl<'a> EventReorderer<'a> {
 
     /// The ID of a value that the operation at `op_index` read but that is not available yet, because the operation that writes
     /// it comes later. Returns `None` if the read need not wait.
-    fn find_value_read_before_written(&self, op_index: u32) -> Option<u32> {
+    fn find_value_blocking_read(&self, op_index: u32) -> Option<u32> {
         let waits = |value: &&u32| {
             let known = &self.value_states[**value as usize];
-            !known.is_available && known.writers.iter().any(|writer| *writer != op_index)
+            !known.is_visible_to_readers && known.writers.iter().any(|writer| *writer != op_index)
         };
         self.values_read_and_written[op_index as usize].read_value_ids.iter().find(waits).copied()
     }
 
     /// Makes the value written by the operation at `op_index` available to readers. For a compare-and-set, this is deferred until
     /// its expected value is available. Returns the processes whose reads this unblocks.
-    fn publish_write_and_unblock_processes(&mut self, op_index: u32) -> Vec<u64> {
+    fn make_write_visible(&mut self, op_index: u32) -> Vec<u64> {
         let (mut woken, mut asked) = (Vec::new(), vec![op_index]);
         while let Some(op_index) = asked.pop() {
             let ValuesReadAndWritten { written_value_id, cas_expected_value_id, .. } =
                 self.values_read_and_written[op_index as usize];
             let Some(written_value_id) = written_value_id else { continue };
             if let Some(cas_expected_value_id) = cas_expected_value_id.filter(|cas_expected_value_id| {
-                !self.value_states[*cas_expected_value_id as usize].is_available
+                !self.value_states[*cas_expected_value_id as usize].is_visible_to_readers
             }) {
                 self.value_states[cas_expected_value_id as usize].blocked_cas_operations.push(op_index);
                 continue;
             }
             let known = &mut self.value_states[written_value_id as usize];
-            if !std::mem::replace(&mut known.is_available, true) {
+            if !std::mem::replace(&mut known.is_visible_to_readers, true) {
                 woken.append(&mut known.blocked_processes);
                 asked.append(&mut known.blocked_cas_operations);
             }
@@ -255,7 +255,7 @@ impl<'a> EventReorderer<'a> {
         let operations = history.operations();
         let mut sessions: BTreeMap<u64, std::vec::IntoIter<(u64, u32, bool)>> = BTreeMap::new();
         let mut by_process: BTreeMap<u64, Vec<(u64, u32, bool)>> = BTreeMap::new();
-        for (at, op_index, completes) in ordered_invocations_and_completions(operations) {
+        for (at, op_index, completes) in events_sorted_by_position(operations) {
             by_process
                 .entry(operations[op_index as usize].process)
                 .or_default()
@@ -272,7 +272,7 @@ impl<'a> EventReorderer<'a> {
         let mut blocked_events: BTreeMap<u64, (u64, u32, bool)> = BTreeMap::new();
         while let Some(Reverse((event, process))) = ready.pop() {
             let (_, op_index, completes) = event;
-            if let Some(value) = self.find_value_read_before_written(op_index).filter(|_| completes) {
+            if let Some(value) = self.find_value_blocking_read(op_index).filter(|_| completes) {
                 self.value_states[value as usize].blocked_processes.push(process);
                 blocked_events.insert(process, event);
                 order.is_reordered = true;
@@ -282,7 +282,7 @@ impl<'a> EventReorderer<'a> {
             let next = sessions.get_mut(&process).and_then(Iterator::next);
             ready.extend(next.map(|event| Reverse((event, process))));
             if !completes {
-                for woken in self.publish_write_and_unblock_processes(op_index) {
+                for woken in self.make_write_visible(op_index) {
                     ready.extend(blocked_events.remove(&woken).map(|event| Reverse((event, woken))));
                 }
             }
@@ -310,7 +310,7 @@ impl<'a> EventReorderer<'a> {
             } else {
                 access.cas_expected_value_id.as_ref()
             };
-            let Some(ValueWriteState { writers, is_initial, .. }) =
+            let Some(ValueWritersAndWaiters { writers, is_initial, .. }) =
                 sees.map(|value| &self.value_states[*value as usize])
             else {
                 continue;

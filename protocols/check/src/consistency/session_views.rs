@@ -25,34 +25,34 @@ use std::collections::BTreeMap;
 use super::reads_from::{
     LastReadByKey, NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, VectorClock, VectorClockEntryLimit,
 };
-use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
+use super::{CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
 /// The writes that must precede one session's writes, beyond those implied by session order (for PRAM) or causal order (for
 /// causal memory).
 #[derive(Clone, Debug, Default)]
-struct ExtraWritePredecessors {
+struct InferredWritePredecessors {
     /// Pairs of a sequence number and a vector clock, sorted by sequence number. The clock holds the writes inferred to precede
     /// the write with that number or any earlier write of this session.
-    predecessors_by_sequence_number: Vec<(u32, VectorClock)>,
+    clocks_by_write_sequence_number: Vec<(u32, VectorClock)>,
 }
 
-impl ExtraWritePredecessors {
+impl InferredWritePredecessors {
     /// The writes that were inferred to precede any of this session's first `write_count` writes, or `None` if there are none.
     fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
-        let within = self.predecessors_by_sequence_number.partition_point(|(index, _)| *index <= write_count);
-        within.checked_sub(1).map(|last| &self.predecessors_by_sequence_number[last].1)
+        let within = self.clocks_by_write_sequence_number.partition_point(|(index, _)| *index <= write_count);
+        within.checked_sub(1).map(|last| &self.clocks_by_write_sequence_number[last].1)
     }
 
     /// Orders all writes in `predecessors` before the write with sequence number `sequence_number`.
     fn add_predecessors(&mut self, sequence_number: u32, predecessors: &VectorClock) {
-        let at = self.predecessors_by_sequence_number.partition_point(|(other, _)| *other < sequence_number);
-        if self.predecessors_by_sequence_number.get(at).is_none_or(|(other, _)| *other != sequence_number) {
+        let at = self.clocks_by_write_sequence_number.partition_point(|(other, _)| *other < sequence_number);
+        if self.clocks_by_write_sequence_number.get(at).is_none_or(|(other, _)| *other != sequence_number) {
             let before =
-                at.checked_sub(1).map(|before| self.predecessors_by_sequence_number[before].1.clone());
-            self.predecessors_by_sequence_number.insert(at, (sequence_number, before.unwrap_or_default()));
+                at.checked_sub(1).map(|before| self.clocks_by_write_sequence_number[before].1.clone());
+            self.clocks_by_write_sequence_number.insert(at, (sequence_number, before.unwrap_or_default()));
         }
-        for (_, clock) in &mut self.predecessors_by_sequence_number[at..] {
+        for (_, clock) in &mut self.clocks_by_write_sequence_number[at..] {
             clock.join(predecessors);
         }
     }
@@ -62,8 +62,8 @@ impl ExtraWritePredecessors {
 #[derive(Clone, Debug, Default)]
 struct SessionOrderConstraints {
     /// The writes that precede the session's last operation.
-    writes_before_last_operation: VectorClock,
-    extra_predecessors_by_writer: BTreeMap<u32, ExtraWritePredecessors>,
+    writes_in_view: VectorClock,
+    inferred_predecessors_by_writer: BTreeMap<u32, InferredWritePredecessors>,
     last_reads: LastReadByKey,
     /// The session's reads, in session order.
     reads: Vec<SessionRead>,
@@ -96,7 +96,7 @@ pub(super) struct SessionViewChecker {
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
     /// The position at which the check exceeded its limits and gave up.
-    pub gave_up_at_position: Option<u64>,
+    pub limit_exceeded_at_position: Option<u64>,
 }
 
 impl SessionViewChecker {
@@ -107,7 +107,7 @@ impl SessionViewChecker {
             constraints_by_session: Vec::new(),
             vector_clock_entry_count: 0,
             clock_entry_limit,
-            gave_up_at_position: None,
+            limit_exceeded_at_position: None,
         }
     }
 
@@ -117,7 +117,7 @@ impl SessionViewChecker {
 
     /// The number of writes by `session` that come at or before `write` in session order (for PRAM) or in causal order (for
     /// causal memory).
-    fn count_session_writes_up_to(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
+    fn count_session_writes_in_past(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
         let write = reads_from.write_by_id(write);
         match (write.session == session, self.guarantee) {
             (true, _) => write.sequence_number,
@@ -141,9 +141,9 @@ impl SessionViewChecker {
         } else {
             reads_from.join_write_into_clock(&mut predecessors, write);
         }
-        for (session, later) in &view.extra_predecessors_by_writer {
+        for (session, later) in &view.inferred_predecessors_by_writer {
             if let Some(more) =
-                later.predecessors_up_to(self.count_session_writes_up_to(reads_from, write, *session))
+                later.predecessors_up_to(self.count_session_writes_in_past(reads_from, write, *session))
             {
                 predecessors.join(more);
             }
@@ -163,11 +163,11 @@ impl SessionViewChecker {
         if write == other {
             return false;
         }
-        self.count_session_writes_up_to(reads_from, other, session)
+        self.count_session_writes_in_past(reads_from, other, session)
             >= reads_from.write_by_id(write).sequence_number
-            || view.extra_predecessors_by_writer.iter().any(|(session, later)| {
+            || view.inferred_predecessors_by_writer.iter().any(|(session, later)| {
                 let predecessors =
-                    later.predecessors_up_to(self.count_session_writes_up_to(reads_from, other, *session));
+                    later.predecessors_up_to(self.count_session_writes_in_past(reads_from, other, *session));
                 predecessors.is_some_and(|predecessors| reads_from.clock_includes_write(predecessors, write))
             })
     }
@@ -182,7 +182,9 @@ impl SessionViewChecker {
         position: u64,
         violations: &mut FirstViolationByGuarantee,
     ) {
-        if self.gave_up_at_position.is_some() || !violations.is_requested_and_unviolated(self.guarantee) {
+        if self.limit_exceeded_at_position.is_some()
+            || !violations.is_requested_and_unviolated(self.guarantee)
+        {
             return;
         }
         if self.constraints_by_session.len() <= session as usize {
@@ -191,7 +193,7 @@ impl SessionViewChecker {
         let mut view = std::mem::take(&mut self.constraints_by_session[session as usize]);
         let holds = match operation.read_source {
             Some(ReadSource::Initial) => reads_from
-                .latest_write_per_session(operation.key_id, &view.writes_before_last_operation, operation.own_write_id)
+                .latest_write_per_session(operation.key_id, &view.writes_in_view, operation.produced_write_id)
                 .next()
                 .is_none(),
             Some(ReadSource::Write(observed_write)) => {
@@ -200,7 +202,7 @@ impl SessionViewChecker {
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => true,
         };
         if !holds {
-            violations.record(self.guarantee, position, CounterexampleShrinkStart::ShrinkFromAllOperations);
+            violations.record(self.guarantee, position, CounterexampleCandidates::ShrinkFromAllOperations);
         }
         let observed_write = match operation.read_source {
             Some(ReadSource::Initial) => Some(None),
@@ -208,30 +210,30 @@ impl SessionViewChecker {
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => None,
         };
         if let Some(observed_write) = observed_write {
-            self.vector_clock_entry_count += view.writes_before_last_operation.entry_count();
+            self.vector_clock_entry_count += view.writes_in_view.entry_count();
             view.reads.push(SessionRead {
                 key_id: operation.key_id,
                 observed_write,
-                cas_write_id: operation.own_write_id,
-                preceding_writes: view.writes_before_last_operation.clone(),
+                cas_write_id: operation.produced_write_id,
+                preceding_writes: view.writes_in_view.clone(),
             });
         }
-        if operation.own_write_id != NO_INDEX {
-            let write = reads_from.write_by_id(operation.own_write_id);
+        if operation.produced_write_id != NO_INDEX {
+            let write = reads_from.write_by_id(operation.produced_write_id);
             if self.guarantee == Guarantee::Pram {
-                view.extra_predecessors_by_writer
+                view.inferred_predecessors_by_writer
                     .entry(session)
                     .or_default()
-                    .add_predecessors(write.sequence_number, &view.writes_before_last_operation);
+                    .add_predecessors(write.sequence_number, &view.writes_in_view);
             }
-            view.writes_before_last_operation.raise_to_at_least(session, write.sequence_number);
+            view.writes_in_view.raise_to_at_least(session, write.sequence_number);
         }
-        self.vector_clock_entry_count += view.writes_before_last_operation.entry_count() * 2;
+        self.vector_clock_entry_count += view.writes_in_view.entry_count() * 2;
         let too_much = self.vector_clock_entry_count > self.clock_entry_limit.0
             || view.read_recheck_count > MAX_READ_RECHECKS_PER_SESSION;
         self.constraints_by_session[session as usize] = view;
         if too_much {
-            self.gave_up_at_position = Some(position);
+            self.limit_exceeded_at_position = Some(position);
             self.constraints_by_session.clear();
         }
     }
@@ -245,18 +247,18 @@ impl SessionViewChecker {
         operation: SessionOperation,
         observed_write: u32,
     ) -> bool {
-        let was_in_view = reads_from.clock_includes_write(&view.writes_before_last_operation, observed_write);
+        let was_in_view = reads_from.clock_includes_write(&view.writes_in_view, observed_write);
         if !was_in_view {
             let predecessors = self.clock_of_write_and_predecessors(reads_from, view, observed_write);
-            view.writes_before_last_operation.join(&predecessors);
+            view.writes_in_view.join(&predecessors);
         }
         let mut before = VectorClock::default();
         let mut found = false;
         for other in view.last_reads.writes_to_check_read_against(
             reads_from,
             operation.key_id,
-            &view.writes_before_last_operation,
-            operation.own_write_id,
+            &view.writes_in_view,
+            operation.produced_write_id,
         ) {
             if other == observed_write {
                 continue;
@@ -270,8 +272,8 @@ impl SessionViewChecker {
             }
         }
         if found {
-            self.order_writes_before(reads_from, view, &before, observed_write, was_in_view);
-            if was_in_view && !self.try_propagate_new_predecessors(reads_from, view, observed_write, before) {
+            self.record_write_predecessors(reads_from, view, &before, observed_write, was_in_view);
+            if was_in_view && !self.try_recheck_dependent_reads(reads_from, view, observed_write, before) {
                 return false;
             }
         }
@@ -279,15 +281,15 @@ impl SessionViewChecker {
             reads_from,
             operation.key_id,
             observed_write,
-            &view.writes_before_last_operation,
-            operation.own_write_id,
+            &view.writes_in_view,
+            operation.produced_write_id,
         );
         true
     }
 
     /// Handles `write` having gained `new_predecessors` by rechecking every read that the session has made since it first
     /// observed `write`. Returns false if one of those reads is now a violation.
-    fn try_propagate_new_predecessors(
+    fn try_recheck_dependent_reads(
         &self,
         reads_from: &ReadsFromGraph,
         view: &mut SessionOrderConstraints,
@@ -323,7 +325,7 @@ impl SessionViewChecker {
                     }
                 }
                 if more.entry_count() > 0 {
-                    self.order_writes_before(reads_from, view, &more, observed_write, true);
+                    self.record_write_predecessors(reads_from, view, &more, observed_write, true);
                     worklist.push((observed_write, more));
                 }
             }
@@ -333,7 +335,7 @@ impl SessionViewChecker {
 
     /// Records in `view` that the writes in `predecessors` precede `write` and all its successors. `was_in_view` says whether the
     /// session had already seen `write` before the current read. If not, there are no successors to update.
-    fn order_writes_before(
+    fn record_write_predecessors(
         &self,
         reads_from: &ReadsFromGraph,
         view: &mut SessionOrderConstraints,
@@ -342,22 +344,22 @@ impl SessionViewChecker {
         was_in_view: bool,
     ) {
         let mut above: Vec<(u32, u32)> = Vec::new();
-        for (session, later) in view.extra_predecessors_by_writer.iter().filter(|_| was_in_view) {
-            let own = &reads_from.session_by_process[*session as usize].writes_known_applied;
+        for (session, later) in view.inferred_predecessors_by_writer.iter().filter(|_| was_in_view) {
+            let own = &reads_from.session_by_process[*session as usize].applied_write_ids;
             let after = |(index, _): &&(u32, VectorClock)| {
                 self.write_precedes(reads_from, view, write, own[*index as usize - 1])
             };
             above.extend(
-                later.predecessors_by_sequence_number.iter().find(after).map(|(index, _)| (*session, *index)),
+                later.clocks_by_write_sequence_number.iter().find(after).map(|(index, _)| (*session, *index)),
             );
         }
         let session = reads_from.write_by_id(write).session;
-        view.extra_predecessors_by_writer
+        view.inferred_predecessors_by_writer
             .entry(session)
             .or_default()
             .add_predecessors(reads_from.write_by_id(write).sequence_number, predecessors);
         for (session, index) in above {
-            if let Some(later) = view.extra_predecessors_by_writer.get_mut(&session) {
+            if let Some(later) = view.inferred_predecessors_by_writer.get_mut(&session) {
                 later.add_predecessors(index, predecessors);
             }
         }

@@ -27,14 +27,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, TrackedWrite};
-use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
+use super::{CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
 /// A record that a session read a particular write, and how many writes of its own it had made by then.
 #[derive(Clone, Copy, Debug)]
 struct WriteObservation {
     /// How many of the reading session's own writes were known to have taken effect before this read.
-    observer_write_count: u32,
+    own_writes_before_read: u32,
     /// The observed write's sequence number within its session.
     write_sequence_number: u32,
     /// The history index of the operation that read the write.
@@ -45,7 +45,7 @@ struct WriteObservation {
 #[derive(Clone, Debug, Default)]
 struct ObservedWritesOfKey {
     /// The session's most recent read of a write to this key, as (write ID, history index of the read).
-    last_observed_write_and_op: Option<(u32, u32)>,
+    last_read_of_write: Option<(u32, u32)>,
     /// For each writing session, the reads at which this session saw a newer write of that writer than before, oldest first.
     observations_by_writer: BTreeMap<u32, Vec<WriteObservation>>,
     /// The IDs of all writes to this key that the session has read.
@@ -55,10 +55,14 @@ struct ObservedWritesOfKey {
 impl ObservedWritesOfKey {
     /// Among the writes by `session` to this key, the newest that the observing session had read before it made its own write
     /// with sequence number `own_sequence_number`. Pass `NO_INDEX` to consider all its reads so far.
-    fn newest_seen_before_own_write(&self, session: u32, own_sequence_number: u32) -> Option<WriteObservation> {
+    fn newest_seen_before_own_write(
+        &self,
+        session: u32,
+        own_sequence_number: u32,
+    ) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
-        let within =
-            observations.partition_point(|observation| observation.observer_write_count < own_sequence_number);
+        let within = observations
+            .partition_point(|observation| observation.own_writes_before_read < own_sequence_number);
         within.checked_sub(1).map(|last| observations[last])
     }
 }
@@ -67,8 +71,8 @@ impl ObservedWritesOfKey {
 /// different key. Each is (sequence number, key ID, history index of the read).
 #[derive(Clone, Copy, Debug)]
 struct NewestObservedWrites {
-    newest_on_any_key: (u32, u32, u32),
-    newest_on_any_other_key: Option<(u32, u32, u32)>,
+    newest_overall: (u32, u32, u32),
+    newest_on_different_key: Option<(u32, u32, u32)>,
 }
 
 /// Everything that one session has observed.
@@ -128,18 +132,18 @@ impl SessionGuaranteeChecker {
     /// Records that the session of `read` has now observed the write with ID `write`.
     fn record_read(&mut self, read: &CompletedRead<'_>, write: u32) {
         let CompletedRead { reads_from, session, operation, .. } = *read;
-        let observer_write_count = reads_from.session_by_process[session as usize].writes_known_applied.len()
+        let own_writes_before_read = reads_from.session_by_process[session as usize].applied_write_ids.len()
             as u32
-            - u32::from(operation.own_write_id != NO_INDEX);
+            - u32::from(operation.produced_write_id != NO_INDEX);
         let TrackedWrite { session: writer, sequence_number, key_id, .. } = *reads_from.write_by_id(write);
         let view = &mut self.observations_by_session[session as usize];
         let seen = view.observations_by_key.entry(key_id).or_default();
-        seen.last_observed_write_and_op = Some((write, operation.op_index));
+        seen.last_read_of_write = Some((write, operation.op_index));
         seen.observed_writes.insert(write);
         let observations = seen.observations_by_writer.entry(writer).or_default();
         if observations.last().is_none_or(|last| last.write_sequence_number < sequence_number) {
             observations.push(WriteObservation {
-                observer_write_count,
+                own_writes_before_read,
                 write_sequence_number: sequence_number,
                 observer_op_index: operation.op_index,
             });
@@ -148,25 +152,25 @@ impl SessionGuaranteeChecker {
         let met = view
             .newest_writes_by_writer_session
             .entry(writer)
-            .or_insert(NewestObservedWrites { newest_on_any_key: one, newest_on_any_other_key: None });
-        if met.newest_on_any_key.0 < sequence_number {
-            if met.newest_on_any_key.1 != key_id {
-                met.newest_on_any_other_key = Some(met.newest_on_any_key);
+            .or_insert(NewestObservedWrites { newest_overall: one, newest_on_different_key: None });
+        if met.newest_overall.0 < sequence_number {
+            if met.newest_overall.1 != key_id {
+                met.newest_on_different_key = Some(met.newest_overall);
             }
-            met.newest_on_any_key = one;
-        } else if met.newest_on_any_key.1 != key_id
-            && met.newest_on_any_other_key.is_none_or(|(other, ..)| other < sequence_number)
+            met.newest_overall = one;
+        } else if met.newest_overall.1 != key_id
+            && met.newest_on_different_key.is_none_or(|(other, ..)| other < sequence_number)
         {
-            met.newest_on_any_other_key = Some(one);
+            met.newest_on_different_key = Some(one);
         }
     }
 
     /// Checks monotonic reads: a read must not return an older value than its session has already seen. On a violation, returns
     /// the operations from which to shrink a counterexample.
-    fn check_monotonic_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
+    fn check_monotonic_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleCandidates> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let seen = self.key_observations(session, operation.key_id)?;
-        let (last, last_op_index) = seen.last_observed_write_and_op?;
+        let (last, last_op_index) = seen.last_read_of_write?;
         let newer = match observed_write {
             None => Some((last, last_op_index)),
             Some(observed_write) => {
@@ -179,18 +183,18 @@ impl SessionGuaranteeChecker {
                         || (newest.write_sequence_number == sequence_number && last != observed_write)
                 };
                 let write = |newest: &WriteObservation| {
-                    reads_from.session_by_process[writer as usize].writes_known_applied
+                    reads_from.session_by_process[writer as usize].applied_write_ids
                         [newest.write_sequence_number as usize - 1]
                 };
                 newest.filter(went_back).map(|newest| (write(newest), newest.observer_op_index))
             }
         };
-        newer.map(|(newer, by)| read.counterexample_suspects(&[last, newer], &[by, last_op_index]))
+        newer.map(|(newer, by)| read.counterexample_starting_operations(&[last, newer], &[by, last_op_index]))
     }
 
     /// Checks monotonic writes: once a session has seen a write, its reads must not miss an earlier write by the same writer. On
     /// a violation, returns the operations from which to shrink a counterexample.
-    fn check_monotonic_writes(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
+    fn check_monotonic_writes(&self, read: &CompletedRead<'_>) -> Option<CounterexampleCandidates> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
         let seen = view.observations_by_key.get(&operation.key_id);
@@ -200,7 +204,7 @@ impl SessionGuaranteeChecker {
         };
         // The read misses a write that preceded an observed write to another key.
         for row in reads_from.key_writes_by_session(operation.key_id) {
-            let Some(NewestObservedWrites { newest_on_any_key: (met, _, by), .. }) =
+            let Some(NewestObservedWrites { newest_overall: (met, _, by), .. }) =
                 view.newest_writes_by_writer_session.get(&row.session)
             else {
                 continue;
@@ -212,9 +216,9 @@ impl SessionGuaranteeChecker {
                         < reads_from.write_by_id(before).sequence_number
             });
             if older && newest_seen(row.session) < reads_from.write_by_id(before).sequence_number {
-                let met = reads_from.session_by_process[row.session as usize].writes_known_applied
-                    [*met as usize - 1];
-                return Some(read.counterexample_suspects(&[before, met], &[*by]));
+                let met =
+                    reads_from.session_by_process[row.session as usize].applied_write_ids[*met as usize - 1];
+                return Some(read.counterexample_starting_operations(&[before, met], &[*by]));
             }
         }
         // The read sees a write for the first time, after a later write to the same key.
@@ -223,15 +227,15 @@ impl SessionGuaranteeChecker {
         let later = seen
             .newest_seen_before_own_write(writer, NO_INDEX)
             .filter(|later| later.write_sequence_number > sequence_number)?;
-        let met = reads_from.session_by_process[writer as usize].writes_known_applied
+        let met = reads_from.session_by_process[writer as usize].applied_write_ids
             [later.write_sequence_number as usize - 1];
         (!seen.observed_writes.contains(&observed_write))
-            .then(|| read.counterexample_suspects(&[met], &[later.observer_op_index]))
+            .then(|| read.counterexample_starting_operations(&[met], &[later.observer_op_index]))
     }
 
     /// Checks writes follow reads: once a session has seen a write, its reads must not miss a write that the writer had read
     /// beforehand. On a violation, returns the operations from which to shrink a counterexample.
-    fn check_writes_follow_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
+    fn check_writes_follow_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleCandidates> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
         let seen = view.observations_by_key.get(&operation.key_id);
@@ -241,16 +245,16 @@ impl SessionGuaranteeChecker {
         };
         let suspects = |writer: u32, met: u32, by: u32, head: u32, observation: WriteObservation| {
             let write = |session: u32, sequence_number: u32| {
-                reads_from.session_by_process[session as usize].writes_known_applied
+                reads_from.session_by_process[session as usize].applied_write_ids
                     [sequence_number as usize - 1]
             };
             let writes = [write(writer, met), write(head, observation.write_sequence_number)];
             // Include the read that shows what the writer had seen.
-            read.counterexample_suspects(&writes, &[by, observation.observer_op_index])
+            read.counterexample_starting_operations(&writes, &[by, observation.observer_op_index])
         };
         // The read misses a write that was read before an observed write to another key was made.
         for (writer, met) in &view.newest_writes_by_writer_session {
-            let Some((sequence_number, _, by)) = [Some(met.newest_on_any_key), met.newest_on_any_other_key]
+            let Some((sequence_number, _, by)) = [Some(met.newest_overall), met.newest_on_different_key]
                 .into_iter()
                 .flatten()
                 .find(|(_, key, _)| *key != operation.key_id)
@@ -289,7 +293,7 @@ impl SessionGuaranteeChecker {
                 .and_then(|theirs| theirs.newest_seen_before_own_write(head, met.write_sequence_number));
             // A compare-and-set is also a read, even while it is pending.
             let write = reads_from.write_by_id(
-                reads_from.session_by_process[*writer as usize].writes_known_applied
+                reads_from.session_by_process[*writer as usize].applied_write_ids
                     [met.write_sequence_number as usize - 1],
             );
             let swapped = (write.write_replaced_by_cas != NO_INDEX)
@@ -297,7 +301,7 @@ impl SessionGuaranteeChecker {
             let swapped = swapped
                 .filter(|parent| parent.session == head && parent.key_id == operation.key_id)
                 .map(|parent| WriteObservation {
-                    observer_write_count: 0,
+                    own_writes_before_read: 0,
                     write_sequence_number: parent.sequence_number,
                     observer_op_index: write.op_index,
                 });
@@ -332,27 +336,31 @@ struct CompletedRead<'a> {
 impl CompletedRead<'_> {
     /// Checks read your writes: a read must not return an older value than its own session last wrote to the key. On a violation,
     /// returns the operations from which to shrink a counterexample.
-    fn check_read_your_writes(&self) -> Option<CounterexampleShrinkStart> {
+    fn check_read_your_writes(&self) -> Option<CounterexampleCandidates> {
         let Self { reads_from, session, operation, observed_write } = *self;
         let own =
             reads_from.key_writes_by_session(operation.key_id).iter().find(|row| row.session == session)?;
         // A compare-and-set reads before it writes.
-        let newest = own.writes.iter().rev().find(|write| **write != operation.own_write_id).copied()?;
+        let newest = own.writes.iter().rev().find(|write| **write != operation.produced_write_id).copied()?;
         let is_older = observed_write.is_none_or(|observed_write| {
             reads_from.write_by_id(observed_write).session == session
                 && reads_from.write_by_id(observed_write).sequence_number
                     < reads_from.write_by_id(newest).sequence_number
         });
-        is_older.then(|| self.counterexample_suspects(&[newest], &[]))
+        is_older.then(|| self.counterexample_starting_operations(&[newest], &[]))
     }
 
     /// Collects the operations from which to shrink a counterexample: this read, the write that it returned, `writes` (write IDs)
     /// and `other_op_indexes` (history indexes).
-    fn counterexample_suspects(&self, writes: &[u32], other_op_indexes: &[u32]) -> CounterexampleShrinkStart {
+    fn counterexample_starting_operations(
+        &self,
+        writes: &[u32],
+        other_op_indexes: &[u32],
+    ) -> CounterexampleCandidates {
         let mut all: SmallVec<[u32; 6]> = smallvec![self.operation.op_index];
         let writes = self.observed_write.into_iter().chain(writes.iter().copied());
         all.extend(writes.map(|write| self.reads_from.write_by_id(write).op_index));
         all.extend_from_slice(other_op_indexes);
-        CounterexampleShrinkStart::ShrinkFromOperations(all)
+        CounterexampleCandidates::ShrinkFromOperations(all)
     }
 }

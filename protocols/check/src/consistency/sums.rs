@@ -2,10 +2,10 @@
 
 use smallvec::smallvec;
 
-use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
+use super::{CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::history::{History, Outcome};
 use crate::models::{
-    BankCall, BankModel, CounterCall, CounterModel, model_call_ignoring_outcome, model_call_unless_failed,
+    BankCall, BankModel, CounterCall, CounterModel, to_call_ignoring_outcome, to_call_unless_failed,
 };
 use crate::names::Guarantee;
 use crate::value::Value;
@@ -22,7 +22,7 @@ impl SumBounds {
         Self { min: delta, max: delta }
     }
 
-    fn of_optional_addition(delta: i128) -> Self {
+    fn of_uncertain_addition(delta: i128) -> Self {
         Self { min: delta.min(0), max: delta.max(0) }
     }
 
@@ -62,10 +62,10 @@ impl CounterBoundsChecker {
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         if let Some(CounterCall::Add(delta)) =
-            model_call_ignoring_outcome(&CounterModel, &history.operations()[op_index as usize])
+            to_call_ignoring_outcome(&CounterModel, &history.operations()[op_index as usize])
         {
             self.pending_addition_bounds =
-                self.pending_addition_bounds.plus(SumBounds::of_optional_addition(delta.into()));
+                self.pending_addition_bounds.plus(SumBounds::of_uncertain_addition(delta.into()));
         }
     }
 
@@ -81,23 +81,23 @@ impl CounterBoundsChecker {
             return;
         };
         match (
-            model_call_ignoring_outcome(&CounterModel, operation),
-            model_call_unless_failed(&CounterModel, operation),
+            to_call_ignoring_outcome(&CounterModel, operation),
+            to_call_unless_failed(&CounterModel, operation),
         ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 let delta = i128::from(delta);
                 self.pending_addition_bounds =
-                    self.pending_addition_bounds.minus(SumBounds::of_optional_addition(delta));
+                    self.pending_addition_bounds.minus(SumBounds::of_uncertain_addition(delta));
                 let (_, certain, possible) = self.addition_prefix_sums.last().copied().unwrap_or_default();
                 let (certain, possible) = (
                     certain.plus(SumBounds::of_certain_addition(delta)),
-                    possible.plus(SumBounds::of_optional_addition(delta)),
+                    possible.plus(SumBounds::of_uncertain_addition(delta)),
                 );
                 self.addition_prefix_sums.push((position, certain, possible));
             }
             (Some(CounterCall::Add(delta)), None) => {
                 // The addition failed, so tighten the bounds of the reads that overlapped it.
-                let allowed_range = SumBounds::of_optional_addition(delta.into());
+                let allowed_range = SumBounds::of_uncertain_addition(delta.into());
                 self.pending_addition_bounds = self.pending_addition_bounds.minus(allowed_range);
                 for read in
                     self.reads.iter_mut().rev().take_while(|read| read.completed_at > operation.invoked)
@@ -141,7 +141,7 @@ impl CounterRead {
             violations.record(
                 Guarantee::CounterWithinBounds,
                 position,
-                CounterexampleShrinkStart::ExactCounterexample(smallvec![self.op_index]),
+                CounterexampleCandidates::ExactCounterexample(smallvec![self.op_index]),
             );
         }
     }
@@ -152,23 +152,23 @@ impl CounterRead {
 pub(super) struct BalanceConservationChecker {
     /// The total balance that every read must show, once known, and the history index of the read that established it. The index
     /// is `None` if the total came from the initial balances.
-    expected_total_and_source_read: Option<(i128, Option<u32>)>,
+    expected_total_with_origin: Option<(i128, Option<u32>)>,
 }
 
 impl BalanceConservationChecker {
     /// Creates the checker from the initial balances, if known.
     pub(super) fn new(initial_balances: Option<&Value>) -> Self {
         let delta = |value: &Value| if let Value::Int(delta) = value { i128::from(*delta) } else { 0 };
-        let expected_total_and_source_read = match initial_balances {
+        let expected_total_with_origin = match initial_balances {
             Some(Value::Map(pairs)) => Some((pairs.iter().map(|(_, value)| delta(value)).sum(), None)),
             _ => None,
         };
-        Self { expected_total_and_source_read }
+        Self { expected_total_with_origin }
     }
 
     /// The total balance that every read must show, or `None` until the initial balances or a first read have established it.
     pub(super) fn expected_total(&self) -> Option<i128> {
-        self.expected_total_and_source_read.map(|(total, _)| total)
+        self.expected_total_with_origin.map(|(total, _)| total)
     }
 
     /// Updates the checker for the completion of the operation at this index of the history.
@@ -183,19 +183,18 @@ impl BalanceConservationChecker {
         if operation.outcome != Outcome::Ok {
             return;
         }
-        let Some(BankCall::Read(Some(seen))) = model_call_unless_failed(&BankModel::default(), operation)
-        else {
+        let Some(BankCall::Read(Some(seen))) = to_call_unless_failed(&BankModel::default(), operation) else {
             return;
         };
         let total: i128 = seen.iter().map(|(_, balance)| i128::from(*balance)).sum();
-        match self.expected_total_and_source_read {
-            None => self.expected_total_and_source_read = Some((total, Some(op_index))),
+        match self.expected_total_with_origin {
+            None => self.expected_total_with_origin = Some((total, Some(op_index))),
             Some((sum, by)) if sum != total => {
                 let found = by.into_iter().chain([op_index]).collect();
                 violations.record(
                     Guarantee::BalanceConservation,
                     position,
-                    CounterexampleShrinkStart::ExactCounterexample(found),
+                    CounterexampleCandidates::ExactCounterexample(found),
                 );
             }
             Some(_) => {}

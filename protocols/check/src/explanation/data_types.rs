@@ -2,7 +2,7 @@
 
 use super::{FALLBACK_HEADLINE, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE, ViolationExplainer};
 use crate::history::{Operation, Outcome};
-use crate::models::{LockCall, LockModel, model_call_unless_failed};
+use crate::models::{LockCall, LockModel, to_call_unless_failed};
 use crate::names::DataModelName;
 use crate::proof::OrderingConstraintReason;
 use crate::value::{Value, Values};
@@ -90,11 +90,10 @@ impl ViolationExplainer<'_> {
         if self.proof.model != Some(DataModelName::Lock) {
             return None;
         }
-        let granted =
-            |operation: &Operation| match model_call_unless_failed(&LockModel::default(), operation)? {
-                LockCall::Acquire { token, .. } => token,
-                LockCall::Release { .. } => None,
-            };
+        let granted = |operation: &Operation| match to_call_unless_failed(&LockModel::default(), operation)? {
+            LockCall::Acquire { token, .. } => token,
+            LockCall::Release { .. } => None,
+        };
         let earlier = self
             .necessary_operations
             .iter()
@@ -103,7 +102,7 @@ impl ViolationExplainer<'_> {
         let (before, previous) =
             earlier.rev().find_map(|operation| Some((operation, granted(operation)?)))?;
         let (client, other) = (self.client_name(last_operation), self.client_name(before));
-        match model_call_unless_failed(&LockModel::default(), last_operation)? {
+        match to_call_unless_failed(&LockModel::default(), last_operation)? {
             LockCall::Acquire { token: Some(token), .. } if token <= previous => Some(format!(
                 "{client} acquired the lock with fencing token {token}, although {other} had already been given token \
                  {previous}. Each token must be larger than the one before."
@@ -123,10 +122,10 @@ impl ViolationExplainer<'_> {
         let answered =
             self.necessary_operations.iter().copied().filter(|operation| operation.completed.is_some());
         let Some(last) = answered.max_by_key(|operation| operation.completed) else {
-            return (FALLBACK_HEADLINE.to_string(), self.constraint_sentences());
+            return (FALLBACK_HEADLINE.to_string(), self.ordering_constraint_sentences());
         };
         if let Some(told) = self.fencing_violation_headline(last) {
-            return (told, self.constraint_sentences());
+            return (told, self.ordering_constraint_sentences());
         }
         let last_result = self.outcome_clause(last, "");
         if self.necessary_operations.len() == 1 {
@@ -153,7 +152,12 @@ impl ViolationExplainer<'_> {
         let just_succeeded =
             |operation: &Operation| operation.outcome == Outcome::Ok && operation.output.is_empty();
         let earlier_results = match before[..] {
-            [] => return (format!("{last_result}. {NO_VALID_ORDER_SENTENCE}"), self.constraint_sentences()),
+            [] => {
+                return (
+                    format!("{last_result}. {NO_VALID_ORDER_SENTENCE}"),
+                    self.ordering_constraint_sentences(),
+                );
+            }
             [only] => self.outcome_clause(only, "had "),
             [.., first, second] if just_succeeded(first) && just_succeeded(second) => {
                 format!(
@@ -169,6 +173,6 @@ impl ViolationExplainer<'_> {
         let headline = format!(
             "{last_result} after {earlier_results}. No order that respects real time explains these results."
         );
-        (headline, self.constraint_sentences())
+        (headline, self.ordering_constraint_sentences())
     }
 }

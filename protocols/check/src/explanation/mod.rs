@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::english::{capitalized, describe_part_of_total, format_key_value, format_value_or_nil};
 use crate::history::{Operation, Outcome};
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::proof::{OrderingConstraintReason, ViolationProof};
 use crate::value::Value;
@@ -30,7 +30,7 @@ const NO_VALID_ORDER_SENTENCE: &str =
 const FALLBACK_HEADLINE: &str = "No order of these operations explains every response.";
 
 /// The key-value model, which supports the functions of all register models.
-const KEY_VALUE_MODEL: SingleValueModel = SingleValueModel::KeyValue;
+const GENERAL_REGISTER_MODEL: SingleValueModel = SingleValueModel::KeyValue;
 
 /// One operation of a counterexample, ready to be drawn on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,7 +90,7 @@ impl ViolationProof {
         }
         let narrator = ViolationExplainer {
             proof: self,
-            lane_display_name: client_name,
+            client_name_for_lane: client_name,
             necessary_operations: self.necessary_operations().collect(),
         };
         let in_order = self.guarantee == Guarantee::Linearizable;
@@ -125,12 +125,12 @@ impl ViolationProof {
     pub(crate) fn is_unwritten_value_read(&self) -> bool {
         let narrator = ViolationExplainer {
             proof: self,
-            lane_display_name: &|_| String::new(),
+            client_name_for_lane: &|_| String::new(),
             necessary_operations: self.necessary_operations().collect(),
         };
         narrator.is_register_history()
             && if narrator.is_linearizability_proof() {
-                narrator.is_lone_unwritten_value_read()
+                narrator.is_single_op_unwritten_read()
             } else {
                 narrator.is_read_of_unwritten_value()
             }
@@ -175,7 +175,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 /// Builds the sentences that explain one [`ViolationProof`] to the user.
 struct ViolationExplainer<'a> {
     proof: &'a ViolationProof,
-    lane_display_name: &'a dyn Fn(u32) -> String,
+    client_name_for_lane: &'a dyn Fn(u32) -> String,
     necessary_operations: Vec<&'a Operation>,
 }
 
@@ -185,7 +185,7 @@ impl ViolationExplainer<'_> {
     }
 
     fn client_name(&self, operation: &Operation) -> String {
-        (self.lane_display_name)(operation.lane)
+        (self.client_name_for_lane)(operation.lane)
     }
 
     /// Formats a value that `operation` wrote or saw. If the history has several keys, the text includes the operation's key, as
@@ -208,10 +208,10 @@ impl ViolationExplainer<'_> {
                 _ => operation_label(operation),
             };
         }
-        let known = model_call_unless_failed(&KEY_VALUE_MODEL, operation);
+        let known = to_call_unless_failed(&GENERAL_REGISTER_MODEL, operation);
         let failed = if known.is_none() { " (failed)" } else { "" };
         let value = |value: &Value| self.describe_value(operation, value);
-        match known.or_else(|| model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)) {
+        match known.or_else(|| to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, operation)) {
             Some(RegisterCall::Read(Some(seen))) => format!("read: {}", value(&seen)),
             Some(RegisterCall::Read(None)) => format!("read{failed}"),
             Some(RegisterCall::Write(Value::Nil)) => format!("delete{failed}"),
@@ -243,7 +243,8 @@ impl ViolationExplainer<'_> {
     /// An operation's request as a noun phrase: "write of milk", "dequeue".
     fn request_phrase(&self, operation: &Operation) -> String {
         let value = |value: &Value| self.describe_value(operation, value);
-        match model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation).filter(|_| self.is_register_history())
+        match to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, operation)
+            .filter(|_| self.is_register_history())
         {
             Some(RegisterCall::Write(Value::Nil)) => {
                 format!("delete{}", self.key_phrase_if_several_keys("of", operation))
@@ -292,7 +293,7 @@ impl ViolationExplainer<'_> {
                 None => self.request_phrase_with_client(operation),
             };
         }
-        match model_call_unless_failed(&KEY_VALUE_MODEL, operation) {
+        match to_call_unless_failed(&GENERAL_REGISTER_MODEL, operation) {
             Some(RegisterCall::Read(Some(Value::Nil))) => {
                 format!("{client}'s empty {}", self.request_phrase(operation))
             }
@@ -305,7 +306,7 @@ impl ViolationExplainer<'_> {
 
     /// One sentence for each ordering constraint in the proof, up to `MAX_LISTED_REASONS`. If the proof has none, returns a
     /// single generic sentence.
-    fn constraint_sentences(&self) -> Vec<String> {
+    fn ordering_constraint_sentences(&self) -> Vec<String> {
         let named = |id: u64| {
             let operation = self.proof.operations.iter().find(|operation| operation.id == id);
             operation.map_or_else(String::new, |operation| self.request_phrase_with_result(operation))

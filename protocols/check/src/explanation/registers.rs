@@ -1,12 +1,12 @@
 //! Explains linearizability violations in registers and key-value stores.
 
 use super::{
-    FALLBACK_HEADLINE, HeadlineAndReasons, KEY_VALUE_MODEL, NO_VALID_ORDER_SENTENCE, ViolationExplainer,
-    has_definite_outcome,
+    FALLBACK_HEADLINE, GENERAL_REGISTER_MODEL, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE,
+    ViolationExplainer, has_definite_outcome,
 };
 use crate::english::capitalized;
 use crate::history::{Operation, Outcome};
-use crate::models::{RegisterCall, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::proof::OrderingConstraintReason;
 use crate::value::Value;
 
@@ -19,7 +19,7 @@ impl ViolationExplainer<'_> {
         let necessary_ops: Vec<(&Operation, Option<RegisterCall>)> = self
             .necessary_operations
             .iter()
-            .map(|operation| (*operation, model_call_unless_failed(&KEY_VALUE_MODEL, operation)))
+            .map(|operation| (*operation, to_call_unless_failed(&GENERAL_REGISTER_MODEL, operation)))
             .collect();
         self.explain_impossible_operation(&necessary_ops)
             .or_else(|| self.explain_observed_failed_write(&necessary_ops))
@@ -100,9 +100,9 @@ impl ViolationExplainer<'_> {
 
     /// Whether the violation needs just one operation, and that operation saw a value that no client had written. This test is
     /// for linearizability proofs.
-    pub(super) fn is_lone_unwritten_value_read(&self) -> bool {
+    pub(super) fn is_single_op_unwritten_read(&self) -> bool {
         let [operation] = self.necessary_operations.as_slice() else { return false };
-        let saw = match model_call_unless_failed(&KEY_VALUE_MODEL, operation) {
+        let saw = match to_call_unless_failed(&GENERAL_REGISTER_MODEL, operation) {
             Some(RegisterCall::Mismatch { expected, seen }) => expected != seen,
             call => call.is_some_and(|call| call.observed_value().is_some()),
         };
@@ -112,7 +112,7 @@ impl ViolationExplainer<'_> {
     fn is_value_written(&self, value: &Value) -> bool {
         self.proof.operations.iter().any(|operation| {
             operation.outcome != Outcome::Failed
-                && model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)
+                && to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, operation)
                     .and_then(|call| call.written_value().cloned())
                     .as_ref()
                     == Some(value)
@@ -121,7 +121,10 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation that needs just one operation, whose result is impossible whatever the others did. Returns `None` if
     /// the proof has a different form.
-    fn explain_impossible_operation(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+    fn explain_impossible_operation(
+        &self,
+        necessary_ops: ProofOpsWithCalls<'_>,
+    ) -> Option<HeadlineAndReasons> {
         let [(operation, Some(call))] = necessary_ops else { return None };
         let client_name = self.client_name(operation);
         if let RegisterCall::Mismatch { expected, seen } = call
@@ -140,7 +143,7 @@ impl ViolationExplainer<'_> {
             self.describe_call_past_tense(operation, call, None),
             self.describe_value(operation, call.observed_value()?),
         );
-        let (headline, because) = if self.is_lone_unwritten_value_read() {
+        let (headline, because) = if self.is_single_op_unwritten_read() {
             (
                 format!("{observation}, but no client had written {value}."),
                 format!("No write of {value} had begun when {client_name} received its response."),
@@ -156,13 +159,16 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation in which a client read the value of a write that failed. Returns `None` if the proof has a different
     /// form.
-    fn explain_observed_failed_write(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+    fn explain_observed_failed_write(
+        &self,
+        necessary_ops: ProofOpsWithCalls<'_>,
+    ) -> Option<HeadlineAndReasons> {
         let (failed, _) = necessary_ops.iter().find(|(operation, call)| {
             call.is_none()
                 || (operation.outcome == Outcome::Failed
                     && matches!(call, Some(RegisterCall::Mismatch { .. } | RegisterCall::Refused { .. })))
         })?;
-        let value = model_call_ignoring_outcome(&KEY_VALUE_MODEL, failed)?.written_value()?.clone();
+        let value = to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, failed)?.written_value()?.clone();
         let (reader, call) = necessary_ops
             .iter()
             .filter_map(|(operation, call)| Some((operation, call.as_ref()?)))
@@ -184,7 +190,10 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation in which two compare-and-sets both succeeded in replacing a value that was written only once. Returns
     /// `None` if the proof has a different form.
-    fn explain_cas_succeeding_twice(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+    fn explain_cas_succeeding_twice(
+        &self,
+        necessary_ops: ProofOpsWithCalls<'_>,
+    ) -> Option<HeadlineAndReasons> {
         let swaps: Vec<(&Operation, &Value)> = necessary_ops
             .iter()
             .filter_map(|(operation, call)| match call {
@@ -219,7 +228,8 @@ impl ViolationExplainer<'_> {
 
     /// Explains a read of a value that was known to have been overwritten: a stale read or a lost write.
     fn explain_stale_read(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let simple = necessary_ops.iter().all(|(_, call)| !matches!(call, None | Some(RegisterCall::Append(_))));
+        let simple =
+            necessary_ops.iter().all(|(_, call)| !matches!(call, None | Some(RegisterCall::Append(_))));
         if !simple || !(2..=4).contains(&necessary_ops.len()) {
             return None;
         }
@@ -258,10 +268,12 @@ impl ViolationExplainer<'_> {
 
     /// Explains a read of an append-only value that lacks an acknowledged append: a stale read or a lost write.
     fn explain_missing_append(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let (latest, Some(call @ RegisterCall::Read(Some(seen)))) = necessary_ops.last()? else { return None };
+        let (latest, Some(call @ RegisterCall::Read(Some(seen)))) = necessary_ops.last()? else {
+            return None;
+        };
         let only_grew = self.proof.operations.iter().all(|operation| {
             matches!(
-                model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation),
+                to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, operation),
                 Some(RegisterCall::Append(_) | RegisterCall::Read(_))
             )
         });
@@ -302,7 +314,7 @@ impl ViolationExplainer<'_> {
         value: &Value,
         newer: &Operation,
     ) -> Option<Option<String>> {
-        let newer_call = model_call_unless_failed(&KEY_VALUE_MODEL, newer)?;
+        let newer_call = to_call_unless_failed(&GENERAL_REGISTER_MODEL, newer)?;
         if matches!(&newer_call, RegisterCall::Cas { from, .. } if from == value) {
             return Some(None);
         }
@@ -315,7 +327,7 @@ impl ViolationExplainer<'_> {
             .proof
             .operations
             .iter()
-            .filter_map(|one| Some((one, model_call_unless_failed(&KEY_VALUE_MODEL, one)?)));
+            .filter_map(|one| Some((one, to_call_unless_failed(&GENERAL_REGISTER_MODEL, one)?)));
         let (older, older_call) = known.chain(all).find(|(operation, call)| shows(operation, call))?;
         let written = |call: &RegisterCall| call.written_value().is_some();
         let told = (!written(&older_call) || !written(&newer_call)).then(|| {
@@ -334,12 +346,12 @@ impl ViolationExplainer<'_> {
         let answered = self.proof.operations.iter().filter(|operation| has_definite_outcome(operation));
         let last = answered.max_by_key(|operation| operation.completed);
         let headline =
-            match last.and_then(|last| Some((last, model_call_unless_failed(&KEY_VALUE_MODEL, last)?))) {
+            match last.and_then(|last| Some((last, to_call_unless_failed(&GENERAL_REGISTER_MODEL, last)?))) {
                 Some((last, call)) => {
                     format!("{}. {NO_VALID_ORDER_SENTENCE}", self.describe_call_past_tense(last, &call, None))
                 }
                 None => FALLBACK_HEADLINE.to_string(),
             };
-        (headline, self.constraint_sentences())
+        (headline, self.ordering_constraint_sentences())
     }
 }

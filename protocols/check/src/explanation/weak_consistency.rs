@@ -1,10 +1,10 @@
 //! Explains violations of the guarantees that are weaker than linearizability.
 
-use super::{KEY_VALUE_MODEL, MAX_LISTED_REASONS, ViolationExplainer, has_definite_outcome};
+use super::{GENERAL_REGISTER_MODEL, MAX_LISTED_REASONS, ViolationExplainer, has_definite_outcome};
 use crate::english::{capitalized, count_with_noun};
 use crate::history::{Operation, Outcome};
 use crate::isolation::lattice::{Model, guarantee_name_in_prose};
-use crate::models::{BankModel, SetCall, SetModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{BankModel, SetCall, SetModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -38,7 +38,7 @@ impl<'a> ViolationExplainer<'a> {
             return None;
         }
         if self.is_register_history() {
-            return model_call_unless_failed(&KEY_VALUE_MODEL, operation)?.observed_value().cloned();
+            return to_call_unless_failed(&GENERAL_REGISTER_MODEL, operation)?.observed_value().cloned();
         }
         operation.output.first().cloned()
     }
@@ -46,12 +46,12 @@ impl<'a> ViolationExplainer<'a> {
     /// The value that an operation writes, if any.
     fn written_value(&self, operation: &Operation) -> Option<Value> {
         match self.proof.model {
-            Some(DataModelName::Set) => match model_call_ignoring_outcome(&SetModel, operation)? {
+            Some(DataModelName::Set) => match to_call_ignoring_outcome(&SetModel, operation)? {
                 SetCall::Add(value) => Some(value),
                 _ => None,
             },
             _ if operation.function == "append" => operation.input.first().cloned(),
-            _ => model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)?.written_value().cloned(),
+            _ => to_call_ignoring_outcome(&GENERAL_REGISTER_MODEL, operation)?.written_value().cloned(),
         }
     }
 
@@ -65,7 +65,7 @@ impl<'a> ViolationExplainer<'a> {
     fn describe_observed_value(&self, operation: &Operation) -> Option<String> {
         Some(match self.observed_value(operation)? {
             _ if operation.function == "contains" => {
-                let found = match model_call_unless_failed(&SetModel, operation) {
+                let found = match to_call_unless_failed(&SetModel, operation) {
                     Some(SetCall::Contains(_, Some(false))) => "did not find",
                     _ => "found",
                 };
@@ -84,7 +84,7 @@ impl<'a> ViolationExplainer<'a> {
     }
 
     /// A clause for what an operation observed, such as `c1 read milk`.
-    fn observation_clause(&self, operation: &Operation) -> String {
+    fn describe_what_client_observed(&self, operation: &Operation) -> String {
         match self.describe_observed_value(operation) {
             Some(observed) => format!("{} {observed}", self.client_name(operation)),
             None => self.outcome_clause(operation, ""),
@@ -120,26 +120,29 @@ impl<'a> ViolationExplainer<'a> {
             let by = self.necessary_operations.iter().find(shows)?;
             return Some(format!(
                 "{observation}, although {write} failed.",
-                observation = self.observation_clause(by),
+                observation = self.describe_what_client_observed(by),
                 write = self.request_phrase_with_client(failed)
             ));
         }
-        if let Some(headline) = self.read_before_add_headline() {
+        if let Some(headline) = self.premature_set_read_headline() {
             return Some(headline);
         }
         self.is_read_of_unwritten_value().then(|| match self.is_register_history() {
             true => {
-                format!("{}, but no client had tried to write that value.", self.observation_clause(last_operation))
+                format!(
+                    "{}, but no client had tried to write that value.",
+                    self.describe_what_client_observed(last_operation)
+                )
             }
             false => format!(
                 "{}, but the additions in the history cannot account for that result.",
-                self.observation_clause(last_operation)
+                self.describe_what_client_observed(last_operation)
             ),
         })
     }
 
     /// The headline for a read that shows an element before any client has asked to add it.
-    fn read_before_add_headline(&self) -> Option<String> {
+    fn premature_set_read_headline(&self) -> Option<String> {
         let in_time =
             matches!(self.proof.guarantee, Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement);
         if !in_time || self.proof.model != Some(DataModelName::Set) {
@@ -151,12 +154,15 @@ impl<'a> ViolationExplainer<'a> {
         self.necessary_operations.iter().find_map(|read| {
             let is_early =
                 |element: &&Value| first_add(element).is_some_and(|add| read.precedes_in_real_time(add));
-            let element = match model_call_unless_failed(&SetModel, read)? {
+            let element = match to_call_unless_failed(&SetModel, read)? {
                 SetCall::Read(Some(elements)) => elements.iter().find(is_early)?.clone(),
                 SetCall::Contains(element, Some(true)) if is_early(&&element) => element,
                 _ => return None,
             };
-            Some(format!("{} before any client had tried to add {element}.", self.observation_clause(read)))
+            Some(format!(
+                "{} before any client had tried to add {element}.",
+                self.describe_what_client_observed(read)
+            ))
         })
     }
 
@@ -191,7 +197,7 @@ impl<'a> ViolationExplainer<'a> {
             }
             _ => last_operation,
         };
-        let read = self.observation_clause(last_operation);
+        let read = self.describe_what_client_observed(last_operation);
         let own = |one: &Operation| one.process == last_operation.process;
         let writes = |one: &Operation| self.written_value(one).is_some() && one.outcome == Outcome::Ok;
         match self.proof.guarantee {
@@ -205,13 +211,15 @@ impl<'a> ViolationExplainer<'a> {
             }
             Guarantee::MonotonicReads => {
                 match self
-                    .latest_matching_before(last_operation, |one| own(one) && self.observed_value(one).is_some())
+                    .latest_matching_before(last_operation, |one| {
+                        own(one) && self.observed_value(one).is_some()
+                    })
                     .zip(self.describe_observed_value(last_operation))
                 {
                     Some((before, second_read)) => {
                         format!(
                             "{first_read} and then {second_read}. The second read went back in time.",
-                            first_read = self.observation_clause(before)
+                            first_read = self.describe_what_client_observed(before)
                         )
                     }
                     None => self.generic_violation_headline(&read),
@@ -240,8 +248,12 @@ impl<'a> ViolationExplainer<'a> {
                     "{read}. No total order that preserves each client's own order explains every response."
                 )
             }
-            Guarantee::RegularRegister | Guarantee::BoundedStaleness => self.stale_read_headline(last_operation, &read),
-            Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => self.lost_write_headline(last_operation, &read),
+            Guarantee::RegularRegister | Guarantee::BoundedStaleness => {
+                self.stale_read_headline(last_operation, &read)
+            }
+            Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => {
+                self.lost_write_headline(last_operation, &read)
+            }
             Guarantee::Convergent => self.divergence_headline(),
             Guarantee::CounterWithinBounds => match self.proof.expected_aggregates.counter_read_bounds {
                 Some((least, most)) if least == most => {
@@ -271,7 +283,9 @@ impl<'a> ViolationExplainer<'a> {
             .copied()
             .filter(|one| {
                 one.precedes_in_real_time(last_operation)
-                    && self.written_value(one).is_some_and(|value| self.observed_value(last_operation) != Some(value))
+                    && self
+                        .written_value(one)
+                        .is_some_and(|value| self.observed_value(last_operation) != Some(value))
             })
             .collect();
         match newer.as_slice() {
@@ -309,7 +323,7 @@ impl<'a> ViolationExplainer<'a> {
                     |before| {
                         format!(
                             "{earlier_read} and then {read_clause}",
-                            earlier_read = self.observation_clause(before)
+                            earlier_read = self.describe_what_client_observed(before)
                         )
                     },
                 );
@@ -339,10 +353,10 @@ impl<'a> ViolationExplainer<'a> {
         reads.sort_by_key(|one| one.completed);
         match reads.as_slice() {
             [.., one, other] => {
-                let then = self.observation_clause(other);
+                let then = self.describe_what_client_observed(other);
                 format!(
                     "After all writes had stopped, {one_read} but {another_read}. The replicas did not converge.",
-                    one_read = self.observation_clause(one),
+                    one_read = self.describe_what_client_observed(one),
                     another_read = then
                 )
             }

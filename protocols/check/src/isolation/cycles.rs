@@ -26,7 +26,7 @@ use super::lattice::{Anomaly, CycleShape, ExtraOrderingEdges};
 use super::read_write_index::ReadWriteIndex;
 
 /// The anomalies whose search ran out of steps without a result.
-pub(crate) type InconclusiveAnomalies = Vec<Anomaly>;
+pub(crate) type AnomaliesLeftUndecided = Vec<Anomaly>;
 
 /// A resumable search for dependency cycles.
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub(crate) struct CycleSearch {
     subgraph_index_scratch: Vec<u32>,
     are_components_computed: bool,
     next_cycle_query_index: u32,
-    inconclusive_anomalies: InconclusiveAnomalies,
+    inconclusive_anomalies: AnomaliesLeftUndecided,
     /// The maximum number of steps to spend looking for one kind of cycle in one strongly connected component.
     step_limit_per_cycle_query: u64,
 }
@@ -64,7 +64,7 @@ impl CycleSearch {
     }
 
     /// The anomalies that could be neither found nor ruled out.
-    pub(crate) fn into_inconclusive_anomalies(self) -> InconclusiveAnomalies {
+    pub(crate) fn into_inconclusive_anomalies(self) -> AnomaliesLeftUndecided {
         self.inconclusive_anomalies
     }
 

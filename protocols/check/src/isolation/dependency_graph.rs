@@ -25,7 +25,7 @@ use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum BuildStage {
     VersionOrderEdges,
-    TransactionEdges,
+    PerTransactionEdges,
     AntiDependencies,
     RealTimeEdges,
     Done,
@@ -38,14 +38,14 @@ pub(crate) struct DependencyGraphBuilder {
     next_item_in_stage: u32,
     edges: EdgeList,
     node_count: u32,
-    /// For each key of a list history, the index at which its entries start in `next_writer_by_list_prefix`.
-    next_writer_offsets_by_key: Vec<u32>,
+    /// For each key of a list history, the index at which its entries start in `next_appender_by_list_prefix`.
+    next_appender_offsets_by_key: Vec<u32>,
     /// For list histories, the transaction that appended the next element after each prefix of a key's list, as far as all reads
     /// agree on that list. Indexed by the key's offset plus the prefix length. `NO_INDEX` means that no later writer is known.
-    next_writer_by_list_prefix: Vec<u32>,
+    next_appender_by_list_prefix: Vec<u32>,
     /// For each key of a list history, the last writer and the last acknowledged writer within the prefix on which all reads
     /// agree. Either is `NO_INDEX` if there is none.
-    last_and_acked_writer_by_key: Vec<(u32, u32)>,
+    agreed_prefix_last_writers: Vec<(u32, u32)>,
     /// The readers that still need outgoing anti-dependency edges. For lists, each entry is (key, transaction that read the whole
     /// prefix on which all reads agree). For registers, it is (version, transaction that read it).
     pending_anti_dependency_sources: Vec<(u32, u32)>,
@@ -54,13 +54,13 @@ pub(crate) struct DependencyGraphBuilder {
     pending_anti_dependency_targets: Vec<(u32, u32)>,
     /// For each process, its latest transaction so far whose commit was acknowledged, or `NO_INDEX`. The process's next
     /// session-order edge starts there.
-    last_committed_by_process: Vec<u32>,
+    last_acked_txn_by_process: Vec<u32>,
     /// Invocations (`true`) and completions (`false`), each with its position and transaction.
-    begin_and_end_events: Vec<(u64, bool, u32)>,
+    invocation_or_completion_events: Vec<(u64, bool, u32)>,
     first_real_time_auxiliary_node: u32,
     /// Real-time order is encoded as a chain of auxiliary nodes, which stand for points in time and not for transactions. This is
     /// the newest of them, or `NO_INDEX` if there is none yet.
-    real_time_chain_tail: u32,
+    newest_real_time_auxiliary_node: u32,
     /// The transactions that have completed since the last invocation. At the next invocation, each gets an edge to a new node in
     /// the chain that encodes real-time order.
     txns_awaiting_real_time_edge: Vec<u32>,
@@ -70,19 +70,19 @@ impl DependencyGraphBuilder {
     pub(crate) fn new(history: &TransactionHistory) -> Self {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
-            stage: if is_list { BuildStage::VersionOrderEdges } else { BuildStage::TransactionEdges },
+            stage: if is_list { BuildStage::VersionOrderEdges } else { BuildStage::PerTransactionEdges },
             next_item_in_stage: 0,
             edges: EdgeList::default(),
             node_count: history.len(),
-            next_writer_offsets_by_key: Vec::new(),
-            next_writer_by_list_prefix: Vec::new(),
-            last_and_acked_writer_by_key: Vec::new(),
+            next_appender_offsets_by_key: Vec::new(),
+            next_appender_by_list_prefix: Vec::new(),
+            agreed_prefix_last_writers: Vec::new(),
             pending_anti_dependency_sources: Vec::new(),
             pending_anti_dependency_targets: Vec::new(),
-            last_committed_by_process: vec![NO_INDEX; history.process_count() as usize],
-            begin_and_end_events: Vec::new(),
+            last_acked_txn_by_process: vec![NO_INDEX; history.process_count() as usize],
+            invocation_or_completion_events: Vec::new(),
             first_real_time_auxiliary_node: history.len(),
-            real_time_chain_tail: NO_INDEX,
+            newest_real_time_auxiliary_node: NO_INDEX,
             txns_awaiting_real_time_edge: Vec::new(),
         }
     }
@@ -104,20 +104,22 @@ impl DependencyGraphBuilder {
         while *steps_left > 0 && self.stage != BuildStage::Done {
             let end = match self.stage {
                 BuildStage::VersionOrderEdges => history.key_count(),
-                BuildStage::TransactionEdges => history.len(),
+                BuildStage::PerTransactionEdges => history.len(),
                 BuildStage::AntiDependencies => 1,
-                BuildStage::RealTimeEdges | BuildStage::Done => self.begin_and_end_events.len() as u32,
+                BuildStage::RealTimeEdges | BuildStage::Done => {
+                    self.invocation_or_completion_events.len() as u32
+                }
             };
             if self.next_item_in_stage == end {
                 self.next_item_in_stage = 0;
                 self.stage = match self.stage {
-                    BuildStage::VersionOrderEdges => BuildStage::TransactionEdges,
-                    BuildStage::TransactionEdges => BuildStage::AntiDependencies,
+                    BuildStage::VersionOrderEdges => BuildStage::PerTransactionEdges,
+                    BuildStage::PerTransactionEdges => BuildStage::AntiDependencies,
                     BuildStage::AntiDependencies => {
                         self.first_real_time_auxiliary_node = self.node_count;
                         // At equal positions an invocation sorts first, so that it counts as concurrent with the
                         // completion.
-                        self.begin_and_end_events
+                        self.invocation_or_completion_events
                             .sort_unstable_by_key(|(at, begins, txn)| (*at, !begins, *txn));
                         BuildStage::RealTimeEdges
                     }
@@ -130,10 +132,10 @@ impl DependencyGraphBuilder {
                     self.add_version_order_edges(history, index);
                     index.agreed_prefix_len(self.next_item_in_stage)
                 }
-                BuildStage::TransactionEdges => {
+                BuildStage::PerTransactionEdges => {
                     match history.data_type() {
-                        KeyDataType::Lists => self.add_list_edges(history, index),
-                        KeyDataType::Registers => self.add_register_edges(history, index),
+                        KeyDataType::Lists => self.add_list_data_dependencies(history, index),
+                        KeyDataType::Registers => self.add_register_data_dependencies(history, index),
                     }
                     self.add_session_order_edge(history, index);
                     history.micro_op_range(self.next_item_in_stage).len() as u32
@@ -154,26 +156,26 @@ impl DependencyGraphBuilder {
     /// of its list.
     fn add_version_order_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let key = self.next_item_in_stage;
-        let start = self.next_writer_by_list_prefix.len();
-        self.next_writer_offsets_by_key.push(start as u32);
+        let start = self.next_appender_by_list_prefix.len();
+        self.next_appender_offsets_by_key.push(start as u32);
         let (mut previous, mut previous_acked) = (NO_INDEX, NO_INDEX);
         for version in &history.longest_read_list(key)[..index.agreed_prefix_len(key) as usize] {
             let VersionSource::WrittenBy(writer) = index.version_source(key, *version) else {
-                self.next_writer_by_list_prefix.push(NO_INDEX);
+                self.next_appender_by_list_prefix.push(NO_INDEX);
                 continue;
             };
-            self.next_writer_by_list_prefix.push(writer);
+            self.next_appender_by_list_prefix.push(writer);
             self.add_write_write_edges(index, (previous, previous_acked), writer);
             previous = writer;
             if index.is_commit_acknowledged(writer) {
                 previous_acked = writer;
             }
         }
-        self.next_writer_by_list_prefix.push(NO_INDEX);
-        self.last_and_acked_writer_by_key.push((previous, previous_acked));
+        self.next_appender_by_list_prefix.push(NO_INDEX);
+        self.agreed_prefix_last_writers.push((previous, previous_acked));
         // Where a writer is unknown, use the next known one.
         let mut follower = NO_INDEX;
-        for slot in self.next_writer_by_list_prefix[start..].iter_mut().rev() {
+        for slot in self.next_appender_by_list_prefix[start..].iter_mut().rev() {
             if *slot == NO_INDEX {
                 *slot = follower;
             }
@@ -198,7 +200,7 @@ impl DependencyGraphBuilder {
         }
     }
 
-    fn add_list_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
+    fn add_list_data_dependencies(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let txn = self.next_item_in_stage;
         if !index.is_committed(txn) {
             return;
@@ -212,8 +214,8 @@ impl DependencyGraphBuilder {
             if read.observed_list_len == NO_INDEX {
                 continue;
             }
-            let follower = self.next_writer_by_list_prefix
-                [(self.next_writer_offsets_by_key[read.key_id as usize] + read.observed_list_len) as usize];
+            let follower = self.next_appender_by_list_prefix
+                [(self.next_appender_offsets_by_key[read.key_id as usize] + read.observed_list_len) as usize];
             if follower == NO_INDEX {
                 self.pending_anti_dependency_sources.push((read.key_id, txn));
             } else if follower != txn {
@@ -222,7 +224,7 @@ impl DependencyGraphBuilder {
         }
         for mop in history.micro_ops(txn) {
             if let MicroOp::Append { key, version } = mop
-                && index.version_index_in_list(key, version).is_none()
+                && index.position_in_agreed_list_prefix(key, version).is_none()
                 && self.pending_anti_dependency_targets.last() != Some(&(key, txn))
             {
                 self.pending_anti_dependency_targets.push((key, txn));
@@ -230,7 +232,7 @@ impl DependencyGraphBuilder {
         }
     }
 
-    fn add_register_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
+    fn add_register_data_dependencies(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let txn = self.next_item_in_stage;
         for read in index.external_reads(txn) {
             match index.version_source(read.key_id, read.version_id) {
@@ -259,7 +261,7 @@ impl DependencyGraphBuilder {
             return;
         }
         let is_ok = index.is_commit_acknowledged(txn);
-        let previous = &mut self.last_committed_by_process[history.process_of(txn) as usize];
+        let previous = &mut self.last_acked_txn_by_process[history.process_of(txn) as usize];
         if *previous != NO_INDEX {
             self.edges.push(*previous, EdgeKind::SessionOrder, txn);
         }
@@ -267,9 +269,10 @@ impl DependencyGraphBuilder {
             *previous = txn;
         }
         let transaction = history.get(txn);
-        self.begin_and_end_events.extend(transaction.began.map(|moment| (moment.at, true, txn)));
+        self.invocation_or_completion_events.extend(transaction.began.map(|moment| (moment.at, true, txn)));
         if is_ok && transaction.began.is_some() {
-            self.begin_and_end_events.extend(transaction.ended.map(|moment| (moment.at, false, txn)));
+            self.invocation_or_completion_events
+                .extend(transaction.ended.map(|moment| (moment.at, false, txn)));
         }
     }
 
@@ -286,14 +289,14 @@ impl DependencyGraphBuilder {
         for group in writers.chunk_by(|a, b| a.0 == b.0) {
             let of = group[0].0;
             if history.data_type() == KeyDataType::Lists {
-                let last = self.last_and_acked_writer_by_key[of as usize];
+                let last = self.agreed_prefix_last_writers[of as usize];
                 for (_, writer) in group {
                     self.add_write_write_edges(index, last, *writer);
                 }
             }
             from += readers[from..].partition_point(|(other, _)| *other < of);
             let count = readers[from..].partition_point(|(other, _)| *other == of);
-            self.connect_readers_to_writers(&readers[from..from + count], group);
+            self.add_all_pairs_anti_dependencies(&readers[from..from + count], group);
         }
         debug_assert!(index.external_read_count() >= readers.len());
         (readers.len() + writers.len()) as u32
@@ -301,7 +304,7 @@ impl DependencyGraphBuilder {
 
     /// Adds an anti-dependency from every reader to every writer other than itself. Each entry is (key or version, transaction),
     /// and `writers` must be sorted by transaction.
-    fn connect_readers_to_writers(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
+    fn add_all_pairs_anti_dependencies(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) + 8 {
             for (_, reader) in readers {
                 for (_, writer) in writers.iter().filter(|(_, writer)| writer != reader) {
@@ -340,7 +343,7 @@ impl DependencyGraphBuilder {
     }
 
     fn add_real_time_edges(&mut self) {
-        let (_, begins, txn) = self.begin_and_end_events[self.next_item_in_stage as usize];
+        let (_, begins, txn) = self.invocation_or_completion_events[self.next_item_in_stage as usize];
         if !begins {
             self.txns_awaiting_real_time_edge.push(txn);
             return;
@@ -351,13 +354,17 @@ impl DependencyGraphBuilder {
             for ended in self.txns_awaiting_real_time_edge.drain(..) {
                 self.edges.push(ended, EdgeKind::RealTime, auxiliary);
             }
-            if self.real_time_chain_tail != NO_INDEX {
-                self.edges.push(self.real_time_chain_tail, EdgeKind::ContinuesFromAuxiliaryNode, auxiliary);
+            if self.newest_real_time_auxiliary_node != NO_INDEX {
+                self.edges.push(
+                    self.newest_real_time_auxiliary_node,
+                    EdgeKind::ContinuesFromAuxiliaryNode,
+                    auxiliary,
+                );
             }
-            self.real_time_chain_tail = auxiliary;
+            self.newest_real_time_auxiliary_node = auxiliary;
         }
-        if self.real_time_chain_tail != NO_INDEX {
-            self.edges.push(self.real_time_chain_tail, EdgeKind::ContinuesFromAuxiliaryNode, txn);
+        if self.newest_real_time_auxiliary_node != NO_INDEX {
+            self.edges.push(self.newest_real_time_auxiliary_node, EdgeKind::ContinuesFromAuxiliaryNode, txn);
         }
     }
 }

@@ -57,7 +57,7 @@ pub struct Dependency {
 
 /// What a read should have returned, given its transaction's earlier reads and writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReadExpectedWithinTransaction {
+pub enum ExpectedInternalRead {
     /// The read should have returned this version of the register.
     Version(u32),
     /// The read should have returned exactly this list.
@@ -121,7 +121,7 @@ pub enum AnomalyProof {
         transaction: u32,
         /// The index of the read among the transaction's steps.
         step: u32,
-        expected: ReadExpectedWithinTransaction,
+        expected: ExpectedInternalRead,
     },
     /// `transaction` read versions `first` and `second` of one key without writing it in between.
     NotRepeated { transaction: u32, first: u32, second: u32 },
@@ -167,7 +167,7 @@ impl AnomalyProof {
             AnomalyProof::Versions { transactions, .. } => {
                 txns.extend(transactions.iter().flat_map(|(earlier, later)| [*earlier, *later]));
             }
-            AnomalyProof::Cases(cases) => collect_case_txns(cases, &mut txns),
+            AnomalyProof::Cases(cases) => collect_txns_in_case_analysis(cases, &mut txns),
             AnomalyProof::Exhausted { transactions } => txns.extend(transactions),
         }
         let mut seen = std::collections::BTreeSet::new();
@@ -186,13 +186,13 @@ fn collect_txns_in_dependencies(links: &[Dependency], txns: &mut Vec<u32>) {
     }
 }
 
-fn collect_case_txns(cases: &VersionOrderCaseAnalysis, txns: &mut Vec<u32>) {
+fn collect_txns_in_case_analysis(cases: &VersionOrderCaseAnalysis, txns: &mut Vec<u32>) {
     match cases {
         VersionOrderCaseAnalysis::Circle(links) => collect_txns_in_dependencies(links, txns),
         VersionOrderCaseAnalysis::Either { first, second, if_first, if_second, .. } => {
             txns.extend([*first, *second]);
-            collect_case_txns(if_first, txns);
-            collect_case_txns(if_second, txns);
+            collect_txns_in_case_analysis(if_first, txns);
+            collect_txns_in_case_analysis(if_second, txns);
         }
     }
 }

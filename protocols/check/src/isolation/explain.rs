@@ -53,7 +53,7 @@ pub(crate) struct EdgeExplainer<'a> {
 impl EdgeExplainer<'_> {
     /// Turns a cycle, in which each step starts at the previous step's target, into explained dependencies between transactions.
     /// Nodes that are not transactions are skipped, and consecutive session or real-time edges are merged.
-    pub(crate) fn explain_cycle_steps(&self, path: Vec<DependencyPathStep>) -> Vec<Dependency> {
+    pub(crate) fn explain_cycle_as_dependencies(&self, path: Vec<DependencyPathStep>) -> Vec<Dependency> {
         // Start after an edge that ends at a transaction, so that no link is split in two.
         let Some(begin) = path.iter().position(|step| !self.is_auxiliary_node(step.target_node)) else {
             return Vec::new();
@@ -84,9 +84,9 @@ impl EdgeExplainer<'_> {
         edges.into_iter().map(link).collect()
     }
 
-    /// Like [`Self::explain_cycle_steps`], for a cycle given as (edge kind, target) pairs.
+    /// Like [`Self::explain_cycle_as_dependencies`], for a cycle given as (edge kind, target) pairs.
     pub(crate) fn explain_cycle_from_edges(&self, path: &[(EdgeKind, u32)]) -> Vec<Dependency> {
-        self.explain_cycle_steps(DependencyPathStep::from_path(path))
+        self.explain_cycle_as_dependencies(DependencyPathStep::from_path(path))
     }
 
     /// Turns a path from transaction `start`, given as (edge kind, target) pairs, into explained dependencies. Nodes that are not
@@ -139,9 +139,9 @@ impl EdgeExplainer<'_> {
         // Prefer the pair that is closest in the version order, if that is known.
         let mut best: Option<(u32, u32, u32)> = None;
         for (later, key) in self.versions_written(to) {
-            let late = self.read_write_index.clamped_list_index(self.history, key, later);
+            let late = self.read_write_index.list_position_sort_key(self.history, key, later);
             for (earlier, _) in self.versions_written(from).filter(|(_, other)| *other == key) {
-                let early = self.read_write_index.clamped_list_index(self.history, key, earlier);
+                let early = self.read_write_index.list_position_sort_key(self.history, key, earlier);
                 if early < late && best.is_none_or(|(distance, ..)| late - early < distance) {
                     best = Some((late - early, earlier, later));
                 }
@@ -165,7 +165,7 @@ impl EdgeExplainer<'_> {
                     }
                     continue;
                 }
-                let place = self.read_write_index.clamped_list_index(self.history, read.key_id, written);
+                let place = self.read_write_index.list_position_sort_key(self.history, read.key_id, written);
                 if read.observed_list_len <= place
                     && best.is_none_or(|(distance, ..)| place - read.observed_list_len < distance)
                 {
@@ -210,12 +210,12 @@ impl EdgeExplainer<'_> {
 impl ReadWriteIndex {
     /// The index of element `version` in the list under `key`. An element outside the prefix on which all reads agree gets that
     /// prefix's length, so that it sorts last. Always 0 for registers.
-    pub(crate) fn clamped_list_index(&self, history: &TransactionHistory, key: u32, version: u32) -> u32 {
+    pub(crate) fn list_position_sort_key(&self, history: &TransactionHistory, key: u32, version: u32) -> u32 {
         match history.data_type() {
             KeyDataType::Registers => 0,
-            KeyDataType::Lists => {
-                self.version_index_in_list(key, version).unwrap_or_else(|| self.agreed_prefix_len(key))
-            }
+            KeyDataType::Lists => self
+                .position_in_agreed_list_prefix(key, version)
+                .unwrap_or_else(|| self.agreed_prefix_len(key)),
         }
     }
 }

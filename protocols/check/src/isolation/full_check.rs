@@ -11,7 +11,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use super::cycles::{CycleSearch, InconclusiveAnomalies};
+use super::cycles::{AnomaliesLeftUndecided, CycleSearch};
 use super::dependency_graph::DependencyGraphBuilder;
 use super::evidence::{AnomalyFinding, AnomalyFindings, AnomalyProof};
 use super::explain::EdgeExplainer;
@@ -24,7 +24,7 @@ use super::weak::{WeakIsolationCheck, WeakIsolationLevel};
 
 /// Which models to decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ModelsToDecide {
+pub enum RequestedModels {
     /// Decide only this model.
     One(Model),
     /// Decide all models.
@@ -105,7 +105,7 @@ pub struct IsolationReport {
     undecided_reasons: LiteMap<Model, UndecidedReason>,
     /// For each model that was proved directly rather than through a stronger one, the order of transactions that proves it.
     witness_order_by_model: LiteMap<Model, WitnessOrder>,
-    default_undecided_reason: UndecidedReason,
+    reason_for_unlisted_models: UndecidedReason,
 }
 
 impl IsolationReport {
@@ -115,7 +115,8 @@ impl IsolationReport {
         if let Some(own) = self.witness_order_by_model.get(&model) {
             return Some((model, own));
         }
-        let above = self.witness_order_by_model.iter().filter(|(shown, _)| shown.is_at_least_as_strong_as(model));
+        let above =
+            self.witness_order_by_model.iter().filter(|(shown, _)| shown.is_at_least_as_strong_as(model));
         above
             .max_by_key(|(shown, _)| shown.all_implied_models().count())
             .map(|(shown, witness)| (*shown, witness))
@@ -146,7 +147,7 @@ impl IsolationReport {
                     *reason == UndecidedReason::BudgetExhausted && open.is_at_least_as_strong_as(model)
                 });
                 let other =
-                    if ran_out { UndecidedReason::BudgetExhausted } else { self.default_undecided_reason };
+                    if ran_out { UndecidedReason::BudgetExhausted } else { self.reason_for_unlisted_models };
                 ModelVerdict::Undecided(self.undecided_reasons.get(&model).copied().unwrap_or(other))
             }
         }
@@ -225,7 +226,7 @@ impl ModelCheckTask {
         }
     }
 
-    fn additional_order_edges(self) -> ExtraOrderingEdges {
+    fn extra_ordering_edges(self) -> ExtraOrderingEdges {
         match self {
             ModelCheckTask::WeakLevelCheck(_, order) | ModelCheckTask::VersionOrderSearch(_, order) => order,
         }
@@ -234,7 +235,7 @@ impl ModelCheckTask {
     /// The models that a successful run of this check proves, in addition to [`Self::checked_model`] and what that implies. Some
     /// of them allow a transaction's reads to contradict its own earlier steps, so they can hold even when the checked model is
     /// violated.
-    fn extra_models_proved_by_success(self) -> &'static [Model] {
+    fn models_proved_besides_target(self) -> &'static [Model] {
         use Model::*;
         match self {
             ModelCheckTask::VersionOrderSearch(
@@ -259,7 +260,7 @@ impl ModelCheckTask {
     /// Whether a successful run of this check would prove that `model` holds.
     fn can_prove_model_holds(self, model: Model) -> bool {
         let shown =
-            [self.checked_model()].into_iter().chain(self.extra_models_proved_by_success().iter().copied());
+            [self.checked_model()].into_iter().chain(self.models_proved_besides_target().iter().copied());
         shown.into_iter().any(|shown| shown.is_at_least_as_strong_as(model))
     }
 }
@@ -279,21 +280,21 @@ enum IsolationCheckStage {
 #[derive(Clone, Debug)]
 pub struct IsolationCheck {
     history: Arc<TransactionHistory>,
-    models_to_decide: ModelsToDecide,
+    requested_models: RequestedModels,
     /// The steps left for the whole check.
     total_steps_left: u64,
     /// How many more steps the running per-model check may take before its model is left undecided.
-    steps_left_in_current_task: u64,
+    current_model_check_steps_left: u64,
     /// The memory limit of one task, in bytes.
-    max_task_bytes: u64,
+    max_bytes_per_model_check: u64,
     /// Whether a search was abandoned because it exceeded the memory limit.
     has_exceeded_memory: bool,
     stage: IsolationCheckStage,
     read_write_index: Option<ReadWriteIndex>,
     graph: Graph,
-    first_real_time_helper_node: u32,
+    first_real_time_auxiliary_node: u32,
     findings: AnomalyFindings,
-    inconclusive_anomalies: InconclusiveAnomalies,
+    inconclusive_anomalies: AnomaliesLeftUndecided,
     pending_tasks: std::collections::VecDeque<ModelCheckTask>,
     satisfied_models: Vec<Model>,
     undecided_reasons: LiteMap<Model, UndecidedReason>,
@@ -304,21 +305,25 @@ pub struct IsolationCheck {
 impl IsolationCheck {
     /// Starts checking `history`, with a total budget of about `step_budget` steps. A step is one visit to an edge, a read or a
     /// write.
-    pub fn new(history: Arc<TransactionHistory>, models_to_decide: ModelsToDecide, step_budget: u64) -> Self {
+    pub fn new(
+        history: Arc<TransactionHistory>,
+        requested_models: RequestedModels,
+        step_budget: u64,
+    ) -> Self {
         let stage = IsolationCheckStage::IndexingHistory(Box::new(ReadWriteIndexBuilder::new(&history)));
         Self {
             history,
-            models_to_decide,
+            requested_models,
             total_steps_left: step_budget,
-            steps_left_in_current_task: 0,
-            max_task_bytes: u64::MAX,
+            current_model_check_steps_left: 0,
+            max_bytes_per_model_check: u64::MAX,
             has_exceeded_memory: false,
             stage,
             read_write_index: None,
             graph: Graph::default(),
-            first_real_time_helper_node: 0,
+            first_real_time_auxiliary_node: 0,
             findings: AnomalyFindings::default(),
-            inconclusive_anomalies: InconclusiveAnomalies::new(),
+            inconclusive_anomalies: AnomaliesLeftUndecided::new(),
             pending_tasks: Default::default(),
             satisfied_models: Vec::new(),
             undecided_reasons: LiteMap::default(),
@@ -330,7 +335,7 @@ impl IsolationCheck {
     /// Limits each search's memory to about `bytes`. A model whose search needs more is left undecided.
     #[must_use]
     pub fn with_memory_limit(self, bytes: u64) -> Self {
-        Self { max_task_bytes: bytes, ..self }
+        Self { max_bytes_per_model_check: bytes, ..self }
     }
 
     /// Whether a search was abandoned because of the limit set by [`Self::with_memory_limit`].
@@ -351,14 +356,14 @@ impl IsolationCheck {
             statuses: ModelStatuses::from_results(self.findings.anomalies(), std::iter::empty()),
             undecided_reasons: LiteMap::default(),
             witness_order_by_model: LiteMap::default(),
-            default_undecided_reason: UndecidedReason::BudgetExhausted,
+            reason_for_unlisted_models: UndecidedReason::BudgetExhausted,
         }
     }
 
     /// Checks `history` against `models` in a single call, within about `step_budget` steps, and returns the report.
     pub fn run_to_completion(
         history: Arc<TransactionHistory>,
-        models: ModelsToDecide,
+        models: RequestedModels,
         step_budget: u64,
     ) -> IsolationReport {
         let mut examination = Self::new(history, models, step_budget);
@@ -392,7 +397,7 @@ impl IsolationCheck {
             self.advance_stage(steps_left);
             let used = before - *steps_left;
             self.total_steps_left = self.total_steps_left.saturating_sub(used);
-            self.steps_left_in_current_task = self.steps_left_in_current_task.saturating_sub(used);
+            self.current_model_check_steps_left = self.current_model_check_steps_left.saturating_sub(used);
             if matches!(self.stage, IsolationCheckStage::Done) {
                 self.report = Some(self.build_report());
             }
@@ -419,7 +424,7 @@ impl IsolationCheck {
                     && let IsolationCheckStage::BuildingGraph(depend) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
-                    (self.graph, self.first_real_time_helper_node) =
+                    (self.graph, self.first_real_time_auxiliary_node) =
                         depend.into_graph_and_real_time_boundary();
                     self.stage = IsolationCheckStage::SearchingCycles(Box::new(CycleSearch::new(
                         &self.graph,
@@ -434,8 +439,8 @@ impl IsolationCheck {
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
                     self.inconclusive_anomalies = cycles.into_inconclusive_anomalies();
-                    self.decide_read_uncommitted_and_committed();
-                    self.plan_tasks();
+                    self.resolve_models_from_cycle_search();
+                    self.queue_model_checks();
                     self.stage = IsolationCheckStage::ChoosingNextTask;
                 }
             }
@@ -446,7 +451,7 @@ impl IsolationCheck {
             IsolationCheckStage::CheckingWeakLevel(weak, task) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
                 let task = *task;
-                let mut slice = (*steps_left).min(self.steps_left_in_current_task.max(1));
+                let mut slice = (*steps_left).min(self.current_model_check_steps_left.max(1));
                 let before = slice;
                 let done = weak.advance(read_write_index, &mut slice);
                 *steps_left -= before - slice;
@@ -459,18 +464,18 @@ impl IsolationCheck {
                             self.stage = IsolationCheckStage::ChoosingNextTask;
                         }
                     }
-                } else if self.steps_left_in_current_task <= before - slice {
+                } else if self.current_model_check_steps_left <= before - slice {
                     self.record_budget_exhausted(task);
                 }
             }
             IsolationCheckStage::SearchingVersionOrder(search, task) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
                 let task = *task;
-                let mut slice = (*steps_left).min(self.steps_left_in_current_task.max(1));
+                let mut slice = (*steps_left).min(self.current_model_check_steps_left.max(1));
                 let before = slice;
                 search.advance(&history, read_write_index, &mut slice);
                 *steps_left -= before - slice;
-                match search.result_if_finished() {
+                match search.found_order_if_finished() {
                     Some(Some(found)) => {
                         let events =
                             found.iter().copied().filter(|place| read_write_index.is_committed(*place));
@@ -488,13 +493,13 @@ impl IsolationCheck {
                         let proof = search
                             .start_refutation()
                             .build_proof(EdgeExplainer { history: &history, read_write_index });
-                        self.record_no_valid_version_order(task, proof);
+                        self.record_version_order_search_failure(task, proof);
                     }
-                    None if search.memory_bytes() > self.max_task_bytes => {
+                    None if search.memory_bytes() > self.max_bytes_per_model_check => {
                         self.has_exceeded_memory = true;
                         self.record_budget_exhausted(task);
                     }
-                    None if self.steps_left_in_current_task <= before - slice => {
+                    None if self.current_model_check_steps_left <= before - slice => {
                         self.record_budget_exhausted(task)
                     }
                     None => {}
@@ -506,14 +511,15 @@ impl IsolationCheck {
 
     /// Marks each variant of read uncommitted and read committed as undecided, or else as satisfied unless a recorded anomaly
     /// rules it out. These levels follow from the results of the cycle search and need no check of their own.
-    fn decide_read_uncommitted_and_committed(&mut self) {
+    fn resolve_models_from_cycle_search(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
-        let ambiguous = facts.ambiguous_read_version.map(|version| UndecidedReason::Unclear { version });
+        let ambiguous =
+            facts.read_version_with_multiple_writers.map(|version| UndecidedReason::Unclear { version });
         for order in ExtraOrderingEdges::ALL {
             let timeless = (order == ExtraOrderingEdges::RealTime && !self.history.has_real_time())
                 .then_some(UndecidedReason::NoTimingInformation);
-            let (uncommitted, committed) = read_uncommitted_and_committed_models(order);
+            let (uncommitted, committed) = variants_up_to_read_committed(order);
             let asked = [(uncommitted, CycleShape::G0), (committed, CycleShape::G1c)];
             for (model, shape) in asked {
                 let open = self
@@ -535,13 +541,13 @@ impl IsolationCheck {
 
     /// Fills `pending_tasks` with the per-model checks to run: all of them, strongest first, or, for a single requested model,
     /// those that could prove it, weakest first.
-    fn plan_tasks(&mut self) {
-        let model = match self.models_to_decide {
-            ModelsToDecide::All => {
+    fn queue_model_checks(&mut self) {
+        let model = match self.requested_models {
+            RequestedModels::All => {
                 self.pending_tasks = ModelCheckTask::ALL.into();
                 return;
             }
-            ModelsToDecide::One(model) => model,
+            RequestedModels::One(model) => model,
         };
         let mut tasks: Vec<ModelCheckTask> =
             ModelCheckTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
@@ -559,7 +565,7 @@ impl IsolationCheck {
         let Some(read_write_index) = &self.read_write_index else { return IsolationCheckStage::Done };
         loop {
             let statuses = self.model_statuses();
-            if let ModelsToDecide::One(model) = self.models_to_decide
+            if let RequestedModels::One(model) = self.requested_models
                 && statuses.get(model) != ModelStatus::Undecided
             {
                 return IsolationCheckStage::Done;
@@ -567,25 +573,24 @@ impl IsolationCheck {
             let Some(task) = self.pending_tasks.pop_front() else { return IsolationCheckStage::Done };
             let model = task.checked_model();
             let is_open = |model: &Model| statuses.get(*model) == ModelStatus::Undecided;
-            let is_settled = !is_open(&model) && !task.extra_models_proved_by_success().iter().any(is_open);
-            if is_settled || self.is_task_already_refuted(task) {
+            let is_settled = !is_open(&model) && !task.models_proved_besides_target().iter().any(is_open);
+            if is_settled || self.is_known_to_fail(task) {
                 continue;
             }
-            if task.additional_order_edges() == ExtraOrderingEdges::RealTime && !self.history.has_real_time()
-            {
+            if task.extra_ordering_edges() == ExtraOrderingEdges::RealTime && !self.history.has_real_time() {
                 self.undecided_reasons.insert(model, UndecidedReason::NoTimingInformation);
                 continue;
             }
-            self.steps_left_in_current_task = self.total_steps_left / 4;
+            self.current_model_check_steps_left = self.total_steps_left / 4;
             // The tasks assume that there is no G0 or G1c cycle.
-            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::Graph(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
+            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::Graph(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.extra_ordering_edges());
             if self.inconclusive_anomalies.iter().any(inconclusive) {
                 self.undecided_reasons.insert(model, UndecidedReason::BudgetExhausted);
                 continue;
             }
             // If a list element has several possible writers, its anti-dependencies are unknown.
             if let (ModelCheckTask::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
-                (task, self.history.data_type(), read_write_index.ambiguous_read_version)
+                (task, self.history.data_type(), read_write_index.read_version_with_multiple_writers)
             {
                 self.undecided_reasons.insert(model, UndecidedReason::Unclear { version });
                 continue;
@@ -598,13 +603,13 @@ impl IsolationCheck {
                         &self.graph,
                         level,
                         order,
-                        self.max_task_bytes,
+                        self.max_bytes_per_model_check,
                     );
                     if weak.estimated_steps(read_write_index) > self.total_steps_left {
                         self.undecided_reasons.insert(model, UndecidedReason::BudgetExhausted);
                         continue;
                     }
-                    self.steps_left_in_current_task = self.total_steps_left;
+                    self.current_model_check_steps_left = self.total_steps_left;
                     return IsolationCheckStage::CheckingWeakLevel(Box::new(weak), task);
                 }
                 ModelCheckTask::VersionOrderSearch(target, order) => {
@@ -612,7 +617,7 @@ impl IsolationCheck {
                         &self.history,
                         read_write_index,
                         &self.graph,
-                        self.first_real_time_helper_node,
+                        self.first_real_time_auxiliary_node,
                         target,
                         order,
                     ) {
@@ -631,8 +636,8 @@ impl IsolationCheck {
     }
 
     /// Whether an anomaly that was already found shows that the per-model check `task` would fail, so that it need not run.
-    fn is_task_already_refuted(&self, task: ModelCheckTask) -> bool {
-        let order = task.additional_order_edges();
+    fn is_known_to_fail(&self, task: ModelCheckTask) -> bool {
+        let order = task.extra_ordering_edges();
         let shows = |shape| self.findings.implies_anomaly(Anomaly::Graph(shape, order));
         let level = match task {
             ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
@@ -661,18 +666,19 @@ impl IsolationCheck {
 
     fn record_task_success(&mut self, task: ModelCheckTask, witness: WitnessOrder) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        let ambiguous = self.read_write_index.as_ref().and_then(|facts| facts.ambiguous_read_version);
+        let ambiguous =
+            self.read_write_index.as_ref().and_then(|facts| facts.read_version_with_multiple_writers);
         if let Some(version) = ambiguous {
             self.undecided_reasons.insert(task.checked_model(), UndecidedReason::Unclear { version });
             return;
         }
-        for model in [task.checked_model()].iter().chain(task.extra_models_proved_by_success()) {
+        for model in [task.checked_model()].iter().chain(task.models_proved_besides_target()) {
             self.satisfied_models.push(*model);
             self.witness_order_by_model.insert(*model, witness.clone());
         }
     }
 
-    fn record_no_valid_version_order(&mut self, task: ModelCheckTask, proof: AnomalyProof) {
+    fn record_version_order_search_failure(&mut self, task: ModelCheckTask, proof: AnomalyProof) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
         self.findings.record(Anomaly::NoOrder(task.checked_model()), || proof);
     }
@@ -685,9 +691,10 @@ impl IsolationCheck {
     fn build_report(&mut self) -> IsolationReport {
         let statuses = self.model_statuses();
         for order in ExtraOrderingEdges::ALL {
-            let (uncommitted, committed) = read_uncommitted_and_committed_models(order);
+            let (uncommitted, committed) = variants_up_to_read_committed(order);
             for model in [uncommitted, committed] {
-                let has_witness = self.witness_order_by_model.keys().any(|shown| shown.is_at_least_as_strong_as(model));
+                let has_witness =
+                    self.witness_order_by_model.keys().any(|shown| shown.is_at_least_as_strong_as(model));
                 if statuses.get(model) == ModelStatus::Holds && !has_witness {
                     let order = self.topological_witness(model == committed, order);
                     self.witness_order_by_model.insert(model, WitnessOrder::Order(order));
@@ -704,10 +711,10 @@ impl IsolationCheck {
             statuses,
             undecided_reasons: std::mem::take(&mut self.undecided_reasons),
             witness_order_by_model: std::mem::take(&mut self.witness_order_by_model),
-            default_undecided_reason: match self
+            reason_for_unlisted_models: match self
                 .read_write_index
                 .as_ref()
-                .and_then(|facts| facts.ambiguous_read_version)
+                .and_then(|facts| facts.read_version_with_multiple_writers)
             {
                 Some(version) => UndecidedReason::Unclear { version },
                 None => UndecidedReason::NotDecidableFromReadsAndWrites,
@@ -749,7 +756,7 @@ impl IsolationCheck {
 }
 
 /// Returns (read uncommitted, read committed), in the plain, strong session or strong (real-time) variant that `order` selects.
-fn read_uncommitted_and_committed_models(order: ExtraOrderingEdges) -> (Model, Model) {
+fn variants_up_to_read_committed(order: ExtraOrderingEdges) -> (Model, Model) {
     match order {
         ExtraOrderingEdges::DataDependenciesOnly => (Model::ReadUncommitted, Model::ReadCommitted),
         ExtraOrderingEdges::SessionOrder => {

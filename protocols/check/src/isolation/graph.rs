@@ -304,7 +304,7 @@ impl StronglyConnectedComponents {
         while *steps_left > 0 {
             *steps_left -= 1;
             let Some((node, followed)) = self.dfs_path.last_mut() else {
-                if !self.visit_next_root() {
+                if !self.try_visit_next_root() {
                     self.low_link = Vec::new();
                     return true;
                 }
@@ -335,7 +335,7 @@ impl StronglyConnectedComponents {
             && self.low_link.is_empty()
     }
 
-    fn visit_next_root(&mut self) -> bool {
+    fn try_visit_next_root(&mut self) -> bool {
         while let Some(seen) = self.component_by_node.get(self.next_dfs_root as usize) {
             if *seen == UNVISITED {
                 self.visit(self.next_dfs_root);
@@ -402,11 +402,11 @@ pub(crate) const MAX_CYCLE_CLOSING_EDGES_TRIED: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct PathFinder {
     /// For each node, the number of the last search that reached it.
-    search_generation_by_node: Vec<u32>,
+    last_visiting_search_by_node: Vec<u32>,
     /// For each node, its predecessor on the shortest path and the kind of the edge between them.
     incoming_edge_by_node: Vec<(u32, EdgeKind)>,
     distance_by_node: Vec<u32>,
-    search_generation: u32,
+    current_search_id: u32,
     queue: std::collections::VecDeque<u32>,
 }
 
@@ -414,10 +414,10 @@ impl PathFinder {
     pub(crate) fn new(graph: &Graph) -> Self {
         let node_count = graph.node_count() as usize;
         Self {
-            search_generation_by_node: vec![0; node_count],
+            last_visiting_search_by_node: vec![0; node_count],
             incoming_edge_by_node: vec![(0, EdgeKind::ContinuesFromAuxiliaryNode); node_count],
             distance_by_node: vec![0; node_count],
-            search_generation: 0,
+            current_search_id: 0,
             queue: std::collections::VecDeque::new(),
         }
     }
@@ -432,10 +432,10 @@ impl PathFinder {
         goal: u32,
         steps_left: &mut u64,
     ) -> Option<Vec<(EdgeKind, u32)>> {
-        self.search_generation += 1;
+        self.current_search_id += 1;
         self.queue.clear();
         self.queue.push_back(start);
-        self.search_generation_by_node[start as usize] = self.search_generation;
+        self.last_visiting_search_by_node[start as usize] = self.current_search_id;
         self.distance_by_node[start as usize] = 0;
         while let Some(node) = self.queue.pop_front() {
             if node == goal {
@@ -449,11 +449,11 @@ impl PathFinder {
                 // An edge from an auxiliary node adds no distance.
                 let distance = self.distance_by_node[node as usize]
                     + u32::from(kind != EdgeKind::ContinuesFromAuxiliaryNode);
-                let to_before = self.search_generation_by_node[to as usize] == self.search_generation;
+                let to_before = self.last_visiting_search_by_node[to as usize] == self.current_search_id;
                 if to_before && self.distance_by_node[to as usize] <= distance {
                     continue;
                 }
-                self.search_generation_by_node[to as usize] = self.search_generation;
+                self.last_visiting_search_by_node[to as usize] = self.current_search_id;
                 self.distance_by_node[to as usize] = distance;
                 self.incoming_edge_by_node[to as usize] = (node, kind);
                 if kind == EdgeKind::ContinuesFromAuxiliaryNode {

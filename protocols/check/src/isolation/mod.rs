@@ -17,16 +17,16 @@ mod search;
 mod weak;
 
 pub use evidence::{
-    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ReadExpectedWithinTransaction,
+    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ExpectedInternalRead,
     VersionOrderCaseAnalysis,
 };
 pub use full_check::{
-    IsolationCheck, IsolationReport, ModelVerdict, ModelsToDecide, UndecidedReason, WitnessOrder,
+    IsolationCheck, IsolationReport, ModelVerdict, RequestedModels, UndecidedReason, WitnessOrder,
 };
 pub use history::{
     EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType,
-    LevelsRequiringSessionOrder, MicroOp, ObservedListHandle, ReadResult, Transaction, TransactionDraft,
-    TransactionHistory, TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
+    LevelsRequiringSessionOrder, MicroOp, MicroOpInput, ObservedListHandle, ReadResult, Transaction,
+    TransactionHistory, TransactionHistoryBuilder, TransactionHistoryError, TransactionInput,
 };
 pub use lattice::{Anomaly, CycleShape, ExtraOrderingEdges, Model, ModelSet, ModelStatus, ModelStatuses};
 pub use narrator::explain_finding;

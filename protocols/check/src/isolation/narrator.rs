@@ -2,7 +2,7 @@
 //! them.
 
 use super::evidence::{
-    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ReadExpectedWithinTransaction,
+    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ExpectedInternalRead,
     VersionOrderCaseAnalysis,
 };
 use super::history::{KeyDataType, MicroOp, ReadResult, TransactionHistory};
@@ -13,7 +13,7 @@ use crate::explanation::{ProofOperation, ViolationExplanation};
 use crate::history::Outcome;
 
 /// The maximum number of list elements that an explanation prints. A longer list is cut to its last elements.
-const MAX_ELEMENTS_SHOWN: usize = 8;
+const MAX_LIST_ELEMENTS_SHOWN: usize = 8;
 
 /// Explains a finding from `history`. The sentences of each branch of a case analysis are indented by two spaces.
 pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -> ViolationExplanation {
@@ -21,7 +21,7 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
         history,
         mentioned_txns: finding.proof.transactions(),
         sentences: Vec::new(),
-        case_nesting_depth: 0,
+        supposition_nesting_depth: 0,
     };
     narrator.explain(&finding.proof);
     let headline = narrator
@@ -57,7 +57,7 @@ struct AnomalyNarrator<'a> {
     mentioned_txns: Vec<u32>,
     sentences: Vec<String>,
     /// How many "Suppose that" cases enclose the next sentence. Each indents it by two spaces.
-    case_nesting_depth: usize,
+    supposition_nesting_depth: usize,
 }
 
 impl AnomalyNarrator<'_> {
@@ -68,7 +68,7 @@ impl AnomalyNarrator<'_> {
     }
 
     fn push_sentence(&mut self, text: String) {
-        self.sentences.push(format!("{:indent$}{text}", "", indent = 2 * self.case_nesting_depth));
+        self.sentences.push(format!("{:indent$}{text}", "", indent = 2 * self.supposition_nesting_depth));
     }
 
     fn is_list_history(&self) -> bool {
@@ -109,7 +109,7 @@ impl AnomalyNarrator<'_> {
     }
 
     fn format_list(&self, elements: &[u32]) -> String {
-        let skipped = elements.len().saturating_sub(MAX_ELEMENTS_SHOWN);
+        let skipped = elements.len().saturating_sub(MAX_LIST_ELEMENTS_SHOWN);
         let shown: Vec<String> = elements[skipped..]
             .iter()
             .map(|version| self.history.version_value(*version).to_string())
@@ -212,7 +212,7 @@ impl AnomalyNarrator<'_> {
             AnomalyProof::Cycle(links) => {
                 self.explain_cycle(links);
             }
-            AnomalyProof::Cases(cases) => self.explain_cases(cases),
+            AnomalyProof::Cases(cases) => self.explain_version_order_cases(cases),
             AnomalyProof::Exhausted { transactions } => {
                 let names: Vec<String> = transactions.iter().map(|txn| self.transaction_name(*txn)).collect();
                 self.push_sentence(format!(
@@ -288,7 +288,7 @@ impl AnomalyNarrator<'_> {
         self.push_sentence(text);
     }
 
-    fn explain_cases(&mut self, cases: &VersionOrderCaseAnalysis) {
+    fn explain_version_order_cases(&mut self, cases: &VersionOrderCaseAnalysis) {
         match cases {
             VersionOrderCaseAnalysis::Circle(links) => self.explain_cycle(links),
             VersionOrderCaseAnalysis::Either { key, first, second, if_first, if_second } => {
@@ -300,9 +300,9 @@ impl AnomalyNarrator<'_> {
                         self.transaction_name(b)
                     );
                     self.push_sentence(text);
-                    self.case_nesting_depth += 1;
-                    self.explain_cases(cases);
-                    self.case_nesting_depth -= 1;
+                    self.supposition_nesting_depth += 1;
+                    self.explain_version_order_cases(cases);
+                    self.supposition_nesting_depth -= 1;
                 }
             }
         }
@@ -397,9 +397,9 @@ impl AnomalyNarrator<'_> {
             }
             AnomalyProof::Internal { transaction, step, expected } => {
                 let expected = match expected {
-                    ReadExpectedWithinTransaction::Version(version) => self.describe_version(*version),
-                    ReadExpectedWithinTransaction::List(list) => self.format_list(list),
-                    ReadExpectedWithinTransaction::Ending(list) => {
+                    ExpectedInternalRead::Version(version) => self.describe_version(*version),
+                    ExpectedInternalRead::List(list) => self.format_list(list),
+                    ExpectedInternalRead::Ending(list) => {
                         format!("a list that ends in {}", self.format_list(list))
                     }
                 };

@@ -147,7 +147,7 @@ pub(crate) struct WeakIsolationCheck {
     inferred_edges: EdgeList,
     /// A violation, if one was found: a transaction read a key's initial version although another's write of that key was visible
     /// to it. Holds (reader, key, writer).
-    stale_initial_read: Option<(u32, u32, u32)>,
+    stale_initial_read_violation: Option<(u32, u32, u32)>,
     pass: WeakIsolationCheckPass,
     next_txn_index: u32,
     // The following fields are only for causal consistency.
@@ -157,16 +157,16 @@ pub(crate) struct WeakIsolationCheck {
     causal_predecessors: Graph,
     /// Vector clocks are computed for a block of consecutive chains at a time, to limit memory. This is the first chain of the
     /// current block.
-    first_chain_in_current_block: u32,
+    first_chain_covered_by_clocks: u32,
     /// How many chains the vector clocks cover at a time. With more chains than this, the check makes several passes.
-    chains_per_clock_block: u32,
-    /// Each transaction's vector clock, as one row of `chains_per_clock_block` entries. An entry counts the transactions of one
+    chains_per_vector_clock: u32,
+    /// Each transaction's vector clock, as one row of `chains_per_vector_clock` entries. An entry counts the transactions of one
     /// chain that causally precede it.
     vector_clocks_by_txn: Vec<u32>,
     /// For each key, the transaction processed most recently that read it, and the version that it read. Only read atomic uses
     /// this.
     last_reader_and_version_by_key: Vec<(u32, u32)>,
-    combined_graph_and_components: Option<(Graph, StronglyConnectedComponents)>,
+    commit_order_graph_with_sccs: Option<(Graph, StronglyConnectedComponents)>,
 }
 
 impl WeakIsolationCheck {
@@ -187,22 +187,22 @@ impl WeakIsolationCheck {
         );
         let known_commit_order_edges =
             graph.filtered_subgraph(history.len(), causes.with(EdgeKind::WriteWrite));
-        let (txns_in_causal_order, causal_predecessors, chains_per_clock_block) = if level
+        let (txns_in_causal_order, causal_predecessors, chains_per_vector_clock) = if level
             == WeakIsolationLevel::Causal
         {
             let causes = graph.filtered_subgraph(history.len(), causes);
             let words = (max_bytes / size_of::<u32>() as u64).min(MAX_VECTOR_CLOCK_ENTRIES as u64) as usize;
-            let chains_per_clock_block = (words / history.len().max(1) as usize).max(1) as u32;
+            let chains_per_vector_clock = (words / history.len().max(1) as usize).max(1) as u32;
             (
                 causes.topological_order().unwrap_or_default(),
                 causes.reversed(),
-                chains_per_clock_block.min(chains.chain_count.max(1)),
+                chains_per_vector_clock.min(chains.chain_count.max(1)),
             )
         } else {
             ((0..history.len()).collect(), Graph::default(), 1)
         };
         let clocks = if level == WeakIsolationLevel::Causal {
-            chains_per_clock_block as usize * history.len() as usize
+            chains_per_vector_clock as usize * history.len() as usize
         } else {
             0
         };
@@ -212,13 +212,13 @@ impl WeakIsolationCheck {
             chains,
             known_commit_order_edges,
             inferred_edges: EdgeList::default(),
-            stale_initial_read: None,
+            stale_initial_read_violation: None,
             pass: WeakIsolationCheckPass::InferEdges,
             next_txn_index: 0,
             txns_in_causal_order,
             causal_predecessors,
-            first_chain_in_current_block: 0,
-            chains_per_clock_block,
+            first_chain_covered_by_clocks: 0,
+            chains_per_vector_clock,
             vector_clocks_by_txn: vec![0; clocks],
             last_reader_and_version_by_key: vec![
                 (NO_INDEX, NO_INDEX);
@@ -228,7 +228,7 @@ impl WeakIsolationCheck {
                     0
                 }
             ],
-            combined_graph_and_components: None,
+            commit_order_graph_with_sccs: None,
         }
     }
 
@@ -244,15 +244,15 @@ impl WeakIsolationCheck {
     /// Continues the check until it is decided or `steps_left`, which it decrements, runs out. Returns true once it is decided.
     pub(crate) fn advance(&mut self, facts: &ReadWriteIndex, steps_left: &mut u64) -> bool {
         while *steps_left > 0 && self.pass == WeakIsolationCheckPass::InferEdges {
-            if self.stale_initial_read.is_some() {
+            if self.stale_initial_read_violation.is_some() {
                 self.pass = WeakIsolationCheckPass::Done;
                 break;
             }
             if self.next_txn_index as usize == self.txns_in_causal_order.len() {
                 self.next_txn_index = 0;
-                self.first_chain_in_current_block += self.chains_per_clock_block;
+                self.first_chain_covered_by_clocks += self.chains_per_vector_clock;
                 if self.level == WeakIsolationLevel::Causal
-                    && self.first_chain_in_current_block < self.chains.chain_count
+                    && self.first_chain_covered_by_clocks < self.chains.chain_count
                 {
                     continue;
                 }
@@ -261,7 +261,7 @@ impl WeakIsolationCheck {
                 let inferred = std::mem::take(&mut self.inferred_edges);
                 let graph = self.known_commit_order_edges.with_edges(inferred);
                 let components = StronglyConnectedComponents::new(&graph, EdgeKindSet::ALL);
-                self.combined_graph_and_components = Some((graph, components));
+                self.commit_order_graph_with_sccs = Some((graph, components));
                 break;
             }
             let transaction = self.txns_in_causal_order[self.next_txn_index as usize];
@@ -279,7 +279,7 @@ impl WeakIsolationCheck {
                 steps_left.saturating_sub(1 + reads + cost + (self.inferred_edges.len() - before) as u64);
         }
         if self.pass == WeakIsolationCheckPass::SearchForCycle
-            && let Some((graph, components)) = &mut self.combined_graph_and_components
+            && let Some((graph, components)) = &mut self.commit_order_graph_with_sccs
             && components.advance(graph, steps_left)
         {
             self.pass = WeakIsolationCheckPass::Done;
@@ -301,7 +301,7 @@ impl WeakIsolationCheck {
             VersionSource::WrittenBy(writer) if writer != visible_writer => {
                 self.inferred_edges.push(visible_writer, EdgeKind::InferredCommitOrder, writer)
             }
-            VersionSource::Initial => self.stale_initial_read = Some((reader, key, visible_writer)),
+            VersionSource::Initial => self.stale_initial_read_violation = Some((reader, key, visible_writer)),
             VersionSource::WrittenBy(_) | VersionSource::Ambiguous => {}
         }
     }
@@ -394,9 +394,10 @@ impl WeakIsolationCheck {
     /// Adds the commit order edges that causal consistency requires for the reads of transaction `reader`. Only the last visible
     /// writer in each chain counts, and only the chains that the vector clocks currently cover. Returns the cost in steps.
     fn infer_causal_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
-        let width = self.chains_per_clock_block as usize;
-        let block = self.first_chain_in_current_block
-            ..(self.first_chain_in_current_block + self.chains_per_clock_block).min(self.chains.chain_count);
+        let width = self.chains_per_vector_clock as usize;
+        let block = self.first_chain_covered_by_clocks
+            ..(self.first_chain_covered_by_clocks + self.chains_per_vector_clock)
+                .min(self.chains.chain_count);
         let row = reader as usize * width;
         self.vector_clocks_by_txn[row..row + width].fill(0);
         let mut cost = width as u64;
@@ -456,7 +457,7 @@ impl WeakIsolationCheck {
         &self,
         explainer: EdgeExplainer<'_>,
     ) -> Result<Vec<u32>, Vec<Dependency>> {
-        if let Some((reader, key, other)) = self.stale_initial_read {
+        if let Some((reader, key, other)) = self.stale_initial_read_violation {
             let facts = explainer.read_write_index;
             let seen = facts.initial_version(explainer.history, key);
             let written = facts.final_version_written(other, key).unwrap_or(NO_INDEX);
@@ -466,7 +467,7 @@ impl WeakIsolationCheck {
             links.extend(self.causal_path_to_reader(explainer, other, reader));
             return Err(links);
         }
-        let Some((graph, components)) = &self.combined_graph_and_components else { return Ok(Vec::new()) };
+        let Some((graph, components)) = &self.commit_order_graph_with_sccs else { return Ok(Vec::new()) };
         let Some(scc) = components.multi_node_components().iter().min_by_key(|scc| scc.len()) else {
             let order = graph.topological_order().unwrap_or_default();
             return Ok(order

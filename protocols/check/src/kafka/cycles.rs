@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{KafkaChecker, ReportedLogMessage, SendOrPollOperation};
+use super::{KafkaChecker, MessageObservation, SendOrPollOperation};
 use crate::english::{capitalized, join_with_and};
 use crate::isolation::{
     Anomaly, AnomalyProof, CycleShape, DependencyReason, EventPositionAndTimestamp, HistoryFormatAssumptions,
-    IsolationCheck, KeyDataType, Model, ModelsToDecide, TransactionDraft, TransactionHistoryBuilder,
-    TransactionStepInput as Mop,
+    IsolationCheck, KeyDataType, MicroOpInput as Mop, Model, RequestedModels, TransactionHistoryBuilder,
+    TransactionInput,
 };
 use crate::names::Guarantee as G;
 use crate::value::Value;
@@ -20,15 +20,15 @@ impl KafkaChecker<'_> {
             TransactionHistoryBuilder::new(KeyDataType::Registers, HistoryFormatAssumptions::jepsen());
         for SendOrPollOperation { op_index, sends, polls, .. } in steps {
             let operation = &self.history.operations()[*op_index as usize];
-            let key = |occurrence: &ReportedLogMessage| Value::Int(occurrence.message_index as i64);
+            let key = |occurrence: &MessageObservation| Value::Int(occurrence.message_index as i64);
             // The writer is known only if the message has exactly one possible sender.
-            let of_others = |occurrence: &&ReportedLogMessage| matches!(self.messages[occurrence.message_index].attempted_send_ops[..], [one] if one != *op_index);
+            let of_others = |occurrence: &&MessageObservation| matches!(self.messages[occurrence.message_index].attempted_send_ops[..], [one] if one != *op_index);
             let sent = sends.iter().map(|occurrence| Mop::Write { key: key(occurrence), value: 1.into() });
             let polled = polls
                 .iter()
                 .filter(of_others)
                 .map(|occurrence| Mop::Read { key: key(occurrence), seen: Some(1.into()) });
-            let draft = TransactionDraft {
+            let draft = TransactionInput {
                 label: u64::from(*op_index),
                 process: u64::from(*op_index),
                 began: Some(EventPositionAndTimestamp::at_position(operation.invoked)),
@@ -43,7 +43,7 @@ impl KafkaChecker<'_> {
         let history = Arc::new(builder.finish());
         let report = IsolationCheck::run_to_completion(
             Arc::clone(&history),
-            ModelsToDecide::One(Model::StrongReadCommitted),
+            RequestedModels::One(Model::StrongReadCommitted),
             u64::MAX,
         );
         let cycle = report.findings.iter().find_map(|finding| match (finding.anomaly, &finding.proof) {
@@ -61,7 +61,7 @@ impl KafkaChecker<'_> {
             };
             match message {
                 Value::Int(message) => {
-                    let message = self.describe_message(ReportedLogMessage {
+                    let message = self.describe_message(MessageObservation {
                         message_index: *message as usize,
                         offset: None,
                     });

@@ -39,7 +39,7 @@ use parse::{KafkaOperation, LogEntry, logs_named_in_poll, parse_kafka_operation}
 use crate::english::join_with_and;
 use crate::history::{History, Operation, Outcome};
 use crate::names::Guarantee as G;
-use crate::read::origin::OperationSourceInfo;
+use crate::read::origin::OperationFileMetadata;
 use crate::value::Value;
 
 /// Returns the guarantees to check on a Kafka history. Unless `include_optional` is set, it omits those that Jepsen would not
@@ -81,7 +81,7 @@ pub(crate) struct KafkaReport {
     /// Whether any poll returned a message.
     pub has_polled_message: bool,
     /// Whether the history gives the offset of at least one message.
-    pub has_any_offset: bool,
+    pub has_any_message_offset: bool,
     /// How many acknowledged messages no poll returned, because nobody polled their log afterwards.
     pub unpolled_message_count: u64,
 }
@@ -102,7 +102,7 @@ struct LogMessage {
 
 /// A message as one operation reported it, with its offset if known.
 #[derive(Clone, Copy)]
-struct ReportedLogMessage {
+struct MessageObservation {
     message_index: usize,
     offset: Option<i64>,
 }
@@ -110,8 +110,8 @@ struct ReportedLogMessage {
 /// An operation that sends or polls.
 struct SendOrPollOperation {
     op_index: u32,
-    sends: Vec<ReportedLogMessage>,
-    polls: Vec<ReportedLogMessage>,
+    sends: Vec<MessageObservation>,
+    polls: Vec<MessageObservation>,
     rebalanced_logs: Vec<usize>,
     requested_start_offsets: Vec<(usize, i64)>,
 }
@@ -138,7 +138,7 @@ struct KafkaChecker<'a> {
 /// Checks a Kafka history. `lane_display_name` gives the display name of the client on a lane.
 pub(crate) fn check_kafka_history(
     history: &History,
-    origins: &[OperationSourceInfo],
+    origins: &[OperationFileMetadata],
     lane_display_name: &dyn Fn(u32) -> String,
 ) -> KafkaReport {
     let mut checker = KafkaChecker {
@@ -164,9 +164,9 @@ pub(crate) fn check_kafka_history(
                 requested_start_offsets,
                 rebalanced_logs,
             }) => {
-                let sends: Vec<ReportedLogMessage> =
+                let sends: Vec<MessageObservation> =
                     sends.into_iter().map(|entry| checker.intern_entry(entry)).collect();
-                let polls: Vec<ReportedLogMessage> =
+                let polls: Vec<MessageObservation> =
                     polls.into_iter().map(|entry| checker.intern_entry(entry)).collect();
                 for sent in &sends {
                     checker.messages[sent.message_index].attempted_send_ops.push(op_index);
@@ -181,7 +181,7 @@ pub(crate) fn check_kafka_history(
                     if operation.function == "poll"
                         && origins
                             .get(op_index as usize)
-                            .is_some_and(OperationSourceInfo::ran_after_faults_healed)
+                            .is_some_and(OperationFileMetadata::ran_after_faults_healed)
                     {
                         checker.final_poll_op_index = Some(op_index);
                     }
@@ -199,7 +199,7 @@ pub(crate) fn check_kafka_history(
                     rebalanced_logs,
                     requested_start_offsets,
                 });
-                KafkaSessionAction::SendOrPoll(steps.len() - 1)
+                KafkaSessionAction::SendOrPollAtIndex(steps.len() - 1)
             }
             Some(KafkaOperation::AssignLogs { newly_assigned_logs, from_beginning })
                 if operation.outcome != Outcome::Failed =>
@@ -224,7 +224,7 @@ pub(crate) fn check_kafka_history(
 
 /// One action in a client's session.
 enum KafkaSessionAction {
-    SendOrPoll(usize),
+    SendOrPollAtIndex(usize),
     /// The client was assigned a new set of logs. Holds the indexes of the logs in which it keeps its position; in all others the
     /// position is forgotten.
     AssignLogs(BTreeSet<usize>),
@@ -244,7 +244,7 @@ impl KafkaChecker<'_> {
     fn intern_entry(
         &mut self,
         LogEntry { log_name: log_index, offset, message: value }: LogEntry,
-    ) -> ReportedLogMessage {
+    ) -> MessageObservation {
         let log_index = self.intern_log(log_index);
         let new = self.messages.len();
         let message_index = *self.message_index_by_value.entry((log_index, value.clone())).or_insert(new);
@@ -259,7 +259,7 @@ impl KafkaChecker<'_> {
                 first_poll_op: None,
             });
         }
-        ReportedLogMessage { message_index, offset }
+        MessageObservation { message_index, offset }
     }
 
     /// Whether an operation's sends definitely took effect.
@@ -282,7 +282,7 @@ impl KafkaChecker<'_> {
             for sent in &step.sends {
                 self.messages[sent.message_index].first_definite_send_op.get_or_insert(step.op_index);
             }
-            for ReportedLogMessage { message_index, offset } in step.sends.iter().chain(&step.polls) {
+            for MessageObservation { message_index, offset } in step.sends.iter().chain(&step.polls) {
                 let Some(offset) = offset else { continue };
                 let known = &mut self.messages[*message_index];
                 if known.offsets.insert(*offset) {
@@ -296,7 +296,7 @@ impl KafkaChecker<'_> {
         }
         self.known_offsets_by_log =
             self.messages_by_log_and_offset.iter().map(|log| log.keys().copied().collect()).collect();
-        self.report.has_any_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
+        self.report.has_any_message_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
     }
 
     fn report_anomaly(&mut self, violated: G, op_indexes: &[u32], description: impl FnOnce(&Self) -> String) {
@@ -321,7 +321,7 @@ impl KafkaChecker<'_> {
     }
 
     /// Describes a message, as in `message 2 (log 7, offset 1)`.
-    fn describe_message(&self, occurrence: ReportedLogMessage) -> String {
+    fn describe_message(&self, occurrence: MessageObservation) -> String {
         let message = &self.messages[occurrence.message_index];
         let log = &self.log_names[message.log_index];
         match self.known_offset(occurrence) {
@@ -330,15 +330,15 @@ impl KafkaChecker<'_> {
         }
     }
 
-    fn known_offset(&self, occurrence: ReportedLogMessage) -> Option<i64> {
+    fn known_offset(&self, occurrence: MessageObservation) -> Option<i64> {
         occurrence.offset.or_else(|| self.messages[occurrence.message_index].offsets.first().copied())
     }
 
     /// Returns the signed distance from `from` to `to` in their log, counting only offsets that are known to hold a message: 1 if
     /// `to` is the next message. Returns `None` if either offset is unknown.
-    fn known_offset_distance(&self, from: ReportedLogMessage, to: ReportedLogMessage) -> Option<i64> {
+    fn distance_in_known_messages(&self, from: MessageObservation, to: MessageObservation) -> Option<i64> {
         let order = &self.known_offsets_by_log[self.messages[from.message_index].log_index];
-        let rank = |occurrence: ReportedLogMessage| {
+        let rank = |occurrence: MessageObservation| {
             self.known_offset(occurrence).map(|offset| order.partition_point(|other| *other < offset) as i64)
         };
         Some(rank(to)? - rank(from)?)
@@ -398,7 +398,7 @@ impl KafkaChecker<'_> {
         }
         for message_index in 0..self.messages.len() {
             let LogMessage { attempted_send_ops, offsets, first_poll_op, .. } = &self.messages[message_index];
-            let occurrence = ReportedLogMessage { message_index, offset: None };
+            let occurrence = MessageObservation { message_index, offset: None };
             let outcome = |op_index: &u32| self.history.operations()[*op_index as usize].outcome;
             let may_be =
                 attempted_send_ops.iter().filter(|op_index| outcome(op_index) != Outcome::Failed).count();
@@ -481,7 +481,7 @@ impl KafkaChecker<'_> {
         let is_lost = first_poll_op.is_none() && offsets.last() == Some(&offset);
         if is_lost {
             self.report_anomaly(G::NoLostWrite, &[sender, by], |checker| {
-                let (client, what) = (checker.client_name(sender), checker.describe_message(ReportedLogMessage { message_index, offset: Some(offset) }));
+                let (client, what) = (checker.client_name(sender), checker.describe_message(MessageObservation { message_index, offset: Some(offset) }));
                 let by = checker.client_name(by);
                 format!("{client} sent {what}, but no poll ever returned that message, although {by} polled the later \
                      offset {end}.")

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use crate::history::{Operation, Outcome};
 use crate::read::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
-use crate::read::origin::OperationSourceInfo;
+use crate::read::origin::OperationFileMetadata;
 use crate::value::{Value, as_pair};
 
 /// A message in a log, with its offset if known.
@@ -84,7 +84,7 @@ pub(crate) fn is_kafka_micro_op(name: &str) -> bool {
 /// If it is not. The error gives the line.
 pub(crate) fn validate_operation(
     operation: &Operation,
-    origin: &OperationSourceInfo,
+    origin: &OperationFileMetadata,
 ) -> Result<(), ReadError> {
     let function = operation.function.to_string();
     if !KAFKA_FUNCTION_NAMES.contains(&&*function) {
@@ -167,9 +167,10 @@ pub(super) fn parse_kafka_operation(operation: &Operation) -> Option<KafkaOperat
             }
             let requested_start_offsets = match request.and_then(|request| get_map_field(request, "offsets"))
             {
-                Some(Value::Map(pairs)) => {
-                    pairs.iter().filter_map(|(log, at)| Some((normalized_name(log), as_int(at)?))).collect()
-                }
+                Some(Value::Map(pairs)) => pairs
+                    .iter()
+                    .filter_map(|(log, at)| Some((value_to_name_string(log), as_int(at)?)))
+                    .collect(),
                 _ => Vec::new(),
             };
             let rebalanced_logs = match beside {
@@ -188,7 +189,7 @@ pub(super) fn parse_kafka_operation(operation: &Operation) -> Option<KafkaOperat
             Some(KafkaOperation::AssignLogs {
                 newly_assigned_logs,
                 from_beginning: beside
-                    .is_some_and(|from_beginning| normalized_name(from_beginning).as_ref() == "true"),
+                    .is_some_and(|from_beginning| value_to_name_string(from_beginning).as_ref() == "true"),
             })
         }
         _ => Some(KafkaOperation::NoObservableEffect),
@@ -198,11 +199,11 @@ pub(super) fn parse_kafka_operation(operation: &Operation) -> Option<KafkaOperat
 /// The logs that a completed poll names in its request or response, even if they returned no message.
 pub(super) fn logs_named_in_poll(operation: &Operation) -> Vec<Arc<str>> {
     let keys = |value: &Value| match value {
-        Value::Map(pairs) => pairs.iter().map(|(log, _)| normalized_name(log)).collect(),
+        Value::Map(pairs) => pairs.iter().map(|(log, _)| value_to_name_string(log)).collect(),
         _ => Vec::new(),
     };
     let of_step = |step: &Value| match as_pair(step) {
-        Some((function, logs)) if *normalized_name(function) == *"poll" => keys(logs),
+        Some((function, logs)) if *value_to_name_string(function) == *"poll" => keys(logs),
         _ => Vec::new(),
     };
     let mut logs =
@@ -272,7 +273,7 @@ fn parse_micro_ops(
             let of = |name: &str| get_map_field(value, name).or_else(|| get_map_field(call?, name));
             let message = of("msg")?.clone();
             sends.push(LogEntry {
-                log_name: normalized_name(of("key")?),
+                log_name: value_to_name_string(of("key")?),
                 offset: get_map_field(value, "offset").and_then(as_int),
                 message,
             });
@@ -293,7 +294,7 @@ fn parse_micro_op(
     sends: &mut Vec<LogEntry>,
     polls: &mut Vec<LogEntry>,
 ) -> Option<()> {
-    match (&*normalized_name(parts.first()?), &parts[1..]) {
+    match (&*value_to_name_string(parts.first()?), &parts[1..]) {
         ("poll", [] | [Value::Nil]) => {}
         ("poll", [logs]) => parse_poll_result(logs, polls)?,
         ("send", [log, sent]) => {
@@ -301,7 +302,7 @@ fn parse_micro_op(
                 Some((offset @ (Value::Int(_) | Value::Nil), message)) => (as_int(offset), message),
                 _ => (None, sent),
             };
-            sends.push(LogEntry { log_name: normalized_name(log), offset, message: message.clone() });
+            sends.push(LogEntry { log_name: value_to_name_string(log), offset, message: message.clone() });
         }
         _ => return None,
     }
@@ -316,7 +317,7 @@ fn parse_poll_result(logs: &Value, polls: &mut Vec<LogEntry>) -> Option<()> {
         for message in messages.iter() {
             let (offset, message) = as_pair(message)?;
             polls.push(LogEntry {
-                log_name: normalized_name(log),
+                log_name: value_to_name_string(log),
                 offset: as_int(offset),
                 message: message.clone(),
             });
@@ -332,14 +333,14 @@ fn as_int(value: &Value) -> Option<i64> {
 /// Parses a list of log names.
 fn parse_log_names(value: &Value) -> Option<Vec<Arc<str>>> {
     match value {
-        Value::List(items) => Some(items.iter().map(normalized_name).collect()),
+        Value::List(items) => Some(items.iter().map(value_to_name_string).collect()),
         _ => None,
     }
 }
 
 /// Converts a log, field or function name to a string, dropping a keyword's leading colon. `7` and `"7"` give the same name,
 /// because JSON map keys are always strings.
-fn normalized_name(value: &Value) -> Arc<str> {
+fn value_to_name_string(value: &Value) -> Arc<str> {
     match value {
         Value::Text(text) => Arc::clone(text),
         Value::Word(word) => word.strip_prefix(':').map_or_else(|| Arc::clone(word), Arc::from),
@@ -351,5 +352,5 @@ fn normalized_name(value: &Value) -> Arc<str> {
 /// `:msg`.
 fn get_map_field<'v>(map: &'v Value, field_name: &str) -> Option<&'v Value> {
     let Value::Map(pairs) = map else { return None };
-    pairs.iter().find(|(key, _)| *normalized_name(key) == *field_name).map(|(_, value)| value)
+    pairs.iter().find(|(key, _)| *value_to_name_string(key) == *field_name).map(|(_, value)| value)
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{KafkaChecker, KafkaSessionAction, ReportedLogMessage, SendOrPollOperation};
+use super::{KafkaChecker, KafkaSessionAction, MessageObservation, SendOrPollOperation};
 use crate::history::Outcome;
 use crate::names::Guarantee as G;
 
@@ -12,7 +12,7 @@ impl KafkaChecker<'_> {
     /// backwards, and sends whose offsets do not increase.
     pub(super) fn check_order_within_operation(&mut self, step: &SendOrPollOperation) {
         let SendOrPollOperation { op_index, sends, polls, rebalanced_logs, .. } = step;
-        let log = |judge: &Self, occurrence: &ReportedLogMessage| {
+        let log = |judge: &Self, occurrence: &MessageObservation| {
             judge.messages[occurrence.message_index].log_index
         };
         for polled in polls {
@@ -25,7 +25,7 @@ impl KafkaChecker<'_> {
             }
         }
         for (all, polls) in [(polls, true), (sends, false)] {
-            let mut last: BTreeMap<usize, ReportedLogMessage> = BTreeMap::new();
+            let mut last: BTreeMap<usize, MessageObservation> = BTreeMap::new();
             for occurrence in all {
                 let log = log(self, occurrence);
                 let before =
@@ -49,10 +49,10 @@ impl KafkaChecker<'_> {
         &mut self,
         skip_guarantee: Option<G>,
         monotonic_guarantee: G,
-        (earlier, from): (u32, ReportedLogMessage),
-        (later, to): (u32, ReportedLogMessage),
+        (earlier, from): (u32, MessageObservation),
+        (later, to): (u32, MessageObservation),
     ) {
-        let Some(distance) = self.known_offset_distance(from, to) else { return };
+        let Some(distance) = self.distance_in_known_messages(from, to) else { return };
         let sent_or_polled =
             if matches!(monotonic_guarantee, G::NoNonmonotonicSend | G::NoInternalNonmonotonicSend) {
                 "sent"
@@ -92,11 +92,11 @@ impl KafkaChecker<'_> {
         actions: &[KafkaSessionAction],
     ) {
         // For each log, the last message and the operation that handled it.
-        let mut polled: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
-        let mut sent: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
+        let mut polled: BTreeMap<usize, (u32, MessageObservation)> = BTreeMap::new();
+        let mut sent: BTreeMap<usize, (u32, MessageObservation)> = BTreeMap::new();
         for action in actions {
             let step = match action {
-                KafkaSessionAction::SendOrPoll(step) => &steps[*step],
+                KafkaSessionAction::SendOrPollAtIndex(step) => &steps[*step],
                 KafkaSessionAction::AssignLogs(logs) => {
                     polled.retain(|log, _| logs.contains(log));
                     sent.retain(|log, _| logs.contains(log));
@@ -119,7 +119,7 @@ impl KafkaChecker<'_> {
                     self.check_poll_start_offset(
                         step.op_index,
                         *offset,
-                        ReportedLogMessage { message_index, offset: None },
+                        MessageObservation { message_index, offset: None },
                         first,
                     );
                 }
@@ -128,7 +128,7 @@ impl KafkaChecker<'_> {
                 (&step.polls, &mut polled, Some(G::NoPollSkip), G::NoNonmonotonicPoll),
                 (&step.sends, &mut sent, None, G::NoNonmonotonicSend),
             ] {
-                let mut ends: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
+                let mut ends: BTreeMap<usize, (u32, MessageObservation)> = BTreeMap::new();
                 for occurrence in all {
                     let log = self.messages[occurrence.message_index].log_index;
                     let is_first = ends.insert(log, (step.op_index, *occurrence)).is_none();
@@ -150,10 +150,11 @@ impl KafkaChecker<'_> {
         &mut self,
         op_index: u32,
         requested_offset: i64,
-        expected: ReportedLogMessage,
-        first: ReportedLogMessage,
+        expected: MessageObservation,
+        first: MessageObservation,
     ) {
-        let Some(distance) = self.known_offset_distance(expected, first).filter(|distance| *distance != 0)
+        let Some(distance) =
+            self.distance_in_known_messages(expected, first).filter(|distance| *distance != 0)
         else {
             return;
         };

@@ -50,9 +50,9 @@ struct ZoneCheckedOperation {
     invoked_at: u64,
     completed_at: u64,
     /// The index of the cluster for the value that this operation writes, or `NO_INDEX` if it writes none.
-    written_value_cluster: u32,
+    written_value_cluster_index: u32,
     /// The index of the cluster for the value that this operation read, or `NO_INDEX` if it read none.
-    cluster_of_value_read: u32,
+    read_value_cluster_index: u32,
 }
 
 /// A cluster: the write of one value and a summary of the reads that returned it.
@@ -101,7 +101,7 @@ pub struct RegisterZoneChecker {
     latest_invocation_by_zone_rank: MaxSegmentTree,
     violation: Option<LinearizabilityViolation>,
     /// Whether an operation has returned a result that the zone algorithm cannot check.
-    has_uncheckable_result: bool,
+    has_unsupported_op_result: bool,
 }
 
 impl Default for RegisterZoneChecker {
@@ -120,7 +120,7 @@ impl RegisterZoneChecker {
             zones_by_earliest_completion: Vec::new(),
             latest_invocation_by_zone_rank: MaxSegmentTree::default(),
             violation: None,
-            has_uncheckable_result: false,
+            has_unsupported_op_result: false,
         };
         // Treat the initial value as a write that completed before everything else.
         let initial = zones.find_or_create_value_cluster(&Value::Nil);
@@ -153,13 +153,13 @@ impl RegisterZoneChecker {
             RegisterCall::Cas { from, to } if from != to => (Some(to), Some(from)),
             RegisterCall::Cas { .. } | RegisterCall::Append(_) => return Err(ZoneCheckUnsupported),
         };
-        let mut written_value_cluster = NO_INDEX;
+        let mut written_value_cluster_index = NO_INDEX;
         if let Some(value) = value {
             if *value == Value::Nil {
                 return Err(ZoneCheckUnsupported);
             }
-            written_value_cluster = self.find_or_create_value_cluster(value);
-            let cluster = &mut self.clusters_by_value[written_value_cluster as usize];
+            written_value_cluster_index = self.find_or_create_value_cluster(value);
+            let cluster = &mut self.clusters_by_value[written_value_cluster_index as usize];
             if cluster.writer_op != NO_INDEX {
                 return Err(ZoneCheckUnsupported);
             }
@@ -169,8 +169,8 @@ impl RegisterZoneChecker {
         self.ops.push(ZoneCheckedOperation {
             invoked_at,
             completed_at: NEVER_COMPLETED,
-            written_value_cluster,
-            cluster_of_value_read: NO_INDEX,
+            written_value_cluster_index,
+            read_value_cluster_index: NO_INDEX,
         });
         Ok(op_number)
     }
@@ -189,11 +189,11 @@ impl RegisterZoneChecker {
         call: Option<&RegisterCall>,
     ) -> Result<(), ZoneCheckUnsupported> {
         if self.violation.is_some() || matches!(outcome, Outcome::Pending | Outcome::Unknown) {
-            return if self.has_uncheckable_result { Err(ZoneCheckUnsupported) } else { Ok(()) };
+            return if self.has_unsupported_op_result { Err(ZoneCheckUnsupported) } else { Ok(()) };
         }
         let now = position + 1;
         self.ops[op_number as usize].completed_at = now;
-        let writes = self.ops[op_number as usize].written_value_cluster;
+        let writes = self.ops[op_number as usize].written_value_cluster_index;
         let broken = if writes != NO_INDEX && outcome == Outcome::Failed {
             self.withdraw_failed_write(writes, op_number).err()
         } else {
@@ -202,7 +202,7 @@ impl RegisterZoneChecker {
         let broken = broken.or_else(|| match call {
             None | Some(RegisterCall::Read(None) | RegisterCall::Append(_)) => None,
             Some(RegisterCall::Refused { .. }) => {
-                self.has_uncheckable_result = true;
+                self.has_unsupported_op_result = true;
                 None
             }
             Some(RegisterCall::Read(Some(value))) => self.record_read(value, op_number, now).err(),
@@ -217,17 +217,18 @@ impl RegisterZoneChecker {
         self.violation = broken.map(|found| {
             // An unacknowledged write is certain only because of its effects, so those belong in the counterexample.
             let shown = found.iter().filter_map(|op_number| self.ops.get(*op_number as usize));
-            let shown =
-                shown.filter(|op| op.completed_at == NEVER_COMPLETED && op.written_value_cluster != NO_INDEX);
+            let shown = shown.filter(|op| {
+                op.completed_at == NEVER_COMPLETED && op.written_value_cluster_index != NO_INDEX
+            });
             let proofs: SmallVec<[u32; 4]> =
-                shown.map(|op| self.op_proving_value_written(op.written_value_cluster)).collect();
-            let mut all = sorted_suspects([op_number]);
+                shown.map(|op| self.op_proving_value_written(op.written_value_cluster_index)).collect();
+            let mut all = sorted_conflicting_ops([op_number]);
             all.extend(found.into_iter().chain(proofs).filter(|op_number| *op_number != NO_INDEX));
             all.sort_unstable();
             all.dedup();
             LinearizabilityViolation { at: position, suspects: all }
         });
-        if self.has_uncheckable_result { Err(ZoneCheckUnsupported) } else { Ok(()) }
+        if self.has_unsupported_op_result { Err(ZoneCheckUnsupported) } else { Ok(()) }
     }
 
     /// Returns a linearization of the operations that are known to have taken effect, as operation numbers. It is valid only if
@@ -249,15 +250,15 @@ impl RegisterZoneChecker {
         for (op_number, op) in self.ops.iter().enumerate() {
             let op_number = op_number as u32;
             // The write comes first, then its reads in invocation order.
-            let (cluster, within) = if op.cluster_of_value_read == NO_INDEX {
-                (op.written_value_cluster, 0)
+            let (cluster, within) = if op.read_value_cluster_index == NO_INDEX {
+                (op.written_value_cluster_index, 0)
             } else {
-                (op.cluster_of_value_read, op.invoked_at + 1)
+                (op.read_value_cluster_index, op.invoked_at + 1)
             };
             if cluster == NO_INDEX || chain_position[cluster as usize] == NO_INDEX {
                 continue;
             }
-            if op.cluster_of_value_read != NO_INDEX
+            if op.read_value_cluster_index != NO_INDEX
                 || self.clusters_by_value[cluster as usize].writer_op == op_number
             {
                 order.push((chain_position[cluster as usize], within, op_number));
@@ -297,7 +298,7 @@ impl RegisterZoneChecker {
         op_number: u32,
     ) -> Result<(), SmallVec<[u32; 4]>> {
         if self.clusters_by_value[written_cluster as usize].cas_chain_zone_index != NO_INDEX {
-            return Err(sorted_suspects([op_number, self.op_proving_value_written(written_cluster)]));
+            return Err(sorted_conflicting_ops([op_number, self.op_proving_value_written(written_cluster)]));
         }
         let cluster = &mut self.clusters_by_value[written_cluster as usize];
         cluster.writer_op = NO_INDEX;
@@ -319,9 +320,9 @@ impl RegisterZoneChecker {
     /// lists the operations involved.
     fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
         let Some(cluster) = self.find_cluster(value) else {
-            return Err(sorted_suspects([op_number, NO_INDEX]));
+            return Err(sorted_conflicting_ops([op_number, NO_INDEX]));
         };
-        self.ops[op_number as usize].cluster_of_value_read = cluster;
+        self.ops[op_number as usize].read_value_cluster_index = cluster;
         self.add_to_cluster(cluster, op_number, now)
     }
 
@@ -341,7 +342,7 @@ impl RegisterZoneChecker {
             let cluster = &mut self.clusters_by_value[cluster as usize];
             cluster.latest_invocation = invoked;
             cluster.latest_invoked_op = op_number;
-            grown |= self.extend_zone_to_invocation(cas_chain_zone_index, op_number, invoked);
+            grown |= self.raise_zone_latest_invocation(cas_chain_zone_index, op_number, invoked);
         }
         if earliest_completion == NEVER_COMPLETED {
             let at = &mut self.clusters_by_value[cluster as usize];
@@ -376,7 +377,7 @@ impl RegisterZoneChecker {
             let at = &self.clusters_by_value[above as usize];
             // No write of the value remains, or the chain of compare-and-sets is cyclic.
             if at.writer_op == NO_INDEX || chain.len() > self.clusters_by_value.len() {
-                return Err(sorted_suspects([op_number, NO_INDEX]));
+                return Err(sorted_conflicting_ops([op_number, NO_INDEX]));
             }
             chain.push(above);
             match &at.cas_expected_value {
@@ -384,7 +385,7 @@ impl RegisterZoneChecker {
                 Some(cas_expected_value) => {
                     above = self
                         .find_cluster(cas_expected_value)
-                        .ok_or_else(|| sorted_suspects([op_number, NO_INDEX]))?
+                        .ok_or_else(|| sorted_conflicting_ops([op_number, NO_INDEX]))?
                 }
             }
         }
@@ -432,7 +433,10 @@ impl RegisterZoneChecker {
         let SameValueOpCluster { cas_successor_cluster, cas_chain_zone_index, index_in_cas_chain, .. } =
             self.clusters_by_value[chain_end as usize];
         if cas_successor_cluster != NO_INDEX {
-            return Err(sorted_suspects([self.op_proving_value_written(cas_successor_cluster), op_number]));
+            return Err(sorted_conflicting_ops([
+                self.op_proving_value_written(cas_successor_cluster),
+                op_number,
+            ]));
         }
         self.clusters_by_value[chain_end as usize].cas_successor_cluster = cluster;
         let writer = self.clusters_by_value[cluster as usize].writer_op;
@@ -443,10 +447,10 @@ impl RegisterZoneChecker {
         at.latest_invocation = invoked;
         at.latest_invoked_op = writer;
         self.cas_chain_zones[cas_chain_zone_index as usize].cluster_ids_in_chain_order.push(cluster);
-        Ok(self.extend_zone_to_invocation(cas_chain_zone_index, writer, invoked))
+        Ok(self.raise_zone_latest_invocation(cas_chain_zone_index, writer, invoked))
     }
 
-    fn extend_zone_to_invocation(&mut self, zone: u32, op_number: u32, invoked: u64) -> bool {
+    fn raise_zone_latest_invocation(&mut self, zone: u32, op_number: u32, invoked: u64) -> bool {
         let at = &mut self.cas_chain_zones[zone as usize];
         if invoked <= at.latest_invocation {
             return false;
@@ -518,7 +522,7 @@ impl RegisterZoneChecker {
             .iter()
             .map(|later| &self.clusters_by_value[*later as usize]);
         let nearest = later.into_iter().find(|later| later.earliest_completion < latest_invocation);
-        Err(sorted_suspects([
+        Err(sorted_conflicting_ops([
             nearest.map_or(NO_INDEX, |nearest| nearest.earliest_completed_op),
             latest_invoked_op,
         ]))
@@ -531,10 +535,10 @@ impl RegisterZoneChecker {
         let begins = |op_number: u32| self.ops[op_number as usize].invoked_at;
         let writer_near = |op_number: u32| match self.ops.get(op_number as usize) {
             Some(op) => {
-                self.clusters_by_value[if op.cluster_of_value_read == NO_INDEX {
-                    op.written_value_cluster
+                self.clusters_by_value[if op.read_value_cluster_index == NO_INDEX {
+                    op.written_value_cluster_index
                 } else {
-                    op.cluster_of_value_read
+                    op.read_value_cluster_index
                 } as usize]
                     .writer_op
             }
@@ -559,11 +563,11 @@ impl RegisterZoneChecker {
             &[writer_near(latest), writer_near(old.earliest_completed_op), old.earliest_completed_op],
             bound,
         );
-        sorted_suspects([origin, replaced, replacing, latest])
+        sorted_conflicting_ops([origin, replaced, replacing, latest])
     }
 }
 
-fn sorted_suspects<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
+fn sorted_conflicting_ops<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
     let mut found: SmallVec<[u32; 4]> =
         op_numbers.into_iter().filter(|op_number| *op_number != NO_INDEX).collect();
     found.sort_unstable();

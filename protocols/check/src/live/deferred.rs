@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::consistency::{self, ConsistencyOptions, ConsistencyResult};
 use crate::explanation::ViolationExplanation;
 use crate::history::{History, Operation};
-use crate::isolation::{self, HistoryFormatAssumptions, Model as Level, ModelVerdict, ModelsToDecide};
+use crate::isolation::{self, HistoryFormatAssumptions, Model as Level, ModelVerdict, RequestedModels};
 use crate::linearizability_monitor::LinearizabilityVerdict;
 use crate::names::{DataModelName, Guarantee};
 use crate::txn;
@@ -149,8 +149,11 @@ impl DeferredGuaranteeCheck {
         }
         if let Some(level) = isolation_level_for(self.guarantee).filter(|_| self.model.is_transactional()) {
             // The additional anomalies of repeatable read are only found when all levels are examined.
-            let goal =
-                if level == Level::RepeatableRead { ModelsToDecide::All } else { ModelsToDecide::One(level) };
+            let goal = if level == Level::RepeatableRead {
+                RequestedModels::All
+            } else {
+                RequestedModels::One(level)
+            };
             let transactions =
                 Arc::new(txn::to_transaction_history(&then, self.model).map_err(|wrong| wrong.to_string())?);
             let examination = isolation::IsolationCheck::new(transactions, goal, ISOLATION_STEP_BUDGET);

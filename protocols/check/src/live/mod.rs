@@ -73,7 +73,7 @@ pub struct LiveCheckers {
     history_event_positions: Vec<u64>,
     /// The number of events at the last call to [`Self::advance`]. If it has not changed by the next call, the run is idle.
     event_count_at_last_advance: usize,
-    uses_timestamps: bool,
+    needs_event_timestamps: bool,
 }
 
 impl LiveCheckers {
@@ -112,7 +112,7 @@ impl LiveCheckers {
             deferred_guarantee_checks,
             history_event_positions: Vec::new(),
             event_count_at_last_advance: 0,
-            uses_timestamps: options.times.has_timestamps(),
+            needs_event_timestamps: options.times.has_timestamps(),
         })
     }
 
@@ -127,8 +127,8 @@ impl LiveCheckers {
 
     /// Whether the checkers were configured with timestamps, in which case the caller should call [`Self::record_timestamp`]
     /// before each event.
-    pub fn uses_timestamps(&self) -> bool {
-        self.uses_timestamps
+    pub fn needs_event_timestamps(&self) -> bool {
+        self.needs_event_timestamps
     }
 
     /// Records that the next event, which will be at `position`, happens at time `nanos`, in nanoseconds.
@@ -245,7 +245,7 @@ impl LiveCheckers {
             _ if self.deferred_check(guarantee).is_some() => CounterexampleSource::DeferredCheck(guarantee),
             _ => {
                 let watch = self.weak_consistency_checker.as_ref()?;
-                CounterexampleSource::WeakerGuarantee(Box::new(watch.start_counterexample_search(
+                CounterexampleSource::WeakConsistency(Box::new(watch.start_counterexample_search(
                     self.history(),
                     guarantee,
                     u64::MAX,
@@ -258,7 +258,7 @@ impl LiveCheckers {
 
 enum CounterexampleSource {
     Linearizability(Box<dyn Explains>),
-    WeakerGuarantee(Box<consistency::CounterexampleSearch>),
+    WeakConsistency(Box<consistency::CounterexampleSearch>),
     /// No search is needed, because the [`DeferredGuaranteeCheck`] for this guarantee already holds the explanation.
     DeferredCheck(Guarantee),
 }
@@ -274,7 +274,7 @@ impl LiveCounterexampleSearch {
     pub fn advance(&mut self, _checkers: &LiveCheckers, steps: u64) -> bool {
         self.is_finished = match &mut self.source {
             CounterexampleSource::Linearizability(explain) => explain.advance(steps),
-            CounterexampleSource::WeakerGuarantee(explain) => explain.advance(steps),
+            CounterexampleSource::WeakConsistency(explain) => explain.advance(steps),
             CounterexampleSource::DeferredCheck(_) => true,
         };
         self.is_finished
@@ -285,7 +285,7 @@ impl LiveCounterexampleSearch {
         match &self.source {
             _ if !self.is_finished => None,
             CounterexampleSource::Linearizability(explain) => Some(explain.evidence()?.explain()),
-            CounterexampleSource::WeakerGuarantee(explain) => {
+            CounterexampleSource::WeakConsistency(explain) => {
                 Some(explain.proof(checkers.history()).explain())
             }
             CounterexampleSource::DeferredCheck(guarantee) => {

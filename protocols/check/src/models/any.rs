@@ -8,8 +8,8 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use super::{
-    BankModel, CounterModel, LockModel, LogModel, Model, ModelError, MultiRegisterModel,
-    MultiValueRegisterModel, QueueModel, SetModel, SingleValueModel, UniqueIdsModel, WhatCallEnables,
+    BankModel, CallsMadeLegal, CounterModel, LockModel, LogModel, Model, ModelError, MultiRegisterModel,
+    MultiValueRegisterModel, QueueModel, SetModel, SingleValueModel, UniqueIdsModel,
 };
 use crate::history::Operation;
 use crate::names::DataModelName;
@@ -97,8 +97,8 @@ macro_rules! any {
             any!(@ [$($model)*] size(AnyState) -> u64, 0);
             any!(@ [$($model)*] needs(AnyCall) -> Option<u64>, None);
             any!(@ [$($model)*] uses_up(AnyCall) -> bool, false);
-            any!(@ [$($model)*] offers(AnyCall) -> WhatCallEnables, WhatCallEnables::MayEnableAnyCall);
-            any!(@ [$($model)*] takes(AnyCall) -> WhatCallEnables, WhatCallEnables::EnablesNoCall);
+            any!(@ [$($model)*] offers(AnyCall) -> CallsMadeLegal, CallsMadeLegal::MayMakeAnyCallLegal);
+            any!(@ [$($model)*] takes(AnyCall) -> CallsMadeLegal, CallsMadeLegal::MakesNoCallLegal);
             any!(@ [$($model)*] feeds(AnyCall, AnyCall) -> bool, true);
             any!(@ [$($model)*] only_adds(AnyCall) -> bool, false);
             any!(@ [$($model)*] leads_to(AnyState, AnyCall) -> bool, true);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, WhatCallEnables, expect_arguments};
+use super::{CallsMadeLegal, Model, ModelError, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
@@ -174,11 +174,11 @@ impl Model for BankModel {
         (size_of_val(&*state.net_transfers) + size_of_val(&*state.initial_balances)) as u64
     }
 
-    fn offers(&self, call: &BankCall) -> WhatCallEnables {
+    fn offers(&self, call: &BankCall) -> CallsMadeLegal {
         if matches!(call, BankCall::Read(_)) {
-            WhatCallEnables::EnablesNoCall
+            CallsMadeLegal::MakesNoCallLegal
         } else {
-            WhatCallEnables::MayEnableAnyCall
+            CallsMadeLegal::MayMakeAnyCallLegal
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, WhatCallEnables, expect_arguments};
+use super::{CallsMadeLegal, Model, ModelError, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
@@ -88,8 +88,12 @@ impl Model for CounterModel {
         matches!((one, other), (CounterCall::Add(_), CounterCall::Add(_)))
     }
 
-    fn offers(&self, call: &CounterCall) -> WhatCallEnables {
-        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
+    fn offers(&self, call: &CounterCall) -> CallsMadeLegal {
+        if self.is_pure(call) {
+            CallsMadeLegal::MakesNoCallLegal
+        } else {
+            CallsMadeLegal::MayMakeAnyCallLegal
+        }
     }
 
     fn only_adds(&self, call: &CounterCall) -> bool {

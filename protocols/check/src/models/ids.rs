@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, WhatCallEnables};
+use super::{CallsMadeLegal, Model, ModelError};
 use crate::history::{Operation, Outcome};
 
 /// An ID generator with one function, `generate`, which must never return the same ID twice. Operations are keyed by the ID that
@@ -42,7 +42,7 @@ impl Model for UniqueIdsModel {
         !call.0
     }
 
-    fn offers(&self, _call: &GenerateIdCall) -> WhatCallEnables {
-        WhatCallEnables::EnablesNoCall
+    fn offers(&self, _call: &GenerateIdCall) -> CallsMadeLegal {
+        CallsMadeLegal::MakesNoCallLegal
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, WhatCallEnables};
+use super::{CallsMadeLegal, Model, ModelError};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -31,7 +31,7 @@ pub enum LockCall {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LockState {
     /// The process that holds the lock, with its fencing token if known. `None` if the lock is free.
-    current_holder: Option<(u64, Option<i64>)>,
+    holder_with_fencing_token: Option<(u64, Option<i64>)>,
     largest_fencing_token: Option<i64>,
 }
 
@@ -68,7 +68,7 @@ impl Model for LockModel {
     }
 
     fn step(&self, state: &LockState, call: &LockCall) -> Option<LockState> {
-        match (*call, state.current_holder) {
+        match (*call, state.holder_with_fencing_token) {
             (LockCall::Acquire { process, token }, None) => {
                 if let (Some(token), Some(last)) = (token, state.largest_fencing_token)
                     && token <= last
@@ -76,14 +76,14 @@ impl Model for LockModel {
                     return None;
                 }
                 Some(LockState {
-                    current_holder: Some((process, token)),
+                    holder_with_fencing_token: Some((process, token)),
                     largest_fencing_token: token.or(state.largest_fencing_token),
                 })
             }
             (LockCall::Release { process, token }, Some((holder, held))) if process == holder => {
                 let same = token.is_none() || held.is_none() || token == held;
                 same.then_some(LockState {
-                    current_holder: None,
+                    holder_with_fencing_token: None,
                     largest_fencing_token: state.largest_fencing_token,
                 })
             }
@@ -102,10 +102,10 @@ impl Model for LockModel {
         true
     }
 
-    fn offers(&self, call: &LockCall) -> WhatCallEnables {
+    fn offers(&self, call: &LockCall) -> CallsMadeLegal {
         match call {
-            LockCall::Acquire { process, .. } => WhatCallEnables::Token(intern::hash_of(&(1, process))),
-            LockCall::Release { .. } => WhatCallEnables::Token(0),
+            LockCall::Acquire { process, .. } => CallsMadeLegal::Token(intern::hash_of(&(1, process))),
+            LockCall::Release { .. } => CallsMadeLegal::Token(0),
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, WhatCallEnables};
+use super::{CallsMadeLegal, Model, ModelError, PersistentSeq};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -18,7 +18,7 @@ pub struct LogModel;
 
 /// The maximum number of entries in a read's result that [`Model::feeds`] scans for an appended value. A longer result is assumed
 /// to contain the value, because that method is called very often and may return false positives.
-const MAX_READ_LEN_TO_SCAN: usize = 256;
+const MAX_ENTRIES_SCANNED_FOR_VALUE: usize = 256;
 
 /// A call on a [`LogModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -46,14 +46,14 @@ pub struct LogState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct EmptyRead {
     offset: i64,
-    /// None of the log's first `entry_count` entries can have this offset. An entry that was appended after the read still can.
-    entry_count: usize,
+    /// None of the log's first `log_prefix_len_without_offset` entries can have this offset. An entry that was appended after the read still can.
+    log_prefix_len_without_offset: usize,
 }
 
 impl LogState {
     /// Returns the half-open range `(start, end)` of the indexes of entries whose offset is unknown but could be `offset`. The
     /// range lies between the nearest entries with known offsets.
-    fn candidate_index_range(&self, offset: i64) -> (usize, usize) {
+    fn possible_indexes_for_offset(&self, offset: i64) -> (usize, usize) {
         let known = |(at, _): &(Option<i64>, Value), beyond: bool| {
             at.is_some_and(|at| if beyond { at > offset } else { at <= offset })
         };
@@ -71,7 +71,7 @@ impl LogState {
     /// Whether a read found nothing at `offset` when the entry at `index` was already in the log.
     fn is_offset_ruled_out(&self, offset: i64, index: usize) -> bool {
         let found = self.empty_reads.binary_search_by_key(&offset, |read| read.offset);
-        found.is_ok_and(|at| index < self.empty_reads[at].entry_count)
+        found.is_ok_and(|at| index < self.empty_reads[at].log_prefix_len_without_offset)
     }
 
     /// Whether the entries at `indexes` can be given increasing offsets strictly between `previous_offset` and `offset`. If
@@ -112,13 +112,13 @@ impl LogState {
         if let Some(value) = self.value_at_offset(offset) {
             return if value == observed { vec![self.clone()] } else { Vec::new() };
         }
-        let (start, end) = self.candidate_index_range(offset);
+        let (start, end) = self.possible_indexes_for_offset(offset);
         let mut found = Vec::new();
         if *observed == Value::Nil {
             let mut after = self.clone();
             // The read says something new only about entries whose offset is unknown.
             if start < end {
-                let read = EmptyRead { offset, entry_count: end };
+                let read = EmptyRead { offset, log_prefix_len_without_offset: end };
                 match after.empty_reads.binary_search_by_key(&offset, |read| read.offset) {
                     Ok(at) => after.empty_reads[at] = read,
                     Err(at) => after.empty_reads.insert(at, read),
@@ -213,7 +213,7 @@ impl Model for LogModel {
     }
 
     fn size(&self, state: &LogState) -> u64 {
-        state.entries.bytes_per_additional_version() + size_of_val(&*state.empty_reads) as u64
+        state.entries.bytes_per_modified_copy() + size_of_val(&*state.empty_reads) as u64
     }
 
     fn needs(&self, call: &LogCall) -> Option<u64> {
@@ -223,10 +223,10 @@ impl Model for LogModel {
         }
     }
 
-    fn offers(&self, call: &LogCall) -> WhatCallEnables {
+    fn offers(&self, call: &LogCall) -> CallsMadeLegal {
         match call {
-            LogCall::Append { value, .. } => WhatCallEnables::Token(intern::hash_of(value)),
-            LogCall::ReadAt(..) | LogCall::ReadAll(_) => WhatCallEnables::EnablesNoCall,
+            LogCall::Append { value, .. } => CallsMadeLegal::Token(intern::hash_of(value)),
+            LogCall::ReadAt(..) | LogCall::ReadAll(_) => CallsMadeLegal::MakesNoCallLegal,
         }
     }
 
@@ -237,7 +237,7 @@ impl Model for LogModel {
                 observed == value && offset.is_none_or(|offset| offset == *at)
             }
             LogCall::ReadAll(Some(observed)) => {
-                observed.len() > MAX_READ_LEN_TO_SCAN || observed.contains(value)
+                observed.len() > MAX_ENTRIES_SCANNED_FOR_VALUE || observed.contains(value)
             }
             _ => false,
         }

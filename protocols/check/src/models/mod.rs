@@ -138,14 +138,14 @@ impl ModelError {
 
 /// Which other calls a call may help make legal, as a write does for the reads of its value. Returned by [`Model::offers`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WhatCallEnables {
+pub enum CallsMadeLegal {
     /// The call never helps make another call legal, as is the case for a read.
-    EnablesNoCall,
+    MakesNoCallLegal,
     /// The call may help make legal the calls that [need](Model::needs) this token, which is typically the hash of the written
     /// value. A hash collision only slows checking down.
     Token(u64),
     /// The call may help make any other call legal.
-    MayEnableAnyCall,
+    MayMakeAnyCallLegal,
 }
 
 /// The sequential specification of an object.
@@ -201,23 +201,27 @@ pub trait Model: Clone + Send + 'static {
 
     /// Returns which other calls this call may help make legal. For example, a write offers its value's token to the reads that
     /// [need](Self::needs) it. A pending call must offer at least what it will offer once its outcome is known.
-    fn offers(&self, call: &Self::Call) -> WhatCallEnables {
-        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
+    fn offers(&self, call: &Self::Call) -> CallsMadeLegal {
+        if self.is_pure(call) {
+            CallsMadeLegal::MakesNoCallLegal
+        } else {
+            CallsMadeLegal::MayMakeAnyCallLegal
+        }
     }
 
     /// For a FIFO queue, identifies the element that the call dequeues by the token that its enqueue [offers](Self::offers).
-    /// Returns `MayEnableAnyCall` if the element is unknown, and `EnablesNoCall` if the call dequeues nothing.
-    fn takes(&self, _call: &Self::Call) -> WhatCallEnables {
-        WhatCallEnables::EnablesNoCall
+    /// Returns `MayMakeAnyCallLegal` if the element is unknown, and `MakesNoCallLegal` if the call dequeues nothing.
+    fn takes(&self, _call: &Self::Call) -> CallsMadeLegal {
+        CallsMadeLegal::MakesNoCallLegal
     }
 
     /// Whether `writer` could ever help make `reader` legal. False positives are allowed, but false negatives are
     /// not.
     fn feeds(&self, writer: &Self::Call, reader: &Self::Call) -> bool {
         match (self.offers(writer), self.needs(reader)) {
-            (WhatCallEnables::EnablesNoCall, _) => false,
-            (WhatCallEnables::Token(offered), Some(needed)) => offered == needed,
-            (WhatCallEnables::MayEnableAnyCall, _) | (WhatCallEnables::Token(_), None) => true,
+            (CallsMadeLegal::MakesNoCallLegal, _) => false,
+            (CallsMadeLegal::Token(offered), Some(needed)) => offered == needed,
+            (CallsMadeLegal::MayMakeAnyCallLegal, _) | (CallsMadeLegal::Token(_), None) => true,
         }
     }
 
@@ -237,7 +241,7 @@ pub trait Model: Clone + Send + 'static {
     /// verdict.
     fn wrote(&self, writer: &Self::Call, reader: &Self::Call) -> bool {
         match (self.offers(writer), self.needs(reader)) {
-            (WhatCallEnables::Token(offered), Some(needed)) => offered == needed,
+            (CallsMadeLegal::Token(offered), Some(needed)) => offered == needed,
             _ => false,
         }
     }
@@ -281,17 +285,17 @@ fn expect_arguments<const N: usize>(operation: &Operation) -> Result<&[Value; N]
 }
 
 /// The model's call for an operation, including its result if known. `None` if it definitely did not take effect.
-pub(crate) fn model_call_unless_failed<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
+pub(crate) fn to_call_unless_failed<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
     // The operation was validated at invocation and at completion.
     model.call(operation).ok().flatten()
 }
 
 /// The model's call for an operation as it was invoked, ignoring its outcome.
-pub(crate) fn model_call_ignoring_outcome<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
+pub(crate) fn to_call_ignoring_outcome<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
     let mut open = operation.clone();
     open.outcome = Outcome::Pending;
     open.output = Values::new();
-    model_call_unless_failed(model, &open)
+    to_call_unless_failed(model, &open)
 }
 
 crate::deprecated::aliases!(models);

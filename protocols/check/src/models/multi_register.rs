@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, RegisterCall, SingleValueModel, WhatCallEnables};
+use super::{CallsMadeLegal, Model, ModelError, RegisterCall, SingleValueModel};
 use crate::history::{Operation, Outcome};
 use crate::isolation::history::InitialValue;
 use crate::value::Value;
@@ -132,8 +132,12 @@ impl Model for MultiRegisterModel {
         size_of_val(&**state) as u64
     }
 
-    fn offers(&self, call: &MultiRegisterCall) -> WhatCallEnables {
-        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
+    fn offers(&self, call: &MultiRegisterCall) -> CallsMadeLegal {
+        if self.is_pure(call) {
+            CallsMadeLegal::MakesNoCallLegal
+        } else {
+            CallsMadeLegal::MayMakeAnyCallLegal
+        }
     }
 
     fn feeds(&self, writer: &MultiRegisterCall, reader: &MultiRegisterCall) -> bool {

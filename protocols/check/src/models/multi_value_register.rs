@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, SetModel, WhatCallEnables};
+use super::{CallsMadeLegal, Model, ModelError, SetModel};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -155,14 +155,12 @@ impl Model for MultiValueRegisterModel {
         }
     }
 
-    fn offers(&self, call: &MultiValueCall) -> WhatCallEnables {
+    fn offers(&self, call: &MultiValueCall) -> CallsMadeLegal {
         match call {
-            MultiValueCall::Read(_) => WhatCallEnables::EnablesNoCall,
-            MultiValueCall::Write { value: Some(value), .. } => {
-                WhatCallEnables::Token(intern::hash_of(value))
-            }
+            MultiValueCall::Read(_) => CallsMadeLegal::MakesNoCallLegal,
+            MultiValueCall::Write { value: Some(value), .. } => CallsMadeLegal::Token(intern::hash_of(value)),
             // A delete may expose any of the remaining siblings.
-            MultiValueCall::Write { value: None, .. } => WhatCallEnables::MayEnableAnyCall,
+            MultiValueCall::Write { value: None, .. } => CallsMadeLegal::MayMakeAnyCallLegal,
         }
     }
 

@@ -54,7 +54,7 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
 
     /// Estimates the extra memory, in bytes, that a copy with one value inserted or removed needs. The copy shares all nodes
     /// except those on one path from the root.
-    pub fn bytes_per_additional_version(&self) -> u64 {
+    pub fn bytes_per_modified_copy(&self) -> u64 {
         (size_of::<TreeNode<T>>() as u64 + 16) * u64::from(1 + self.len().checked_ilog2().unwrap_or(0))
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, WhatCallEnables, expect_arguments};
+use super::{CallsMadeLegal, Model, ModelError, PersistentSeq, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -43,21 +43,21 @@ pub struct QueueState {
     pub values: PersistentSeq,
     /// The number of dequeues whose result is unknown. That many elements of `values` are already gone, but it is not known
     /// which. Used only for unordered queues.
-    unknown_dequeue_count: u32,
+    dequeues_with_unknown_result: u32,
     /// A `(drain ID, number of values removed so far)` pair for each `drain` operation in progress, sorted by ID.
-    drain_progress: Arc<[(i64, i64)]>,
+    removed_count_by_drain_id: Arc<[(i64, i64)]>,
 }
 
 impl QueueModel {
     fn state_after_dequeue(self, state: &QueueState, returned_value: Option<&Value>) -> Option<QueueState> {
-        let QueueState { values, unknown_dequeue_count, .. } = state;
-        if values.len() == *unknown_dequeue_count as usize {
+        let QueueState { values, dequeues_with_unknown_result, .. } = state;
+        if values.len() == *dequeues_with_unknown_result as usize {
             return returned_value.is_none().then(|| state.clone());
         }
         let at = match returned_value {
             None if self.unordered => {
                 return Some(QueueState {
-                    unknown_dequeue_count: unknown_dequeue_count + 1,
+                    dequeues_with_unknown_result: dequeues_with_unknown_result + 1,
                     ..state.clone()
                 });
             }
@@ -69,9 +69,9 @@ impl QueueModel {
     }
 
     fn state_after_empty_dequeue(state: &QueueState) -> Option<QueueState> {
-        let is_empty = state.values.len() == state.unknown_dequeue_count as usize;
+        let is_empty = state.values.len() == state.dequeues_with_unknown_result as usize;
         is_empty.then(|| QueueState {
-            drain_progress: Arc::clone(&state.drain_progress),
+            removed_count_by_drain_id: Arc::clone(&state.removed_count_by_drain_id),
             ..QueueState::default()
         })
     }
@@ -123,20 +123,21 @@ impl Model for QueueModel {
             QueueCall::Dequeue(seen) => self.state_after_dequeue(state, seen.as_ref()),
             QueueCall::DequeueEmpty => Self::state_after_empty_dequeue(state),
             QueueCall::Drain { drain, taken, seen } => {
-                let at = state.drain_progress.binary_search_by_key(drain, |(drain, _)| *drain);
-                if at.map_or(0, |at| state.drain_progress[at].1) != *taken {
+                let at = state.removed_count_by_drain_id.binary_search_by_key(drain, |(drain, _)| *drain);
+                if at.map_or(0, |at| state.removed_count_by_drain_id[at].1) != *taken {
                     return None;
                 }
                 let mut after = match seen {
                     Some(Value::Nil) => Self::state_after_empty_dequeue(state)?,
                     seen => self.state_after_dequeue(state, seen.as_ref())?,
                 };
-                let others = after.drain_progress.iter().copied().filter(|(other, _)| other != drain);
+                let others =
+                    after.removed_count_by_drain_id.iter().copied().filter(|(other, _)| other != drain);
                 let mut drains: Vec<(i64, i64)> = others.collect();
                 if *seen != Some(Value::Nil) {
                     drains.insert(at.unwrap_or_else(|at| at), (*drain, taken + 1));
                 }
-                after.drain_progress = drains.into();
+                after.removed_count_by_drain_id = drains.into();
                 Some(after)
             }
         }
@@ -146,11 +147,11 @@ impl Model for QueueModel {
         matches!(call, QueueCall::DequeueEmpty) && !self.unordered
     }
 
-    fn offers(&self, call: &QueueCall) -> WhatCallEnables {
+    fn offers(&self, call: &QueueCall) -> CallsMadeLegal {
         match call {
-            QueueCall::DequeueEmpty => WhatCallEnables::EnablesNoCall,
-            QueueCall::Enqueue(value) => WhatCallEnables::Token(intern::hash_of(value)),
-            QueueCall::Dequeue(_) | QueueCall::Drain { .. } => WhatCallEnables::MayEnableAnyCall,
+            QueueCall::DequeueEmpty => CallsMadeLegal::MakesNoCallLegal,
+            QueueCall::Enqueue(value) => CallsMadeLegal::Token(intern::hash_of(value)),
+            QueueCall::Dequeue(_) | QueueCall::Drain { .. } => CallsMadeLegal::MayMakeAnyCallLegal,
         }
     }
 
@@ -159,20 +160,20 @@ impl Model for QueueModel {
     }
 
     fn size(&self, state: &QueueState) -> u64 {
-        state.values.bytes_per_additional_version() + size_of_val(&*state.drain_progress) as u64
+        state.values.bytes_per_modified_copy() + size_of_val(&*state.removed_count_by_drain_id) as u64
     }
 
-    fn takes(&self, call: &QueueCall) -> WhatCallEnables {
+    fn takes(&self, call: &QueueCall) -> CallsMadeLegal {
         match call {
-            _ if self.unordered => WhatCallEnables::EnablesNoCall,
+            _ if self.unordered => CallsMadeLegal::MakesNoCallLegal,
             QueueCall::Enqueue(_)
             | QueueCall::DequeueEmpty
-            | QueueCall::Drain { seen: Some(Value::Nil), .. } => WhatCallEnables::EnablesNoCall,
+            | QueueCall::Drain { seen: Some(Value::Nil), .. } => CallsMadeLegal::MakesNoCallLegal,
             QueueCall::Dequeue(Some(seen)) | QueueCall::Drain { seen: Some(seen), .. } => {
-                WhatCallEnables::Token(intern::hash_of(seen))
+                CallsMadeLegal::Token(intern::hash_of(seen))
             }
             QueueCall::Dequeue(None) | QueueCall::Drain { seen: None, .. } => {
-                WhatCallEnables::MayEnableAnyCall
+                CallsMadeLegal::MayMakeAnyCallLegal
             }
         }
     }

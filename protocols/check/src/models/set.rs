@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, WhatCallEnables, expect_arguments};
+use super::{CallsMadeLegal, Model, ModelError, PersistentSeq, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -116,7 +116,7 @@ impl Model for SetModel {
     }
 
     fn size(&self, state: &PersistentSeq) -> u64 {
-        state.bytes_per_additional_version()
+        state.bytes_per_modified_copy()
     }
 
     fn needs(&self, call: &SetCall) -> Option<u64> {
@@ -126,12 +126,12 @@ impl Model for SetModel {
         }
     }
 
-    fn offers(&self, call: &SetCall) -> WhatCallEnables {
+    fn offers(&self, call: &SetCall) -> CallsMadeLegal {
         match call {
             SetCall::Add(element) | SetCall::Remove(element) => {
-                WhatCallEnables::Token(intern::hash_of(element))
+                CallsMadeLegal::Token(intern::hash_of(element))
             }
-            SetCall::Contains(..) | SetCall::Read(_) => WhatCallEnables::EnablesNoCall,
+            SetCall::Contains(..) | SetCall::Read(_) => CallsMadeLegal::MakesNoCallLegal,
         }
     }
 

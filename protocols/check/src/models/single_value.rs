@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, WhatCallEnables, expect_arguments};
+use super::{CallsMadeLegal, Model, ModelError, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::names::DataModelName;
@@ -164,15 +164,15 @@ impl Model for SingleValueModel {
         matches!(call, RegisterCall::Cas { from, to } if from != to)
     }
 
-    fn offers(&self, call: &RegisterCall) -> WhatCallEnables {
+    fn offers(&self, call: &RegisterCall) -> CallsMadeLegal {
         match call {
             RegisterCall::Read(_) | RegisterCall::Mismatch { .. } | RegisterCall::Refused { .. } => {
-                WhatCallEnables::EnablesNoCall
+                CallsMadeLegal::MakesNoCallLegal
             }
             RegisterCall::Write(value) | RegisterCall::Cas { to: value, .. } => {
-                WhatCallEnables::Token(intern::hash_of(value))
+                CallsMadeLegal::Token(intern::hash_of(value))
             }
-            RegisterCall::Append(_) => WhatCallEnables::MayEnableAnyCall,
+            RegisterCall::Append(_) => CallsMadeLegal::MayMakeAnyCallLegal,
         }
     }
 

@@ -11,20 +11,20 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{
-    ExpectedAggregates, Explains, OrderingConstraintReason, ProofCandidateOperations,
+    ExpectedReadTotals, Explains, OrderingConstraintReason, ProofCandidateOperations,
     ProofOrderingConstraint, ProofShrinker, ViolationProof,
 };
-use crate::history::{Operation, Outcome, ordered_invocations_and_completions};
+use crate::history::{Operation, Outcome, events_sorted_by_position};
 use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
-use crate::models::{Model, WhatCallEnables};
+use crate::models::{CallsMadeLegal, Model};
 use crate::names::Guarantee;
 
 /// A counterexample with at most this many operations is accepted without retrying on a longer suffix of the history.
-const MAX_OPS_IN_SIMPLE_PROOF: usize = 3;
+const MAX_PROOF_OPS_WITHOUT_RETRY: usize = 3;
 
 /// A history with at most this many operations is shrunk directly. For a longer one, the search may first look for the shortest
 /// suffix that is not linearizable.
-const MAX_OPS_WITHOUT_SUFFIX_SEARCH: usize = 32;
+const MAX_OPS_TO_SHRINK_DIRECTLY: usize = 32;
 
 /// The total number of search steps that may be spent on shrinking one counterexample. Steps count for more in larger histories.
 /// A trial is abandoned once it has used an eighth of the remaining budget, so that hard trials neither keep the user waiting nor
@@ -32,7 +32,7 @@ const MAX_OPS_WITHOUT_SUFFIX_SEARCH: usize = 32;
 const SHRINK_STEP_BUDGET: u64 = 2_400_000;
 
 /// The default and maximum memory limit, in bytes, of each linearizability check that is run while shrinking a counterexample.
-const MAX_SHRINK_TRIAL_BYTES: u64 = 500_000_000;
+const MAX_SHRINK_TRIAL_MEMORY_BYTES: u64 = 500_000_000;
 
 /// A resumable search for a counterexample to linearizability.
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     /// The state of the search for the shortest non-linearizable suffix, or `None` if that search is not running. It holds the
     /// start index of a suffix known to violate linearizability, the start index of one not found to, and the most by which the
     /// next trial starts before the latter.
-    suffix_search_state: Option<(usize, usize, usize)>,
+    shortest_violating_suffix_search: Option<(usize, usize, usize)>,
     running_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
     /// The number of search steps that remain of [`SHRINK_STEP_BUDGET`].
     steps_left: u64,
@@ -56,7 +56,7 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     max_trial_memory_bytes: u64,
     /// The first counterexample found, kept in case the retry with a longer suffix of the history does not find a smaller one.
     fallback_proof: Option<ViolationProof>,
-    has_tried_longer_suffix: bool,
+    has_retried_with_more_history: bool,
     final_proof: Option<ViolationProof>,
 }
 
@@ -70,11 +70,14 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
         while self.final_proof.is_none() && left > 0 {
             left -= 1;
             let Some((mut search, spent)) = self.running_trial.take() else {
-                if let Some(since) = self.suffix_search_state {
+                if let Some(since) = self.shortest_violating_suffix_search {
                     self.start_suffix_trial(since);
                     continue;
                 }
-                match self.shrinker.next_subset_to_try(|keep| self.candidate_operations.proof_size(keep)) {
+                match self
+                    .shrinker
+                    .next_subset_to_try(|keep| self.candidate_operations.proof_operation_count(keep))
+                {
                     None => self.finish_shrinking(),
                     Some(keep) => {
                         left = left.saturating_sub(self.candidate_operations.operations.len() as u64);
@@ -87,7 +90,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
             search.advance_with_budget(&mut left);
             let spent = spent
                 + (before - left)
-                    * (1 + self.candidate_operations.operations.len().min(MAX_OPS_WITHOUT_SUFFIX_SEARCH * 4)
+                    * (1 + self.candidate_operations.operations.len().min(MAX_OPS_TO_SHRINK_DIRECTLY * 4)
                         as u64
                         / 8);
             let broken = match search.status() {
@@ -102,7 +105,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                 LinearizabilitySearchStatus::Broken { .. } => Some(true),
             };
             self.steps_left = self.steps_left.saturating_sub(spent);
-            match self.suffix_search_state {
+            match self.shortest_violating_suffix_search {
                 Some(since) => self.record_suffix_trial_result(since, broken == Some(true)),
                 None => self.shrinker.record_removal_trial_result(broken),
             }
@@ -127,7 +130,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         // Also keep the possible writers of the values that the suspects observed. A failed write of such a value
         // becomes a suspect too, because it could take effect if it were forgotten.
         let helps = loop {
-            let helps = candidate_operations.find_enabling_ops(&keep, true);
+            let helps = candidate_operations.find_ops_justifying_kept_ops(&keep, true);
             let failed = |position: &usize| {
                 helps[*position] && candidate_operations.operations[*position].outcome == Outcome::Failed
             };
@@ -149,45 +152,45 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             total_operation_count,
             candidate_operations,
             shrinker,
-            suffix_search_state: None,
+            shortest_violating_suffix_search: None,
             running_trial: None,
             steps_left: SHRINK_STEP_BUDGET,
-            max_trial_memory_bytes: MAX_SHRINK_TRIAL_BYTES,
+            max_trial_memory_bytes: MAX_SHRINK_TRIAL_MEMORY_BYTES,
             fallback_proof: None,
-            has_tried_longer_suffix: false,
+            has_retried_with_more_history: false,
             final_proof: None,
         };
-        if length > MAX_OPS_WITHOUT_SUFFIX_SEARCH
+        if length > MAX_OPS_TO_SHRINK_DIRECTLY
             && explain.shrinker.is_operation_kept.iter().all(|keep| *keep)
             && explain.possible_states_before(length).is_some()
         {
-            explain.suffix_search_state = Some((0, length, 1));
+            explain.shortest_violating_suffix_search = Some((0, length, 1));
         }
         explain
     }
 
     /// Limits the memory of each trial (a linearizability check of a subset of the operations) to `bytes`, or to
-    /// [`MAX_SHRINK_TRIAL_BYTES`] if that is lower.
+    /// [`MAX_SHRINK_TRIAL_MEMORY_BYTES`] if that is lower.
     pub(crate) fn with_memory_limit(self, bytes: u64) -> Self {
-        Self { max_trial_memory_bytes: bytes.min(MAX_SHRINK_TRIAL_BYTES), ..self }
+        Self { max_trial_memory_bytes: bytes.min(MAX_SHRINK_TRIAL_MEMORY_BYTES), ..self }
     }
 
     /// Returns the states that the register could be in when the operation at `op_index` is invoked, or `None` if an earlier
     /// update's result depends on the previous state. Of the written values that no later operation observes, only one is
     /// included, because they are interchangeable.
     fn possible_states_before(&self, op_index: usize) -> Option<Vec<M::State>> {
-        let ProofCandidateOperations { model, operations, calls_as_completed, calls_as_invoked, .. } =
+        let ProofCandidateOperations { model, operations, calls_with_results, calls_without_results, .. } =
             &self.candidate_operations;
         let wanted: BTreeSet<u64> =
-            calls_as_completed.iter().skip(op_index).flatten().filter_map(|call| model.needs(call)).collect();
+            calls_with_results.iter().skip(op_index).flatten().filter_map(|call| model.needs(call)).collect();
         let (mut states, mut seen) = (vec![model.initial()], BTreeSet::new());
         let began = (0..op_index).filter(|at| {
             !self.candidate_operations.is_read_only(*at) && operations[*at].outcome != Outcome::Failed
         });
-        for call in began.filter_map(|at| calls_as_invoked[at].as_ref()) {
+        for call in began.filter_map(|at| calls_without_results[at].as_ref()) {
             let state = model.left_by(call)?;
             let token = match model.offers(call) {
-                WhatCallEnables::Token(token) if wanted.contains(&token) => Some(token),
+                CallsMadeLegal::Token(token) if wanted.contains(&token) => Some(token),
                 _ => None,
             };
             if seen.insert(token) {
@@ -211,7 +214,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     /// latter. Once the two are adjacent, it moves on to shrinking instead.
     fn start_suffix_trial(&mut self, (violating_start, linearizable_start, step): (usize, usize, usize)) {
         if linearizable_start - violating_start <= 1 {
-            self.suffix_search_state = None;
+            self.shortest_violating_suffix_search = None;
             self.restrict_to_suffix(violating_start);
             return;
         }
@@ -230,7 +233,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         is_violated: bool,
     ) {
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
-        self.suffix_search_state = Some(if is_violated {
+        self.shortest_violating_suffix_search = Some(if is_violated {
             (since, linearizable_start, step)
         } else {
             (violating_start, since, step * 2)
@@ -240,23 +243,21 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     /// Creates a linearizability check in which only the operations marked in `is_kept` keep their timing and results. The others
     /// may take effect at any time or never, and are omitted if they cannot help make a kept operation legal.
     fn build_trial_search(&self, is_kept: &[bool]) -> LinearizabilitySearch<M> {
-        let ProofCandidateOperations { operations, calls_as_completed, calls_as_invoked, .. } =
+        let ProofCandidateOperations { operations, calls_with_results, calls_without_results, .. } =
             &self.candidate_operations;
         let mut search = LinearizabilitySearch::new_offline(self.candidate_operations.model.clone())
             .with_memory_limit(self.max_trial_memory_bytes);
         if let Some(since) = self.candidate_operations.suffix_start_index() {
             search = search.with_initial_states(self.possible_states_before(since).unwrap_or_default());
         }
-        let helps = self.candidate_operations.find_enabling_ops(is_kept, false);
+        let helps = self.candidate_operations.find_ops_justifying_kept_ops(is_kept, false);
         for at in (0..is_kept.len()).filter(|at| helps[*at]) {
-            let forgotten = search.record_invocation(calls_as_invoked[at].clone());
+            let forgotten = search.record_invocation(calls_without_results[at].clone());
             search.record_completion(forgotten, 0, Outcome::Unknown, None);
         }
         let kept: Vec<usize> = (0..is_kept.len()).filter(|at| is_kept[*at]).collect();
         let mut numbers = vec![0; kept.len()];
-        for (at, number, completes) in
-            ordered_invocations_and_completions(kept.iter().map(|at| &operations[*at]))
-        {
+        for (at, number, completes) in events_sorted_by_position(kept.iter().map(|at| &operations[*at])) {
             let op_index = kept[number as usize];
             if completes {
                 let outcome = operations[op_index].outcome;
@@ -264,10 +265,10 @@ impl<M: Model> LinearizabilityProofSearch<M> {
                     numbers[number as usize],
                     at,
                     outcome,
-                    calls_as_completed[op_index].clone(),
+                    calls_with_results[op_index].clone(),
                 );
             } else {
-                numbers[number as usize] = search.record_invocation(calls_as_invoked[op_index].clone());
+                numbers[number as usize] = search.record_invocation(calls_without_results[op_index].clone());
             }
         }
         search
@@ -282,12 +283,12 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         match self.candidate_operations.suffix_start_index() {
             Some(begun)
                 if shorter.is_none()
-                    && proof.operations.len() > MAX_OPS_IN_SIMPLE_PROOF
-                    && !self.has_tried_longer_suffix =>
+                    && proof.operations.len() > MAX_PROOF_OPS_WITHOUT_RETRY
+                    && !self.has_retried_with_more_history =>
             {
-                self.has_tried_longer_suffix = true;
+                self.has_retried_with_more_history = true;
                 self.fallback_proof = Some(proof);
-                self.restrict_to_suffix(begun.saturating_sub(MAX_OPS_WITHOUT_SUFFIX_SEARCH / 2));
+                self.restrict_to_suffix(begun.saturating_sub(MAX_OPS_TO_SHRINK_DIRECTLY / 2));
             }
             _ => self.final_proof = Some(shorter.unwrap_or(proof)),
         }
@@ -310,7 +311,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             of: self.total_operation_count,
             minimal: shrinker.is_minimal,
             whys: self.ordering_constraints(&op_indexes),
-            expected_aggregates: ExpectedAggregates::default(),
+            expected_aggregates: ExpectedReadTotals::default(),
             model: candidate_operations.model.known_as(),
         }
     }
@@ -344,12 +345,12 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         op_indexes: &[usize],
         reader: usize,
     ) -> Option<ProofOrderingConstraint> {
-        let ProofCandidateOperations { model, operations, calls_as_completed, calls_as_invoked, .. } =
+        let ProofCandidateOperations { model, operations, calls_with_results, calls_without_results, .. } =
             &self.candidate_operations;
         let because = |because, earlier| {
             Some(ProofOrderingConstraint { earlier, later: operations[reader].id, because })
         };
-        let Some(call) = &calls_as_completed[reader] else {
+        let Some(call) = &calls_with_results[reader] else {
             return because(OrderingConstraintReason::OperationFailed, None);
         };
         model.needs(call)?;
@@ -368,7 +369,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         }
         let feeds = |writer: usize| {
             let happened = writer != reader && operations[writer].outcome != Outcome::Failed;
-            happened && calls_as_invoked[writer].as_ref().is_some_and(|writer| model.feeds(writer, call))
+            happened && calls_without_results[writer].as_ref().is_some_and(|writer| model.feeds(writer, call))
         };
         if (0..operations.len()).any(feeds) {
             None

@@ -28,7 +28,7 @@ pub(crate) use linearizability::LinearizabilityProofSearch;
 
 use crate::history::{Operation, Outcome};
 use crate::intern;
-use crate::models::{Model, WhatCallEnables, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{CallsMadeLegal, Model, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 
 /// The reason for an ordering constraint in a proof, or for an operation being impossible.
@@ -89,7 +89,7 @@ pub struct ViolationProof {
     pub whys: Vec<ProofOrderingConstraint>,
     /// For a counter or bank violation, the allowed range of the read or the expected total balance, which the explanation
     /// quotes.
-    pub(crate) expected_aggregates: ExpectedAggregates,
+    pub(crate) expected_aggregates: ExpectedReadTotals,
     /// The data model that the history was checked against, or `None` if it is not a built-in one.
     pub model: Option<DataModelName>,
 }
@@ -97,7 +97,7 @@ pub struct ViolationProof {
 /// The expected figures quoted when a violation is explained: the lowest and highest values that a counter read was allowed to
 /// return, or the total that a bank's balances must add up to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ExpectedAggregates {
+pub(crate) struct ExpectedReadTotals {
     pub counter_read_bounds: Option<(i128, i128)>,
     pub bank_total: Option<i128>,
 }
@@ -119,13 +119,13 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// The maximum number of operation pairs that [`ProofCandidateOperations::find_enabling_ops`] compares, so that it stays
+/// The maximum number of operation pairs that [`ProofCandidateOperations::find_ops_justifying_kept_ops`] compares, so that it stays
 /// fast on a long history. Past this limit, it assumes that an operation is enabling unless the model rules that out for every
 /// call.
 const MAX_OPERATION_PAIRS_COMPARED: usize = 10_000_000;
 
 /// The shrinker makes a second pass, in a different order, only if it started with at most this many operations.
-const MAX_SUSPECTS_FOR_SECOND_PASS: usize = 200;
+const MAX_OPS_FOR_SECOND_PASS: usize = 200;
 
 /// Minimizes a counterexample, as in delta debugging. It proposes trials that each remove a chunk of operations, by ignoring
 /// their timing and results. The chunk size doubles if the violation remains, and halves otherwise.
@@ -143,7 +143,7 @@ pub(crate) struct ProofShrinker {
     pub(crate) is_minimal: bool,
     /// A mask of the operations that shrinking started with, saved so that a second pass can start over. `None` if no second pass
     /// is planned or it has already begun.
-    second_pass_suspects: Option<Vec<bool>>,
+    second_pass_initial_ops: Option<Vec<bool>>,
     /// The result of the first shrinking pass, saved while the second runs: for each operation whether it was kept, and whether
     /// the kept set is known to be minimal.
     first_pass_result: Option<(Vec<bool>, bool)>,
@@ -156,8 +156,8 @@ impl ProofShrinker {
         let mut removal_order: Vec<u32> =
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
         removal_order.sort_by_cached_key(|op_index| (!is_read_only(*op_index as usize), *op_index));
-        let second_pass_suspects =
-            (3..=MAX_SUSPECTS_FOR_SECOND_PASS).contains(&removal_order.len()).then(|| is_kept.clone());
+        let second_pass_initial_ops =
+            (3..=MAX_OPS_FOR_SECOND_PASS).contains(&removal_order.len()).then(|| is_kept.clone());
         let ops_removed_per_trial = removal_order.len().div_ceil(2);
         Self {
             is_operation_kept: is_kept,
@@ -165,7 +165,7 @@ impl ProofShrinker {
             chunk_start: 0,
             ops_removed_per_trial,
             is_minimal: true,
-            second_pass_suspects,
+            second_pass_initial_ops,
             first_pass_result: None,
         }
     }
@@ -176,16 +176,20 @@ impl ProofShrinker {
 
     /// Returns a mask of the operations to keep in the next attempt to reproduce the violation, or `None` when shrinking is
     /// finished. `count_proof_operations` returns the number of operations that the counterexample would show for a given mask.
-    pub(crate) fn next_subset_to_try(&mut self, count_proof_operations: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
+    pub(crate) fn next_subset_to_try(
+        &mut self,
+        count_proof_operations: impl Fn(&[bool]) -> usize,
+    ) -> Option<Vec<bool>> {
         if self.chunk_start >= self.removal_order.len() {
             let again = self
-                .second_pass_suspects
+                .second_pass_initial_ops
                 .take()
                 .filter(|_| self.is_minimal && count_proof_operations(&self.is_operation_kept) > 2);
             let Some(all) = again else {
                 let first = self.first_pass_result.take();
                 let better = first.filter(|(is_kept, _)| {
-                    !(self.is_minimal && count_proof_operations(&self.is_operation_kept) < count_proof_operations(is_kept))
+                    !(self.is_minimal
+                        && count_proof_operations(&self.is_operation_kept) < count_proof_operations(is_kept))
                 });
                 if let Some((is_kept, minimal)) = better {
                     (self.is_operation_kept, self.is_minimal) = (is_kept, minimal);
@@ -225,32 +229,32 @@ impl ProofShrinker {
 }
 
 /// The operations from which a counterexample may be built. Each has two model calls at the same index: one that includes its
-/// result (`calls_as_completed`) and one that ignores its outcome (`calls_as_invoked`).
+/// result (`calls_with_results`) and one that ignores its outcome (`calls_without_results`).
 #[derive(Clone, Debug)]
 pub(crate) struct ProofCandidateOperations<M: Model> {
     pub(crate) model: M,
     pub(crate) operations: Vec<Operation>,
-    pub(crate) calls_as_completed: Vec<Option<M::Call>>,
-    pub(crate) calls_as_invoked: Vec<Option<M::Call>>,
+    pub(crate) calls_with_results: Vec<Option<M::Call>>,
+    pub(crate) calls_without_results: Vec<Option<M::Call>>,
     /// For each operation, whether it is a failed write of a value that another, non-failed operation also writes to the same
     /// key. Such a write is never assumed to have taken effect.
-    is_ignored_failed_write: Vec<bool>,
+    ignored_failed_write_mask: Vec<bool>,
     /// The number of operations invoked before the suffix of the history that the counterexample is restricted to. Zero if it is
     /// not restricted.
-    op_count_before_suffix: usize,
+    op_count_before_history_suffix: usize,
     /// For each operation, whether it had succeeded or failed before the start of the suffix that the counterexample is
     /// restricted to.
-    completed_before_suffix: Vec<bool>,
+    completed_before_history_suffix: Vec<bool>,
 }
 
 impl<M: Model> ProofCandidateOperations<M> {
     pub(crate) fn new(model: M, operations: Vec<Operation>) -> Self {
-        let calls_as_invoked: Vec<_> =
-            operations.iter().map(|operation| model_call_ignoring_outcome(&model, operation)).collect();
-        let calls_as_completed =
-            operations.iter().map(|operation| model_call_unless_failed(&model, operation)).collect();
-        let leaves = |op_index: usize| match model.offers(calls_as_invoked[op_index].as_ref()?) {
-            WhatCallEnables::Token(token) => Some((operations[op_index].key.as_ref(), token)),
+        let calls_without_results: Vec<_> =
+            operations.iter().map(|operation| to_call_ignoring_outcome(&model, operation)).collect();
+        let calls_with_results =
+            operations.iter().map(|operation| to_call_unless_failed(&model, operation)).collect();
+        let leaves = |op_index: usize| match model.offers(calls_without_results[op_index].as_ref()?) {
+            CallsMadeLegal::Token(token) => Some((operations[op_index].key.as_ref(), token)),
             _ => None,
         };
         let failed = |op_index: &usize| operations[*op_index].outcome == Outcome::Failed;
@@ -258,35 +262,35 @@ impl<M: Model> ProofCandidateOperations<M> {
             (0..operations.len()).filter(|op_index| !failed(op_index)).filter_map(leaves).collect();
         let is_undone =
             |op_index: usize| failed(&op_index) && leaves(op_index).is_some_and(|by| left.contains(&by));
-        let is_ignored_failed_write = (0..operations.len()).map(is_undone).collect();
-        let completed_before_suffix = vec![false; operations.len()];
+        let ignored_failed_write_mask = (0..operations.len()).map(is_undone).collect();
+        let completed_before_history_suffix = vec![false; operations.len()];
         Self {
             model,
             operations,
-            calls_as_completed,
-            calls_as_invoked,
-            is_ignored_failed_write,
-            op_count_before_suffix: 0,
-            completed_before_suffix,
+            calls_with_results,
+            calls_without_results,
+            ignored_failed_write_mask,
+            op_count_before_history_suffix: 0,
+            completed_before_history_suffix,
         }
     }
 
     /// Restricts the counterexample to the suffix of the history that begins at event position `start_position`. Operations that
     /// had succeeded or failed before then are marked, so that they are left out of later checks.
     fn start_suffix_at(&mut self, start_position: u64) {
-        self.op_count_before_suffix =
+        self.op_count_before_history_suffix =
             self.operations.partition_point(|operation| operation.invoked < start_position);
         let answered = |one: &Operation| matches!(one.outcome, Outcome::Ok | Outcome::Failed);
         let over = |one: &Operation| {
             answered(one) && one.completed.is_some_and(|completed| completed < start_position)
         };
-        self.completed_before_suffix = self.operations.iter().map(over).collect();
+        self.completed_before_history_suffix = self.operations.iter().map(over).collect();
     }
 
     /// The index of the first operation in the suffix of the history that the counterexample is restricted to, or `None` if the
     /// suffix is the whole history.
     fn suffix_start_index(&self) -> Option<usize> {
-        (self.op_count_before_suffix > 0).then_some(self.op_count_before_suffix)
+        (self.op_count_before_history_suffix > 0).then_some(self.op_count_before_history_suffix)
     }
 
     /// Keeps only the operations marked in `is_retained`.
@@ -296,21 +300,25 @@ impl<M: Model> ProofCandidateOperations<M> {
             all.retain(|_| is_retained.next().copied().unwrap_or(false));
         }
         retain_by_mask(&mut self.operations, is_retained);
-        retain_by_mask(&mut self.calls_as_completed, is_retained);
-        retain_by_mask(&mut self.calls_as_invoked, is_retained);
-        retain_by_mask(&mut self.is_ignored_failed_write, is_retained);
-        retain_by_mask(&mut self.completed_before_suffix, is_retained);
+        retain_by_mask(&mut self.calls_with_results, is_retained);
+        retain_by_mask(&mut self.calls_without_results, is_retained);
+        retain_by_mask(&mut self.ignored_failed_write_mask, is_retained);
+        retain_by_mask(&mut self.completed_before_history_suffix, is_retained);
     }
 
     /// Whether the operation at index `op_index` is read-only.
     pub(crate) fn is_read_only(&self, op_index: usize) -> bool {
-        self.calls_as_invoked[op_index].as_ref().is_none_or(|call| self.model.is_pure(call))
+        self.calls_without_results[op_index].as_ref().is_none_or(|call| self.model.is_pure(call))
     }
 
     /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively,
     /// such as the writes of a value that a kept read returned. With `also_if_result_ignored`, it also covers those that could
     /// help if a kept operation's result were ignored.
-    pub(crate) fn find_enabling_ops(&self, is_kept: &[bool], also_if_result_ignored: bool) -> Vec<bool> {
+    pub(crate) fn find_ops_justifying_kept_ops(
+        &self,
+        is_kept: &[bool],
+        also_if_result_ignored: bool,
+    ) -> Vec<bool> {
         let mut helps = vec![false; self.operations.len()];
         // One representative is enough for calls that need the same token.
         let mut seen = BTreeSet::new();
@@ -324,17 +332,17 @@ impl<M: Model> ProofCandidateOperations<M> {
             }
         };
         for op_index in (0..is_kept.len()).filter(|op_index| is_kept[*op_index]) {
-            for call in self.calls_as_completed[op_index]
+            for call in self.calls_with_results[op_index]
                 .iter()
-                .chain(self.calls_as_invoked[op_index].iter().filter(|_| also_if_result_ignored))
+                .chain(self.calls_without_results[op_index].iter().filter(|_| also_if_result_ignored))
             {
                 add(&mut readers, op_index, call);
             }
         }
         let asked = |op_index: &usize| {
             !is_kept[*op_index]
-                && !self.is_ignored_failed_write[*op_index]
-                && !self.completed_before_suffix[*op_index]
+                && !self.ignored_failed_write_mask[*op_index]
+                && !self.completed_before_history_suffix[*op_index]
         };
         // Only operations on the same key can help each other.
         let mut rest: BTreeMap<Option<&Arc<str>>, Vec<usize>> = BTreeMap::new();
@@ -347,10 +355,10 @@ impl<M: Model> ProofCandidateOperations<M> {
             let Some(rest) = rest.get_mut(&key) else { continue };
             compared += rest.len();
             rest.retain(|op_index| {
-                let Some(call) = &self.calls_as_invoked[*op_index] else { return false };
+                let Some(call) = &self.calls_without_results[*op_index] else { return false };
                 // Counting too many as helpers keeps the proof valid, and only makes it harder to shrink.
                 helps[*op_index] = match compared > MAX_OPERATION_PAIRS_COMPARED {
-                    true => self.model.offers(call) != WhatCallEnables::EnablesNoCall,
+                    true => self.model.offers(call) != CallsMadeLegal::MakesNoCallLegal,
                     false => self.model.feeds(call, reader),
                 };
                 if helps[*op_index] {
@@ -364,7 +372,7 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// Whether `reader` observed the value that `writer` wrote.
     pub(crate) fn wrote_value_read_by(&self, writer: usize, reader: usize) -> bool {
-        let calls = self.calls_as_invoked[writer].as_ref().zip(self.calls_as_completed[reader].as_ref());
+        let calls = self.calls_without_results[writer].as_ref().zip(self.calls_with_results[reader].as_ref());
         writer != reader
             && self.operations[writer].outcome != Outcome::Failed
             && self.operations[writer].key == self.operations[reader].key
@@ -373,7 +381,7 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// Returns the size of the counterexample formed by the operations marked in `is_kept`: their number, plus the writes added
     /// to show where their observed values came from.
-    pub(crate) fn proof_size(&self, is_kept: &[bool]) -> usize {
+    pub(crate) fn proof_operation_count(&self, is_kept: &[bool]) -> usize {
         let needed: Vec<usize> = (0..is_kept.len()).filter(|op_index| is_kept[*op_index]).collect();
         needed.len() + self.writers_of_observed_values(&needed).len()
     }

@@ -7,13 +7,13 @@
 //! committed. The header's numbers are ignored because they are not always right.
 
 use crate::history::Outcome;
-use crate::isolation::{TransactionDraft, TransactionStepInput};
+use crate::isolation::{MicroOpInput, TransactionInput};
 use crate::value::Value;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::source::ByteSource;
 use super::transaction_text::{build_history_without_timestamps, collect_dbcop_transactions};
 use super::{HistoryReadOptions, MAX_OPERATIONS};
@@ -100,16 +100,16 @@ impl BincodeReader<'_, '_> {
     }
 
     /// Reads one transaction, omitting the reads and writes that the file marks as unsuccessful.
-    fn read_transaction(&mut self) -> Result<TransactionDraft, ReadError> {
-        let mut draft = TransactionDraft { process: self.session_index, ..TransactionDraft::default() };
+    fn read_transaction(&mut self) -> Result<TransactionInput, ReadError> {
+        let mut draft = TransactionInput { process: self.session_index, ..TransactionInput::default() };
         for _ in 0..self.read_u64()? {
             let writes = self.read_bool()?;
             let (key, value) = (self.read_value()?, self.read_value()?);
             if self.read_bool()? {
                 draft.steps.push(if writes {
-                    TransactionStepInput::Write { key, value }
+                    MicroOpInput::Write { key, value }
                 } else {
-                    TransactionStepInput::Read { key, seen: Some(value) }
+                    MicroOpInput::Read { key, seen: Some(value) }
                 });
             }
         }
@@ -124,7 +124,7 @@ pub(super) fn read_bincode_history(
     options: &HistoryReadOptions,
 ) -> Result<ImportedHistory, ReadError> {
     let mut reader = BincodeReader { source, byte_offset: 0, session_index: 0, transaction_index: 0 };
-    let mut drafts: Vec<(TransactionDraft, OperationSourceInfo)> = Vec::new();
+    let mut drafts: Vec<(TransactionInput, OperationFileMetadata)> = Vec::new();
     for _ in 0..5 {
         reader.read_u64()?;
     }
@@ -136,12 +136,12 @@ pub(super) fn read_bincode_history(
         reader.session_index = session;
         for transaction in 0..reader.read_u64()? {
             reader.transaction_index = transaction;
-            let draft = TransactionDraft { label: drafts.len() as u64, ..reader.read_transaction()? };
+            let draft = TransactionInput { label: drafts.len() as u64, ..reader.read_transaction()? };
             if drafts.len() as u64 >= MAX_OPERATIONS {
                 return Err(ReadError::for_whole_file(ReadErrorCause::TooMany(MAX_OPERATIONS)));
             }
             if !draft.steps.is_empty() {
-                drafts.push((draft, OperationSourceInfo::on_line(0)));
+                drafts.push((draft, OperationFileMetadata::on_line(0)));
             }
         }
     }

@@ -5,13 +5,13 @@
 //! generator's parameters.
 
 use crate::history::Outcome;
-use crate::isolation::{TransactionDraft, TransactionStepInput};
+use crate::isolation::{MicroOpInput, TransactionInput};
 
 use super::HistoryReadOptions;
 use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
 use super::transaction_text::{build_history_without_timestamps, collect_dbcop_transactions};
@@ -20,7 +20,7 @@ use super::values::ValueInterner;
 
 struct DbcopJsonParser {
     interner: ValueInterner,
-    transaction_drafts: Vec<(TransactionDraft, OperationSourceInfo)>,
+    transaction_drafts: Vec<(TransactionInput, OperationFileMetadata)>,
     session_count: u64,
     location: LineColumn,
 }
@@ -55,7 +55,7 @@ pub(super) fn read_dbcop_json(
 impl DbcopJsonParser {
     fn unexpected_value_error(&self, expected: &str, found: ParsedValueRef<'_>) -> ReadError {
         let session = self.session_count;
-        let cause = format!("expected {expected} in session {session}, found {}", found.abbreviated_text());
+        let cause = format!("expected {expected} in session {session}, found {}", found.excerpt_for_error());
         ReadError::at_location(self.location, ReadErrorCause::BadDocument(cause))
     }
 
@@ -85,11 +85,11 @@ impl DbcopJsonParser {
     }
 
     fn read_transaction(&mut self, transaction: ParsedValueRef<'_>) -> Result<(), ReadError> {
-        let mut draft = TransactionDraft {
+        let mut draft = TransactionInput {
             label: self.transaction_drafts.len() as u64,
             process: self.session_count,
             outcome: Outcome::Ok,
-            ..TransactionDraft::default()
+            ..TransactionInput::default()
         };
         let mut events = None;
         for (name, item) in transaction.map_entries() {
@@ -111,13 +111,13 @@ impl DbcopJsonParser {
                 None => return Err(self.unexpected_value_error("an event such as {\"Read\": {..}}", event)),
             }
         }
-        self.transaction_drafts.push((draft, OperationSourceInfo::on_line(self.location.line)));
+        self.transaction_drafts.push((draft, OperationFileMetadata::on_line(self.location.line)));
         Ok(())
     }
 
     /// Parses one read or write of a dbcop transaction. Returns `None` if it is malformed, and `Some(None)` if it is valid but
     /// had no effect.
-    fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<TransactionStepInput>> {
+    fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<MicroOpInput>> {
         if let Some([name, key, value]) = event.as_fixed_list::<3>() {
             let is_write = match name.as_text()? {
                 "w" => true,
@@ -154,13 +154,13 @@ impl DbcopJsonParser {
         is_write: bool,
         key: ParsedValueRef<'_>,
         value: ParsedValueRef<'_>,
-    ) -> TransactionStepInput {
+    ) -> MicroOpInput {
         // Treat quoted numbers as numbers.
         let (key, value) = (self.interner.intern_key(key), self.interner.intern_key(value));
         if is_write {
-            TransactionStepInput::Write { key, value }
+            MicroOpInput::Write { key, value }
         } else {
-            TransactionStepInput::Read { key, seen: Some(value) }
+            MicroOpInput::Read { key, seen: Some(value) }
         }
     }
 }

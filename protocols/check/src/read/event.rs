@@ -80,7 +80,7 @@ pub(crate) struct RawEvent<'t> {
 }
 
 /// The event fields for which a duplicate is reported as an error.
-const NON_REPEATABLE_FIELDS: [&str; 10] =
+const FIELDS_CHECKED_FOR_DUPLICATES: [&str; 10] =
     ["type", "process", "f", "client", "key", "value", "input", "output", "index", "time"];
 
 impl<'t> RawEvent<'t> {
@@ -88,33 +88,34 @@ impl<'t> RawEvent<'t> {
     pub(crate) fn parse(map: ParsedValueRef<'t>, location: LineColumn) -> Result<Self, ReadError> {
         let wrong = |cause| Err(ReadError::at_location(location, cause));
         if map.kind() != ParsedValueKind::Map {
-            return wrong(ReadErrorCause::NotAnEvent(map.abbreviated_text()));
+            return wrong(ReadErrorCause::NotAnEvent(map.excerpt_for_error()));
         }
         let mut kind = None;
         let mut event = RawEvent { line: location.line, ..RawEvent::default() };
         let mut seen_fields = 0_u32;
         for (name, item) in map.map_entries() {
-            if let Some(which) =
-                name.as_name().and_then(|name| NON_REPEATABLE_FIELDS.iter().position(|known| *known == name))
+            if let Some(which) = name
+                .as_keyword_name()
+                .and_then(|name| FIELDS_CHECKED_FOR_DUPLICATES.iter().position(|known| *known == name))
             {
                 if seen_fields & (1 << which) != 0 {
-                    return wrong(ReadErrorCause::SaidTwice(NON_REPEATABLE_FIELDS[which].to_owned()));
+                    return wrong(ReadErrorCause::SaidTwice(FIELDS_CHECKED_FOR_DUPLICATES[which].to_owned()));
                 }
                 seen_fields |= 1 << which;
             }
-            match name.as_name() {
-                Some("type") => match item.as_name().and_then(EventType::from_name) {
+            match name.as_keyword_name() {
+                Some("type") => match item.as_keyword_name().and_then(EventType::from_name) {
                     Some(known) => kind = Some(known),
-                    None => return wrong(ReadErrorCause::BadType(item.abbreviated_text())),
+                    None => return wrong(ReadErrorCause::BadType(item.excerpt_for_error())),
                 },
                 Some("process") => match parse_process(item) {
                     Some(process) => event.process = process,
-                    None => return wrong(ReadErrorCause::BadProcess(item.abbreviated_text())),
+                    None => return wrong(ReadErrorCause::BadProcess(item.excerpt_for_error())),
                 },
-                Some("f") => match item.as_name() {
+                Some("f") => match item.as_keyword_name() {
                     Some(function) => event.function = Some(function),
                     None if item.is_nil() => {}
-                    None => return wrong(ReadErrorCause::BadFunction(item.abbreviated_text())),
+                    None => return wrong(ReadErrorCause::BadFunction(item.excerpt_for_error())),
                 },
                 Some("client") => event.client = Some(item),
                 Some("key") => event.key = Some(item),
@@ -127,7 +128,9 @@ impl<'t> RawEvent<'t> {
                     return wrong(ReadErrorCause::SaidTwice(name.to_owned()));
                 }
                 Some("rebalance-log" | "seek-to-beginning?") => event.kafka_rebalance_or_seek = Some(item),
-                Some("final?" | "final") => event.ran_after_faults_healed = item.as_name() == Some("true"),
+                Some("final?" | "final") => {
+                    event.ran_after_faults_healed = item.as_keyword_name() == Some("true")
+                }
                 Some("potholes-asked") => event.expected_guarantees = Some(item),
                 Some("index") => event.index_in_file = item.as_int(),
                 Some("time") => event.timestamp_nanos = item.as_int(),
@@ -146,7 +149,7 @@ impl<'t> RawEvent<'t> {
 }
 
 fn parse_process(item: ParsedValueRef<'_>) -> Option<ProcessField<'_>> {
-    Some(match (item.as_int(), item.as_name()) {
+    Some(match (item.as_int(), item.as_keyword_name()) {
         _ if item.is_nil() => ProcessField::Missing,
         (Some(number), _) => ProcessField::Number(number),
         (_, Some("nemesis")) => ProcessField::Nemesis,

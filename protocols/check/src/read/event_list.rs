@@ -11,9 +11,9 @@ use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, ProcessField, RawEvent};
 use super::format::Format;
 use super::imported::{ImportedHistory, NemesisEvent, NetworkMessage};
-use super::model_inference::{self, ValueEncodingConventions};
+use super::model_inference::{self, ResultInterpretationRules};
 use super::operation_collector::{EventPayload, InternedEvent, OperationCollector};
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::pairing::{InvocationMatcher, ProcessIdInFile};
 use super::results;
 use super::source::{ByteSource, LineColumn};
@@ -37,12 +37,12 @@ pub(super) struct EventListReader<'o> {
     format: Format,
     options: &'o HistoryReadOptions,
     /// The model named in the header.
-    header_model: Option<DataModelName>,
+    model_named_in_header: Option<DataModelName>,
     /// The guarantees that the file expects to hold.
     expected_guarantees: Vec<Guarantee>,
     /// What to assume about transactions: the initial value of keys, and which isolation levels require session order. The file's
     /// header may override the defaults.
-    transaction_conventions: HistoryFormatAssumptions,
+    transaction_format_assumptions: HistoryFormatAssumptions,
     interner: ValueInterner,
     event_matcher: InvocationMatcher,
     collected_operations: HistoryCollector,
@@ -53,9 +53,9 @@ pub(super) struct EventListReader<'o> {
     /// The first line at which the timestamps went backwards.
     first_decreasing_timestamp_line: Option<u64>,
     /// The position that the next event will get, which equals the number of events read so far.
-    next_event_position: u64,
+    next_history_position: u64,
     /// Whether any event has a key field, as in the Porcupine and Potholes formats.
-    has_key_fields: bool,
+    any_event_has_key: bool,
     /// Whether at least one event read so far lacks a `:process` field.
     has_events_without_process: bool,
     /// Whether the file is one of Jepsen's 2014 etcd logs, in which a nil read found no value and a failed compare-and-set found
@@ -88,9 +88,12 @@ impl<'o> EventListReader<'o> {
         Self {
             format,
             options,
-            header_model: None,
+            model_named_in_header: None,
             expected_guarantees: Vec::new(),
-            transaction_conventions: override_initial_value(HistoryFormatAssumptions::jepsen(), options),
+            transaction_format_assumptions: override_initial_value(
+                HistoryFormatAssumptions::jepsen(),
+                options,
+            ),
             interner: ValueInterner::default(),
             event_matcher: InvocationMatcher::default(),
             collected_operations: HistoryCollector::KindNotYetKnown,
@@ -98,8 +101,8 @@ impl<'o> EventListReader<'o> {
             network_messages: Vec::new(),
             last_timestamp: None,
             first_decreasing_timestamp_line: None,
-            next_event_position: 0,
-            has_key_fields: false,
+            next_history_position: 0,
+            any_event_has_key: false,
             has_events_without_process: false,
             is_legacy_etcd_log: false,
         }
@@ -111,11 +114,11 @@ impl<'o> EventListReader<'o> {
         root: ParsedValueRef<'_>,
         location: LineColumn,
     ) -> Result<(), ReadError> {
-        if self.next_event_position == 0 && root.kind() == ParsedValueKind::Map && is_header_object(root) {
+        if self.next_history_position == 0 && root.kind() == ParsedValueKind::Map && is_header_object(root) {
             return self.read_header(root, location);
         }
         let is_message =
-            |(name, _): (ParsedValueRef<'_>, ParsedValueRef<'_>)| name.as_name() == Some("message");
+            |(name, _): (ParsedValueRef<'_>, ParsedValueRef<'_>)| name.as_keyword_name() == Some("message");
         if self.format == Format::JsonLines
             && root.kind() == ParsedValueKind::Map
             && root.map_entries().next().is_some_and(is_message)
@@ -143,9 +146,9 @@ impl<'o> EventListReader<'o> {
             ProcessField::Nemesis => {
                 let name = self.interner.intern_text(event.function.unwrap_or("nemesis"));
                 let value = event.value.map_or(Value::Nil, |value| self.interner.intern_value(value));
-                let (position, line, time) = (self.next_event_position, event.line, event.timestamp_nanos);
+                let (position, line, time) = (self.next_history_position, event.line, event.timestamp_nanos);
                 self.nemesis_events.push(NemesisEvent { position, line, time, name, value });
-                self.next_event_position += 1;
+                self.next_history_position += 1;
                 return Ok(());
             }
             ProcessField::Missing => {
@@ -155,8 +158,8 @@ impl<'o> EventListReader<'o> {
             ProcessField::Number(number) => ProcessIdInFile::Number(number),
             ProcessField::Name(name) => ProcessIdInFile::Name(self.interner.intern_text(name)),
         };
-        let position = self.next_event_position;
-        self.next_event_position += 1;
+        let position = self.next_history_position;
+        self.next_history_position += 1;
         if matches!(self.collected_operations, HistoryCollector::KindNotYetKnown) {
             self.collected_operations = self.choose_collector(&event);
         }
@@ -167,11 +170,11 @@ impl<'o> EventListReader<'o> {
                         && !value.is_nil()
                         && !transactions::is_micro_op_list(value)
                 }) {
-                    let named = self.options.model.or(self.header_model);
+                    let named = self.options.model.or(self.model_named_in_header);
                     let cause = match (named, event.value) {
                         (Some(model), Some(value)) => ReadErrorCause::NoTransaction {
                             model: model.name(),
-                            found: value.abbreviated_text(),
+                            found: value.excerpt_for_error(),
                         },
                         _ => ReadErrorCause::Mixed { found: "not a transaction", before: "transactions" },
                     };
@@ -191,30 +194,31 @@ impl<'o> EventListReader<'o> {
 
     fn read_header(&mut self, root: ParsedValueRef<'_>, location: LineColumn) -> Result<(), ReadError> {
         for (name, item) in root.map_entries() {
-            match (name.as_name(), item.as_name()) {
+            match (name.as_keyword_name(), item.as_keyword_name()) {
                 (Some("model"), Some(model)) => {
                     let model = model.parse::<DataModelName>();
-                    self.header_model = Some(model.map_err(|error| {
+                    self.model_named_in_header = Some(model.map_err(|error| {
                         ReadError::at_location(location, ReadErrorCause::BadDocument(error.to_string()))
                     })?);
                 }
                 (Some("asked"), _) => self.read_expected_guarantees(item, location)?,
                 (Some("initial"), Some("unstated")) => {
-                    self.transaction_conventions.initial = InitialValue::InferredFromReads
+                    self.transaction_format_assumptions.initial = InitialValue::InferredFromReads
                 }
                 (Some("initial"), _) => {
-                    let written = item.map_entries().find(|(name, _)| name.as_name() == Some("written"));
+                    let written =
+                        item.map_entries().find(|(name, _)| name.as_keyword_name() == Some("written"));
                     if let Some((_, value)) = written {
-                        self.transaction_conventions.initial =
+                        self.transaction_format_assumptions.initial =
                             InitialValue::Written(self.interner.intern_value(value));
                     }
                 }
                 (Some("sessions"), Some("always")) => {
-                    self.transaction_conventions.sessions =
+                    self.transaction_format_assumptions.sessions =
                         LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels
                 }
                 (Some("version"), _) if item.as_int() != Some(1) => {
-                    let found = item.abbreviated_text();
+                    let found = item.excerpt_for_error();
                     let cause = format!(
                         "this file uses version {found} of the format, but only version 1 is supported"
                     );
@@ -233,7 +237,7 @@ impl<'o> EventListReader<'o> {
         location: LineColumn,
     ) -> Result<(), ReadError> {
         for item in list.children() {
-            let name = item.as_name().map_or_else(|| item.abbreviated_text(), str::to_owned);
+            let name = item.as_keyword_name().map_or_else(|| item.excerpt_for_error(), str::to_owned);
             let guarantee = name.parse::<Guarantee>();
             let guarantee = guarantee.map_err(|error| {
                 ReadError::at_location(location, ReadErrorCause::BadDocument(error.to_string()))
@@ -250,15 +254,15 @@ impl<'o> EventListReader<'o> {
         location: LineColumn,
     ) -> Result<(), ReadError> {
         let of = |name: &str| {
-            root.map_entries().find(|(known, _)| known.as_name() == Some(name)).map(|(_, item)| item)
+            root.map_entries().find(|(known, _)| known.as_keyword_name() == Some(name)).map(|(_, item)| item)
         };
-        let text = |name: &str| of(name).and_then(ParsedValueRef::as_name);
+        let text = |name: &str| of(name).and_then(ParsedValueRef::as_keyword_name);
         let (Some(name), Some(from), Some(to), Some(sent)) =
             (text("message"), text("from"), text("to"), of("time").and_then(ParsedValueRef::as_int))
         else {
             let cause = format!(
                 "a message needs the fields message, from, to and time, but found {}",
-                root.abbreviated_text()
+                root.excerpt_for_error()
             );
             return Err(ReadError::at_location(location, ReadErrorCause::BadDocument(cause)));
         };
@@ -272,7 +276,7 @@ impl<'o> EventListReader<'o> {
     /// Creates the collector for the history's operations: one for transactions or one for single-object operations. The model
     /// decides if the options or the header name one. Otherwise `event`, the first client event, does.
     fn choose_collector(&self, event: &RawEvent<'_>) -> HistoryCollector {
-        let named = self.options.model.or(self.header_model);
+        let named = self.options.model.or(self.model_named_in_header);
         let transactional = match named {
             Some(model) => model.is_transactional(),
             None => {
@@ -281,7 +285,7 @@ impl<'o> EventListReader<'o> {
                     value.children().all(|step| {
                         step.children()
                             .next()
-                            .and_then(ParsedValueRef::as_name)
+                            .and_then(ParsedValueRef::as_keyword_name)
                             .is_some_and(kafka::is_kafka_micro_op)
                     })
                 };
@@ -299,7 +303,7 @@ impl<'o> EventListReader<'o> {
         };
         HistoryCollector::Transactions(Box::new(TransactionCollector::new(
             held,
-            self.transaction_conventions.clone(),
+            self.transaction_format_assumptions.clone(),
         )))
     }
 
@@ -311,21 +315,22 @@ impl<'o> EventListReader<'o> {
         process_id: ProcessIdInFile,
         position: u64,
     ) -> InternedEvent<'t> {
-        self.has_key_fields |= event.key.is_some();
+        self.any_event_has_key |= event.key.is_some();
         let interner = &mut self.interner;
         let key = event.key.filter(|key| !key.is_nil()).map(|key| {
             let value = interner.intern_value(key);
             interner.key_to_string(&value)
         });
-        let client = event.client.and_then(ParsedValueRef::as_name).map(|name| interner.intern_text(name));
+        let client =
+            event.client.and_then(ParsedValueRef::as_keyword_name).map(|name| interner.intern_text(name));
         let exact =
             if event.kind == EventType::Invoke { event.explicit_arguments } else { event.explicit_results };
         let payload = match (exact, event.value) {
-            (Some(exact), _) => EventPayload::VerbatimValueList(
+            (Some(exact), _) => EventPayload::InputOrOutputField(
                 exact.children().map(|item| interner.intern_value(item)).collect::<Values>(),
             ),
             (None, Some(value)) => match event.kafka_rebalance_or_seek.filter(|beside| !beside.is_nil()) {
-                Some(beside) => EventPayload::VerbatimValueList(Values::from_iter([
+                Some(beside) => EventPayload::InputOrOutputField(Values::from_iter([
                     interner.intern_value(value),
                     interner.intern_value(beside),
                 ])),
@@ -352,7 +357,7 @@ impl<'o> EventListReader<'o> {
                     return Err(ReadError::for_whole_file(ReadErrorCause::BadDocument(cause)));
                 }
                 let (named, lanes) =
-                    (self.options.model.or(self.header_model), self.event_matcher.into_lane_names());
+                    (self.options.model.or(self.model_named_in_header), self.event_matcher.into_lane_names());
                 let mut imported =
                     ImportedHistory::from_transactions(self.format, named, history, origins, lanes)?;
                 imported.notes.splice(
@@ -371,11 +376,11 @@ impl<'o> EventListReader<'o> {
     }
 
     fn finish_single_object_history(mut self) -> Result<ImportedHistory, ReadError> {
-        let meaning = self.value_encoding_conventions();
+        let meaning = self.result_interpretation_rules();
         let HistoryCollector::SingleObjectOps(mut objects) = self.collected_operations else {
             return Err(ReadError::for_whole_file(ReadErrorCause::NoOperations));
         };
-        objects.check_functions_present()?;
+        objects.check_every_operation_has_function()?;
         objects.insert_missing_invocations(&mut self.nemesis_events);
         let OperationCollector { mut operations, source_locations, .. } = objects;
         let nameless = self.has_events_without_process;
@@ -385,7 +390,8 @@ impl<'o> EventListReader<'o> {
             IndependentKeysMode::NeverSplitKeys => false,
             // If a file has key fields, even null ones, its values are not [key value] pairs.
             IndependentKeysMode::AutoDetect => {
-                !self.has_key_fields && model_inference::has_independent_keys(&operations, &source_locations)
+                !self.any_event_has_key
+                    && model_inference::has_key_value_tuples(&operations, &source_locations)
             }
         };
         if independent {
@@ -399,14 +405,14 @@ impl<'o> EventListReader<'o> {
                 &mut self.interner,
             )?);
         }
-        let named = self.options.model.or(self.header_model);
+        let named = self.options.model.or(self.model_named_in_header);
         let model = match named {
             Some(model) => model,
             // No single line is to blame, so point at the first operation.
             None => model_inference::infer_model(&operations).map_err(|error| ReadError {
                 line: source_locations
                     .first()
-                    .map(OperationSourceInfo::invocation_line)
+                    .map(OperationFileMetadata::invocation_line)
                     .filter(|line| *line > 0),
                 ..error
             })?,
@@ -418,12 +424,12 @@ impl<'o> EventListReader<'o> {
         }
         if model == DataModelName::Counter
             && self.expected_guarantees.is_empty()
-            && source_locations.iter().any(OperationSourceInfo::ran_after_faults_healed)
+            && source_locations.iter().any(OperationFileMetadata::ran_after_faults_healed)
         {
             let note = "some reads are marked as final; to check only those, as Maelstrom does, pass --guarantee convergent";
             notes.push(note.to_owned());
         }
-        model_inference::normalize_inputs_and_outputs(&mut operations, &source_locations, model, meaning)?;
+        model_inference::normalize_values_for_model(&mut operations, &source_locations, model, meaning)?;
         if !meaning.nil_means_key_absent && model_inference::has_reads_with_unknown_result(&operations, model)
         {
             notes.push("a read that returned nil is treated as having an unknown result".to_owned());
@@ -436,19 +442,19 @@ impl<'o> EventListReader<'o> {
     }
 
     /// The format's conventions for interpreting values.
-    fn value_encoding_conventions(&self) -> ValueEncodingConventions {
+    fn result_interpretation_rules(&self) -> ResultInterpretationRules {
         let jepsen = match self.format {
-            Format::Edn | Format::Json => !self.has_key_fields,
+            Format::Edn | Format::Json => !self.any_event_has_key,
             _ => self.format == Format::JepsenTextLog && !self.is_legacy_etcd_log,
         };
-        ValueEncodingConventions {
+        ResultInterpretationRules {
             nil_means_key_absent: match self.options.nil_reads {
                 Some(NilReadMeaning::Absent) => true,
                 Some(NilReadMeaning::UnknownResult) => false,
                 None => !jepsen,
             },
             failed_cas_means_value_mismatch: self.is_legacy_etcd_log,
-            failed_cas_reports_found_value: self.has_key_fields,
+            failed_cas_reports_found_value: self.any_event_has_key,
             empty_string_is_absent: self.format == Format::PorcupineEdn,
         }
     }
@@ -470,6 +476,6 @@ fn import_warnings(backwards_time_line: Option<u64>, has_anonymous_events: bool)
 
 /// Whether a map is the header line of the Potholes format.
 fn is_header_object(root: ParsedValueRef<'_>) -> bool {
-    let says = |word| root.map_entries().any(|(name, _)| name.as_name() == Some(word));
+    let says = |word| root.map_entries().any(|(name, _)| name.as_keyword_name() == Some(word));
     says("potholes") && !says("type")
 }

@@ -10,7 +10,7 @@ use crate::value::Value;
 use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::model_inference;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 
 /// An event of Jepsen's fault injector (the nemesis), such as the start or end of a network partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub struct ImportedHistory {
     /// The operations or transactions.
     pub subject: HistoryContents,
     /// Each operation's line numbers and timestamps in the file, in the same order as the history's operations.
-    pub origins: Vec<OperationSourceInfo>,
+    pub origins: Vec<OperationFileMetadata>,
     /// The display name of each client's row (lane) on the timeline, such as `process 3` or `c1`, indexed by [`Operation::lane`].
     pub lanes: Vec<Arc<str>>,
     /// The nemesis events, which record the faults that were injected.
@@ -106,7 +106,7 @@ impl ImportedHistory {
         requested_model: Option<DataModelName>,
         model: DataModelName,
         contents: HistoryContents,
-        origins: Vec<OperationSourceInfo>,
+        origins: Vec<OperationFileMetadata>,
         lane_names: Vec<Arc<str>>,
     ) -> Self {
         let (guessed, marks, messages, notes) =
@@ -138,7 +138,7 @@ impl ImportedHistory {
         timestamp_at: &dyn Fn(u64) -> Option<i64>,
     ) -> Self {
         let origin = |operation: &Operation| {
-            let mut origin = OperationSourceInfo::new(0, None, timestamp_at(operation.invoked));
+            let mut origin = OperationFileMetadata::new(0, None, timestamp_at(operation.invoked));
             origin.completed_nanos = operation.completed.and_then(timestamp_at).unwrap_or(i64::MIN);
             origin
         };
@@ -170,7 +170,7 @@ impl ImportedHistory {
         requested_model: Option<DataModelName>,
         model: DataModelName,
         operations: Vec<Operation>,
-        origins: Vec<OperationSourceInfo>,
+        origins: Vec<OperationFileMetadata>,
         lane_names: Vec<Arc<str>>,
     ) -> Result<Self, ReadError> {
         if model.is_transactional() {
@@ -202,7 +202,7 @@ impl ImportedHistory {
         format: Format,
         requested_model: Option<DataModelName>,
         history: TransactionHistory,
-        origins: Vec<OperationSourceInfo>,
+        origins: Vec<OperationFileMetadata>,
         lane_names: Vec<Arc<str>>,
     ) -> Result<Self, ReadError> {
         let is = match history.data_type() {

@@ -8,15 +8,15 @@ use smallvec::smallvec;
 use crate::history::{History, Operation, Outcome};
 use crate::isolation::{InitialValue, KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::models::{
-    CounterCall, CounterModel, MultiRegisterModel, RegisterCall, SingleValueModel,
-    model_call_ignoring_outcome, model_call_unless_failed,
+    CounterCall, CounterModel, MultiRegisterModel, RegisterCall, SingleValueModel, to_call_ignoring_outcome,
+    to_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::value::Value;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::imported::{HistoryContents, ImportedHistory};
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 
 /// Applies `initial`, the value that the user gave with `--initial`, to every key of the history. If there is none, adds a note
 /// that suggests the option when the reads seem to call for it.
@@ -29,7 +29,7 @@ pub(super) fn apply_initial_value(
 ) -> Result<ImportedHistory, ReadError> {
     match initial {
         None => {
-            let hint = initial_value_option_hint(&imported);
+            let hint = suggest_initial_value_flag(&imported);
             imported.notes.extend(hint);
             Ok(imported)
         }
@@ -47,7 +47,7 @@ struct KeyAccess {
     may_modify: bool,
     /// The value that the access stored. `None` for a read, and for an update such as an append whose result depends on the
     /// previous value.
-    stored_value: Option<Value>,
+    newly_stored_value: Option<Value>,
 }
 
 /// Returns the reads and writes of individual keys that `operation` performs, in order. The list is empty for models that do not
@@ -58,31 +58,31 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
         key,
         observed_value: call.observed_value().filter(|_| answered).cloned(),
         may_modify: call.written_value().is_some() || matches!(call, RegisterCall::Append(_)),
-        stored_value: call.written_value().cloned(),
+        newly_stored_value: call.written_value().cloned(),
     };
     let key = operation.key.clone();
     match model {
         DataModelName::MultiRegister => {
-            let call = model_call_unless_failed(&MultiRegisterModel::default(), operation);
+            let call = to_call_unless_failed(&MultiRegisterModel::default(), operation);
             let steps = call.iter().flat_map(|call| call.0.iter());
             steps.map(|(key, call)| of_cell(Some(Arc::clone(key)), call)).collect()
         }
-        DataModelName::Counter => match model_call_unless_failed(&CounterModel, operation) {
+        DataModelName::Counter => match to_call_unless_failed(&CounterModel, operation) {
             Some(CounterCall::Add(_)) => {
-                vec![KeyAccess { key, observed_value: None, may_modify: true, stored_value: None }]
+                vec![KeyAccess { key, observed_value: None, may_modify: true, newly_stored_value: None }]
             }
             Some(CounterCall::Read(seen)) => {
                 let observed_value = seen.map(|seen| if seen == 0 { Value::Nil } else { Value::Int(seen) });
-                vec![KeyAccess { key, observed_value, may_modify: false, stored_value: None }]
+                vec![KeyAccess { key, observed_value, may_modify: false, newly_stored_value: None }]
             }
             None => Vec::new(),
         },
         _ if model.is_register_like() => {
             let cell = &SingleValueModel::KeyValue;
             let call = if answered {
-                model_call_unless_failed(cell, operation)
+                to_call_unless_failed(cell, operation)
             } else {
-                model_call_ignoring_outcome(cell, operation)
+                to_call_ignoring_outcome(cell, operation)
             };
             call.iter().map(|call| of_cell(key.clone(), call)).collect()
         }
@@ -111,7 +111,8 @@ fn prepend_initial_value_writes(
     // The command line has one spelling for 0 and "0", and for true and "true". The history shows which is meant.
     let mut alike: BTreeSet<Value> = all().filter_map(|access| access.observed_value).collect();
     alike.retain(|read| {
-        format_as_cli_argument(read).is_some_and(|read| Some(read) == format_as_cli_argument(value))
+        format_initial_value_argument(read)
+            .is_some_and(|read| Some(read) == format_initial_value_argument(value))
     });
     let value = if alike.contains(value) { value } else { alike.first().unwrap_or(value) };
     let keys: BTreeSet<Option<Arc<str>>> = match model {
@@ -144,14 +145,14 @@ fn prepend_initial_value_writes(
         .map_err(|wrong| ReadError::for_whole_file(ReadErrorCause::BadDocument(wrong.to_string())))?;
     imported.subject = HistoryContents::Objects(history);
     imported.made_up = count as u32;
-    imported.origins.splice(0..0, std::iter::repeat_n(OperationSourceInfo::new(0, None, None), count));
+    imported.origins.splice(0..0, std::iter::repeat_n(OperationFileMetadata::new(0, None, None), count));
     imported.marks.iter_mut().for_each(|mark| mark.position += shift);
     imported.lanes.push(Arc::from("initially"));
     Ok(imported)
 }
 
 /// Returns `value` as the user would type it after `--initial`, without shell quoting. Returns `None` for nil, lists and maps.
-fn format_as_cli_argument(value: &Value) -> Option<String> {
+fn format_initial_value_argument(value: &Value) -> Option<String> {
     match value {
         Value::Int(number) => Some(number.to_string()),
         Value::Text(text) | Value::Word(text) => Some(text.to_string()),
@@ -161,16 +162,16 @@ fn format_as_cli_argument(value: &Value) -> Option<String> {
 
 /// Returns a note for the user that suggests `--initial VALUE`, if some reads returned a value that no write accounts for and
 /// they all returned the same one.
-fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
+fn suggest_initial_value_flag(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
-        HistoryContents::Objects(history) => reads_of_initial_value(imported.model, history),
-        HistoryContents::Transactions(history) => reads_without_writer(history),
+        HistoryContents::Objects(history) => find_reads_of_initial_value(imported.model, history),
+        HistoryContents::Transactions(history) => find_reads_of_unwritten_values(history),
     };
     let (value, op_index) = reads.first()?;
     if reads.iter().any(|(other, _)| other != value) {
         return None;
     }
-    let mut argument = format_as_cli_argument(value)?;
+    let mut argument = format_initial_value_argument(value)?;
     let is_plain = |c: char| c.is_alphanumeric() || "-_.:/+".contains(c);
     if argument.is_empty() || !argument.chars().all(is_plain) {
         argument = format!("'{}'", argument.replace('\'', "'\\''"));
@@ -184,7 +185,7 @@ fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
 
 /// Finds the reads that can only have returned a non-nil initial value, as `(value, operation index)` pairs. A read qualifies if
 /// no write to its key had been acknowledged when it began, and no write invoked before it ended could have produced its value.
-fn reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
+fn find_reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
     let (mut reads, mut last_end) = (Vec::new(), 0);
@@ -207,7 +208,7 @@ fn reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value
             }
             // A write that begins after all early reads have ended explains none of them.
             if is_early || operation.invoked < last_end {
-                stored.entry((access.key, access.stored_value)).or_insert(operation.invoked);
+                stored.entry((access.key, access.newly_stored_value)).or_insert(operation.invoked);
             }
         }
     }
@@ -220,7 +221,7 @@ fn reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value
 
 /// Finds the reads of non-nil register values that no transaction writes, as `(value, transaction index)` pairs. Returns none for
 /// list histories, or if keys are not assumed to start empty.
-fn reads_without_writer(history: &TransactionHistory) -> Vec<(Value, u32)> {
+fn find_reads_of_unwritten_values(history: &TransactionHistory) -> Vec<(Value, u32)> {
     if history.data_type() != KeyDataType::Registers || history.conventions().initial != InitialValue::Empty {
         return Vec::new();
     }

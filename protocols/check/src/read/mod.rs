@@ -71,7 +71,7 @@ use source::ByteSource;
 pub use error::{ReadError, ReadErrorCause};
 pub use format::Format;
 pub use imported::{HistoryContents, ImportedHistory, NemesisEvent, NetworkMessage};
-pub use origin::OperationSourceInfo;
+pub use origin::OperationFileMetadata;
 
 /// The maximum nesting depth of values.
 pub const MAX_NESTING_DEPTH: u32 = 64;

@@ -26,13 +26,13 @@ use crate::names::DataModelName;
 use crate::value::{Value, as_pair};
 
 use super::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::results;
 use super::values::ValueInterner;
 
 /// A file format's conventions for interpreting values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct ValueEncodingConventions {
+pub(crate) struct ResultInterpretationRules {
     /// A read of nil means that the key was absent, not that the result is unknown.
     pub nil_means_key_absent: bool,
     /// Whether a failed compare-and-set implies that the register did not hold the expected value. If false, the failure alone
@@ -48,17 +48,17 @@ pub(crate) struct ValueEncodingConventions {
 /// The statistics about one function, such as `read`, that are used to infer the model: how many of its successful operations
 /// returned each type of value, and how many of its operations had a key.
 #[derive(Clone, Debug, Default)]
-struct FunctionStats {
-    number_result_count: u64,
-    list_result_count: u64,
-    map_result_count: u64,
-    other_result_count: u64,
+struct ModelInferenceCounts {
+    returned_integer_count: u64,
+    returned_list_count: u64,
+    returned_map_count: u64,
+    returned_text_count: u64,
     keyed_operation_count: u64,
 }
 
 /// Groups `operations` by function name, and counts the result types and keyed operations in each group.
-fn stats_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionStats> {
-    let mut functions: BTreeMap<&str, FunctionStats> = BTreeMap::new();
+fn inference_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, ModelInferenceCounts> {
+    let mut functions: BTreeMap<&str, ModelInferenceCounts> = BTreeMap::new();
     for operation in operations {
         let seen = functions.entry(&operation.function).or_default();
         seen.keyed_operation_count += u64::from(operation.key.is_some());
@@ -66,10 +66,10 @@ fn stats_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionStats> 
             continue;
         }
         match operation.output.first() {
-            Some(Value::Int(_)) => seen.number_result_count += 1,
-            Some(Value::List(_)) => seen.list_result_count += 1,
-            Some(Value::Map(_)) => seen.map_result_count += 1,
-            Some(Value::Text(_) | Value::Word(_)) => seen.other_result_count += 1,
+            Some(Value::Int(_)) => seen.returned_integer_count += 1,
+            Some(Value::List(_)) => seen.returned_list_count += 1,
+            Some(Value::Map(_)) => seen.returned_map_count += 1,
+            Some(Value::Text(_) | Value::Word(_)) => seen.returned_text_count += 1,
             Some(Value::Nil) | None => {}
         }
     }
@@ -81,7 +81,7 @@ fn stats_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionStats> 
 /// # Errors
 /// If no model fits, or the choice is ambiguous.
 pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, ReadError> {
-    let seen = stats_by_function(operations);
+    let seen = inference_counts_by_function(operations);
     let has = |name: &str| seen.contains_key(name);
     let only = |names: &[&str]| seen.keys().all(|name| names.contains(name));
     let read = seen.get("read").or_else(|| seen.get("get")).cloned().unwrap_or_default();
@@ -93,18 +93,19 @@ pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, Rea
         Some(if tokens.len() > 1 { DataModelName::Lock } else { DataModelName::Mutex })
     } else if only(&["enqueue", "dequeue", "drain"]) {
         Some(DataModelName::Queue)
-    } else if has("transfer") && only(&["transfer", "read"]) || only(&["read"]) && read.map_result_count > 0 {
+    } else if has("transfer") && only(&["transfer", "read"]) || only(&["read"]) && read.returned_map_count > 0
+    {
         Some(DataModelName::Bank)
     } else if only(&["add", "inc", "increment", "dec", "decrement", "read"]) && !only(&["read"]) {
-        match (read.number_result_count, read.list_result_count) {
+        match (read.returned_integer_count, read.returned_list_count) {
             (_, 0) if only(&["inc", "increment", "dec", "decrement", "read"]) => Some(DataModelName::Counter),
             (1.., 0) => Some(DataModelName::Counter),
             (0, 1..) => Some(DataModelName::Set),
             // No read returned anything, so only the additions tell.
-            (0, 0) if has_counter_like_additions(operations) || !only(&["add", "read"]) => {
+            (0, 0) if adds_look_like_counter_deltas(operations) || !only(&["add", "read"]) => {
                 Some(DataModelName::Counter)
             }
-            (0, 0) if read.other_result_count + read.map_result_count == 0 => Some(DataModelName::Set),
+            (0, 0) if read.returned_text_count + read.returned_map_count == 0 => Some(DataModelName::Set),
             _ => None,
         }
     } else if only(&["generate"]) {
@@ -116,14 +117,14 @@ pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, Rea
         Some(DataModelName::Set)
     } else if only(&["append", "read"])
         && has("append")
-        && read.list_result_count > 0
+        && read.returned_list_count > 0
         && (read.keyed_operation_count == 0 || are_all_appends_strings(operations))
     {
         Some(DataModelName::Log)
     } else if only(&["read", "write"])
-        && read.list_result_count > 0
-        && read.number_result_count + read.other_result_count == 0
-        && has_only_non_list_writes(operations)
+        && read.returned_list_count > 0
+        && read.returned_integer_count + read.returned_text_count == 0
+        && writes_only_single_elements(operations)
     {
         // Jepsen's comments test: each comment is inserted once, and a read returns them all.
         Some(DataModelName::Set)
@@ -178,14 +179,14 @@ fn are_all_appends_strings(operations: &[Operation]) -> bool {
 
 /// Whether there is at least one write and no write stores a list. If so, a read that returns a list must be returning a
 /// collection of written elements.
-fn has_only_non_list_writes(operations: &[Operation]) -> bool {
+fn writes_only_single_elements(operations: &[Operation]) -> bool {
     let mut writes = operations.iter().filter(|operation| operation.function == "write").peekable();
     writes.peek().is_some() && writes.all(|write| !matches!(write.input.first(), Some(Value::List(_))))
 }
 
 /// Whether the `add` operations suggest a counter rather than a set: all arguments are integers, and at least one is negative or
 /// is repeated on the same key. A set workload adds each element only once.
-fn has_counter_like_additions(operations: &[Operation]) -> bool {
+fn adds_look_like_counter_deltas(operations: &[Operation]) -> bool {
     let (mut seen, mut is_delta) = (BTreeSet::new(), false);
     for operation in operations.iter().filter(|operation| operation.function == "add") {
         let Some(Value::Int(delta)) = operation.input.first().or(operation.output.first()) else {
@@ -198,12 +199,12 @@ fn has_counter_like_additions(operations: &[Operation]) -> bool {
 
 /// Whether the operations' values look like the `[key value]` pairs of `jepsen.independent`. The decision is made by a majority
 /// of the invocations, so that one odd event does not change the meaning of the others.
-pub(crate) fn has_independent_keys(operations: &[Operation], origins: &[OperationSourceInfo]) -> bool {
+pub(crate) fn has_key_value_tuples(operations: &[Operation], origins: &[OperationFileMetadata]) -> bool {
     let (mut with, mut without) = (0_u64, 0_u64);
     // Count the read results that are pairs. If most are not, the requests were not keyed either.
     let (mut pairs, mut others) = (0_u64, 0_u64);
     for (operation, origin) in operations.iter().zip(origins) {
-        if operation.key.is_some() || origin.has_explicit_arguments || origin.has_explicit_results {
+        if operation.key.is_some() || origin.has_input_field || origin.has_output_field {
             return false;
         }
         let given = operation.input.first();
@@ -240,7 +241,7 @@ pub(crate) fn has_independent_keys(operations: &[Operation], origins: &[Operatio
 /// If a value is not such a pair, or a response has a different key than its request.
 pub(crate) fn split_independent_keys(
     operations: &mut [Operation],
-    origins: &[OperationSourceInfo],
+    origins: &[OperationFileMetadata],
     interner: &mut ValueInterner,
 ) -> Result<Vec<String>, ReadError> {
     let (mut keyless, mut bare): (Vec<u64>, Vec<u64>) = Default::default();
@@ -310,11 +311,11 @@ pub(crate) fn split_independent_keys(
 ///
 /// # Errors
 /// If the values do not suit their function.
-pub(crate) fn normalize_inputs_and_outputs(
+pub(crate) fn normalize_values_for_model(
     operations: &mut [Operation],
-    origins: &[OperationSourceInfo],
+    origins: &[OperationFileMetadata],
     model: DataModelName,
-    conventions: ValueEncodingConventions,
+    conventions: ResultInterpretationRules,
 ) -> Result<(), ReadError> {
     for (operation, origin) in operations.iter_mut().zip(origins) {
         if model == DataModelName::Kafka {
@@ -323,7 +324,7 @@ pub(crate) fn normalize_inputs_and_outputs(
             continue;
         }
         resolve_function_alias(operation, model);
-        if results::split_argument_and_result(operation, origin, model, conventions.nil_means_key_absent) {
+        if results::try_split_jepsen_value(operation, origin, model, conventions.nil_means_key_absent) {
             continue;
         }
         normalize_operation(operation, origin, conventions)
@@ -362,24 +363,24 @@ fn resolve_function_alias(operation: &mut Operation, model: DataModelName) {
 
 fn normalize_operation(
     operation: &mut Operation,
-    origin: &OperationSourceInfo,
-    conventions: ValueEncodingConventions,
+    origin: &OperationFileMetadata,
+    conventions: ResultInterpretationRules,
 ) -> Result<(), ReadErrorCause> {
     let answered = operation.outcome == Outcome::Ok;
     match &*operation.function {
         "read" | "get" | "dequeue" | "drain" | "generate" => {
-            if !origin.has_explicit_arguments {
+            if !origin.has_input_field {
                 operation.input.clear();
             }
             if !answered {
                 operation.output.clear();
-            } else if !origin.has_explicit_results {
+            } else if !origin.has_output_field {
                 normalize_read_result(operation, conventions);
             }
         }
         "cas" | "compare-and-set" => return normalize_cas(operation, origin, conventions),
         "transfer" => {
-            normalize_argument(operation, origin);
+            use_echoed_value_as_argument(operation, origin);
             if let [value @ Value::Map(_)] = operation.input.as_slice() {
                 let part = |name: &str| {
                     let word = Value::Word(Arc::from(format!(":{name}")));
@@ -390,24 +391,24 @@ fn normalize_operation(
             check_arity(operation, 3, "{:from account, :to account, :amount number}")?;
         }
         "inc" | "increment" | "dec" | "decrement" => {
-            normalize_argument(operation, origin);
-            if !origin.has_explicit_arguments && operation.input.as_slice() == [Value::Nil] {
+            use_echoed_value_as_argument(operation, origin);
+            if !origin.has_input_field && operation.input.as_slice() == [Value::Nil] {
                 operation.input.clear();
             }
         }
         "acquire" | "release" | "lock" | "unlock" | "delete" => {
-            if !origin.has_explicit_arguments {
+            if !origin.has_input_field {
                 operation.input.clear();
             }
-            if !origin.has_explicit_results {
+            if !origin.has_output_field {
                 operation.output.clear();
             }
         }
         "write" | "put" | "append" | "send" | "add" | "remove" | "contains" | "enqueue" => {
-            normalize_argument(operation, origin);
+            use_echoed_value_as_argument(operation, origin);
             // In a multi-value register, the value is followed by the writer's context.
             let with_context = matches!(operation.input.as_slice(), [_, Value::List(_), Value::List(_)]);
-            if !(with_context && origin.has_explicit_arguments) {
+            if !(with_context && origin.has_input_field) {
                 check_arity(operation, 1, "one value")?;
             }
             let empty = matches!(&operation.input[0], Value::Text(text) if text.is_empty());
@@ -415,14 +416,14 @@ fn normalize_operation(
                 operation.input[0] = Value::Nil;
             }
         }
-        _ => normalize_argument(operation, origin),
+        _ => use_echoed_value_as_argument(operation, origin),
     }
     Ok(())
 }
 
 /// Rewrites a read's result according to the file format's `conventions`: nil is dropped if it means "unknown", and an empty
 /// string becomes nil if it means "absent". A dequeue always keeps its nil, which means that the queue was empty.
-fn normalize_read_result(operation: &mut Operation, conventions: ValueEncodingConventions) {
+fn normalize_read_result(operation: &mut Operation, conventions: ResultInterpretationRules) {
     match operation.output.first() {
         None => {}
         // A dequeue that returns nil found the queue empty.
@@ -438,12 +439,12 @@ fn normalize_read_result(operation: &mut Operation, conventions: ValueEncodingCo
 /// Sets the argument of an operation that returns nothing, such as a write. Jepsen repeats the argument in the completion, and
 /// that copy is used if it is a non-nil value of a successful operation, or if the invocation had none. Explicit `input` and
 /// `output` fields are left alone.
-fn normalize_argument(operation: &mut Operation, origin: &OperationSourceInfo) {
-    if !origin.has_explicit_results {
+fn use_echoed_value_as_argument(operation: &mut Operation, origin: &OperationFileMetadata) {
+    if !origin.has_output_field {
         let output = std::mem::take(&mut operation.output);
         let told = output.first().is_some_and(|value| *value != Value::Nil);
         let lone = operation.input.is_empty();
-        if !origin.has_explicit_arguments && (told && operation.outcome == Outcome::Ok || lone) {
+        if !origin.has_input_field && (told && operation.outcome == Outcome::Ok || lone) {
             operation.input = output;
         }
     }
@@ -451,16 +452,16 @@ fn normalize_argument(operation: &mut Operation, origin: &OperationSourceInfo) {
 
 fn normalize_cas(
     operation: &mut Operation,
-    origin: &OperationSourceInfo,
-    conventions: ValueEncodingConventions,
+    origin: &OperationFileMetadata,
+    conventions: ResultInterpretationRules,
 ) -> Result<(), ReadErrorCause> {
     let failed = operation.outcome == Outcome::Failed;
-    let says = operation.output.first().cloned().filter(|_| !origin.has_explicit_results);
+    let says = operation.output.first().cloned().filter(|_| !origin.has_output_field);
     if says.as_ref().is_some_and(|value| as_pair(value).is_none()) {
         // This is the value that it found or an error message, not its arguments.
         operation.output.clear();
     }
-    normalize_argument(operation, origin);
+    use_echoed_value_as_argument(operation, origin);
     if let [value] = operation.input.as_slice()
         && let Some((from, to)) = as_pair(value)
     {
@@ -471,7 +472,7 @@ fn normalize_cas(
         // For this function name, failure means that a different value was found.
         operation.function = "compare-and-set".into();
     }
-    if failed && !origin.has_explicit_results {
+    if failed && !origin.has_output_field {
         match says {
             Some(value) if conventions.failed_cas_reports_found_value && as_pair(&value).is_none() => {
                 operation.output = smallvec![value];

@@ -14,9 +14,9 @@ use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, RawEvent};
 use super::imported::NemesisEvent;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::pairing::{
-    AnonymousMatchKey, InvocationMatcher, ProcessAndLane, ProcessIdInFile, function_mismatch_error,
+    InvocationMatcher, ProcessIdInFile, ProcessIndices, ProcesslessPairingKey, function_mismatch_error,
 };
 
 /// The arguments or results in one event.
@@ -28,7 +28,7 @@ pub(crate) enum EventPayload {
     JepsenValue(Value),
     /// An explicit list of arguments or results, such as an `input` or `output` field of the Potholes format, which is used as it
     /// is.
-    VerbatimValueList(Values),
+    InputOrOutputField(Values),
 }
 
 impl EventPayload {
@@ -36,7 +36,7 @@ impl EventPayload {
         match self {
             EventPayload::NoPayload => (Values::new(), false),
             EventPayload::JepsenValue(value) => (Values::from_iter([value]), false),
-            EventPayload::VerbatimValueList(values) => (values, true),
+            EventPayload::InputOrOutputField(values) => (values, true),
         }
     }
 }
@@ -53,7 +53,7 @@ pub(crate) struct InternedEvent<'t> {
 }
 
 impl InternedEvent<'_> {
-    fn pairing_key(&self) -> AnonymousMatchKey {
+    fn pairing_key(&self) -> ProcesslessPairingKey {
         let value = match &self.payload {
             EventPayload::JepsenValue(value) => value.clone(),
             _ => Value::Nil,
@@ -66,7 +66,7 @@ impl InternedEvent<'_> {
 #[derive(Debug, Default)]
 pub(crate) struct OperationCollector {
     pub operations: Vec<Operation>,
-    pub source_locations: Vec<OperationSourceInfo>,
+    pub source_locations: Vec<OperationFileMetadata>,
     /// The operations for which the file has a completion but no invocation. Each entry holds the operation's index and the
     /// position of its process's previous completion, if any.
     completions_without_invocation: Vec<(u32, Option<u64>)>,
@@ -86,7 +86,7 @@ impl OperationCollector {
         if self.operations.len() as u64 >= MAX_OPERATIONS {
             return Err(ReadError::on_line(entry.event.line, ReadErrorCause::TooMany(MAX_OPERATIONS)));
         }
-        let indices = matcher.assign_process_and_lane(&entry.process_id, entry.client.as_ref());
+        let indices = matcher.assign_process_indices(&entry.process_id, entry.client.as_ref());
         if entry.event.kind == EventType::Invoke {
             let op_index = self.operations.len() as u32;
             matcher.record_invocation(&entry.process_id, indices, entry.event.line, op_index, || {
@@ -95,15 +95,18 @@ impl OperationCollector {
             self.push_pending_operation(indices, &entry);
             (
                 self.operations[op_index as usize].input,
-                self.source_locations[op_index as usize].has_explicit_arguments,
+                self.source_locations[op_index as usize].has_input_field,
             ) = entry.payload.into_values_and_explicit_flag();
             return Ok(());
         }
         let before = matcher.last_completion_position(indices);
-        let open =
-            matcher.match_completion(&entry.process_id, indices, entry.event.line, entry.history_position, || {
-                entry.pairing_key()
-            })?;
+        let open = matcher.match_completion(
+            &entry.process_id,
+            indices,
+            entry.event.line,
+            entry.history_position,
+            || entry.pairing_key(),
+        )?;
         let op_index = open.unwrap_or_else(|| {
             let op_index = self.push_pending_operation(indices, &entry);
             self.completions_without_invocation.push((op_index, before));
@@ -112,7 +115,7 @@ impl OperationCollector {
         self.complete_operation(op_index, entry)
     }
 
-    fn push_pending_operation(&mut self, indices: ProcessAndLane, entry: &InternedEvent<'_>) -> u32 {
+    fn push_pending_operation(&mut self, indices: ProcessIndices, entry: &InternedEvent<'_>) -> u32 {
         self.operations.push(Operation {
             id: entry.history_position,
             lane: indices.lane_index,
@@ -125,12 +128,12 @@ impl OperationCollector {
             completed: None,
             outcome: Outcome::Pending,
         });
-        let origin = OperationSourceInfo::new(
+        let origin = OperationFileMetadata::new(
             entry.event.line,
             entry.event.index_in_file,
             entry.event.timestamp_nanos,
         );
-        self.source_locations.push(OperationSourceInfo {
+        self.source_locations.push(OperationFileMetadata {
             ran_after_faults_healed: entry.event.ran_after_faults_healed,
             ..origin
         });
@@ -156,7 +159,7 @@ impl OperationCollector {
         }
         operation.completed = Some(entry.history_position);
         operation.outcome = entry.event.kind.outcome();
-        (operation.output, origin.has_explicit_results) = entry.payload.into_values_and_explicit_flag();
+        (operation.output, origin.has_output_field) = entry.payload.into_values_and_explicit_flag();
         match (&operation.key, entry.key) {
             (None, told) => operation.key = told,
             (Some(asked), Some(told)) if *asked != told => {
@@ -177,7 +180,7 @@ impl OperationCollector {
     ///
     /// # Errors
     /// At the first operation that has none.
-    pub(crate) fn check_functions_present(&self) -> Result<(), ReadError> {
+    pub(crate) fn check_every_operation_has_function(&self) -> Result<(), ReadError> {
         let unsaid = self.operations.iter().position(|operation| operation.function.is_empty());
         unsaid.map_or(Ok(()), |at| {
             Err(ReadError::on_line(

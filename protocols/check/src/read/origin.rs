@@ -2,18 +2,18 @@
 
 /// An operation's location in its file, and its timestamps if the file has them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OperationSourceInfo {
+pub struct OperationFileMetadata {
     pub(crate) invocation_line: u32,
     pub(crate) completion_line: u32,
     pub(crate) index_in_file: i64,
     pub(crate) invoked_nanos: i64,
     pub(crate) completed_nanos: i64,
-    pub(crate) has_explicit_arguments: bool,
-    pub(crate) has_explicit_results: bool,
+    pub(crate) has_input_field: bool,
+    pub(crate) has_output_field: bool,
     pub(crate) ran_after_faults_healed: bool,
 }
 
-impl OperationSourceInfo {
+impl OperationFileMetadata {
     pub(crate) fn new(line: u64, index: Option<i64>, time: Option<i64>) -> Self {
         Self {
             invocation_line: u32::try_from(line).unwrap_or(u32::MAX),
@@ -21,8 +21,8 @@ impl OperationSourceInfo {
             index_in_file: index.unwrap_or(-1),
             invoked_nanos: time.unwrap_or(i64::MIN),
             completed_nanos: i64::MIN,
-            has_explicit_arguments: false,
-            has_explicit_results: false,
+            has_input_field: false,
+            has_output_field: false,
             ran_after_faults_healed: false,
         }
     }

@@ -37,9 +37,9 @@ impl ProcessIdInFile {
 #[derive(Clone, Debug)]
 struct ProcessInvocationState {
     /// The index of this process's pending operation, and the line on which it was invoked.
-    pending_operation: Option<(u32, u64)>,
+    pending_index_and_line: Option<(u32, u64)>,
     /// The line in the file, and the position in the history's event order, of this process's last completion.
-    last_completion: Option<(u64, u64)>,
+    last_completion_location: Option<(u64, u64)>,
     /// Whether the file has no invocation for this process's last completion.
     last_completion_lacked_invocation: bool,
     lane_index: u32,
@@ -47,23 +47,23 @@ struct ProcessInvocationState {
 
 /// The index of an event's process, and of the timeline lane (the row for one client) on which its operations are drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct ProcessAndLane {
+pub(crate) struct ProcessIndices {
     pub process_index: u32,
     pub lane_index: u32,
 }
 
 /// A function name and a value, used to pair a completion with its invocation when the events name no process.
-pub(crate) type AnonymousMatchKey = (Arc<str>, Value);
+pub(crate) type ProcesslessPairingKey = (Arc<str>, Value);
 
 /// Tracks the processes of a file and their pending operations.
 #[derive(Debug, Default)]
 pub(crate) struct InvocationMatcher {
     processes: Vec<ProcessInvocationState>,
-    process_by_number: BTreeMap<i64, u32>,
-    process_by_name: BTreeMap<Arc<str>, u32>,
+    process_index_by_number: BTreeMap<i64, u32>,
+    process_index_by_name: BTreeMap<Arc<str>, u32>,
     lane_names: Vec<Arc<str>>,
-    lane_by_name: BTreeMap<Arc<str>, u32>,
-    pending_anonymous_operations: BTreeMap<AnonymousMatchKey, VecDeque<u32>>,
+    lane_index_by_client_name: BTreeMap<Arc<str>, u32>,
+    pending_anonymous_operations: BTreeMap<ProcesslessPairingKey, VecDeque<u32>>,
 }
 
 impl InvocationMatcher {
@@ -74,22 +74,25 @@ impl InvocationMatcher {
 
     /// Returns the indices of the process `process_id` and of its timeline lane, allocating them on first use. `client` is the
     /// lane's name, if the file gives one.
-    pub(crate) fn assign_process_and_lane(
+    pub(crate) fn assign_process_indices(
         &mut self,
         process_id: &ProcessIdInFile,
         client: Option<&Arc<str>>,
-    ) -> ProcessAndLane {
+    ) -> ProcessIndices {
         let new = self.processes.len() as u32;
         let known = match process_id {
             ProcessIdInFile::Anonymous => new,
-            ProcessIdInFile::Number(number) => *self.process_by_number.entry(*number).or_insert(new),
-            ProcessIdInFile::Name(name) => match self.process_by_name.get(name) {
+            ProcessIdInFile::Number(number) => *self.process_index_by_number.entry(*number).or_insert(new),
+            ProcessIdInFile::Name(name) => match self.process_index_by_name.get(name) {
                 Some(process) => *process,
-                None => *self.process_by_name.entry(Arc::clone(name)).or_insert(new),
+                None => *self.process_index_by_name.entry(Arc::clone(name)).or_insert(new),
             },
         };
         if known < new {
-            return ProcessAndLane { process_index: known, lane_index: self.processes[known as usize].lane_index };
+            return ProcessIndices {
+                process_index: known,
+                lane_index: self.processes[known as usize].lane_index,
+            };
         }
         let lane: Arc<str> = match (client, process_id) {
             (Some(client), _) => Arc::clone(client),
@@ -97,18 +100,18 @@ impl InvocationMatcher {
             (None, ProcessIdInFile::Name(name)) => Arc::clone(name),
             (None, ProcessIdInFile::Anonymous) => Arc::from("somebody"),
         };
-        let Self { lane_names, lane_by_name, .. } = self;
-        let lane_index = *lane_by_name.entry(lane).or_insert_with_key(|name| {
+        let Self { lane_names, lane_index_by_client_name, .. } = self;
+        let lane_index = *lane_index_by_client_name.entry(lane).or_insert_with_key(|name| {
             lane_names.push(Arc::clone(name));
             lane_names.len() as u32 - 1
         });
         self.processes.push(ProcessInvocationState {
-            pending_operation: None,
-            last_completion: None,
+            pending_index_and_line: None,
+            last_completion_location: None,
             last_completion_lacked_invocation: false,
             lane_index,
         });
-        ProcessAndLane { process_index: new, lane_index }
+        ProcessIndices { process_index: new, lane_index }
     }
 
     /// Records that process `process_id` invoked operation `op_index` on `line`. `match_key` is called only for an anonymous
@@ -119,31 +122,31 @@ impl InvocationMatcher {
     pub(crate) fn record_invocation(
         &mut self,
         process_id: &ProcessIdInFile,
-        indices: ProcessAndLane,
+        indices: ProcessIndices,
         line: u64,
         op_index: u32,
-        match_key: impl FnOnce() -> AnonymousMatchKey,
+        match_key: impl FnOnce() -> ProcesslessPairingKey,
     ) -> Result<(), ReadError> {
         if *process_id == ProcessIdInFile::Anonymous {
             self.pending_anonymous_operations.entry(match_key()).or_default().push_back(op_index);
             return Ok(());
         }
         let process = &mut self.processes[indices.process_index as usize];
-        if let Some((_, since)) = process.pending_operation {
+        if let Some((_, since)) = process.pending_index_and_line {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::Busy { process: process_id.display_name(), since },
             ));
         }
         if let Some((since, _)) =
-            process.last_completion.filter(|_| process.last_completion_lacked_invocation)
+            process.last_completion_location.filter(|_| process.last_completion_lacked_invocation)
         {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::CompletedBefore { process: process_id.display_name(), since },
             ));
         }
-        process.pending_operation = Some((op_index, line));
+        process.pending_index_and_line = Some((op_index, line));
         Ok(())
     }
 
@@ -155,18 +158,18 @@ impl InvocationMatcher {
     pub(crate) fn match_completion(
         &mut self,
         process_id: &ProcessIdInFile,
-        indices: ProcessAndLane,
+        indices: ProcessIndices,
         line: u64,
         position: u64,
-        match_key: impl FnOnce() -> AnonymousMatchKey,
+        match_key: impl FnOnce() -> ProcesslessPairingKey,
     ) -> Result<Option<u32>, ReadError> {
         if *process_id == ProcessIdInFile::Anonymous {
-            return Ok(self.take_anonymous_invocation(match_key()));
+            return Ok(self.take_pending_op_without_process(match_key()));
         }
         let process = &mut self.processes[indices.process_index as usize];
-        let open = process.pending_operation.take();
+        let open = process.pending_index_and_line.take();
         if let (None, Some((since, _))) =
-            (open, process.last_completion.filter(|_| !process.last_completion_lacked_invocation))
+            (open, process.last_completion_location.filter(|_| !process.last_completion_lacked_invocation))
         {
             return Err(ReadError::on_line(
                 line,
@@ -174,16 +177,16 @@ impl InvocationMatcher {
             ));
         }
         process.last_completion_lacked_invocation = open.is_none();
-        process.last_completion = Some((line, position));
+        process.last_completion_location = Some((line, position));
         Ok(open.map(|(number, _)| number))
     }
 
     /// The position, in the history's event order, of the last completion by the process in `indices`, if there was one.
-    pub(crate) fn last_completion_position(&self, indices: ProcessAndLane) -> Option<u64> {
-        self.processes[indices.process_index as usize].last_completion.map(|(_, position)| position)
+    pub(crate) fn last_completion_position(&self, indices: ProcessIndices) -> Option<u64> {
+        self.processes[indices.process_index as usize].last_completion_location.map(|(_, position)| position)
     }
 
-    fn take_anonymous_invocation(&mut self, match_key: AnonymousMatchKey) -> Option<u32> {
+    fn take_pending_op_without_process(&mut self, match_key: ProcesslessPairingKey) -> Option<u32> {
         let key = if self.pending_anonymous_operations.contains_key(&match_key) {
             match_key
         } else {
@@ -226,7 +229,7 @@ pub(crate) fn function_mismatch_error(
 mod tests {
     use super::*;
 
-    fn none() -> AnonymousMatchKey {
+    fn none() -> ProcesslessPairingKey {
         (Arc::from(""), Value::Nil)
     }
 
@@ -234,7 +237,7 @@ mod tests {
     fn a_process_does_one_thing_at_a_time() {
         let mut pairing = InvocationMatcher::default();
         let actor = ProcessIdInFile::Number(3);
-        let who = pairing.assign_process_and_lane(&actor, None);
+        let who = pairing.assign_process_indices(&actor, None);
         pairing.record_invocation(&actor, who, 1, 0, none).unwrap();
         let busy = pairing.record_invocation(&actor, who, 2, 1, none).unwrap_err();
         assert_eq!(busy.cause, ReadErrorCause::Busy { process: "3".into(), since: 1 });
@@ -248,7 +251,7 @@ mod tests {
     fn a_process_may_omit_all_invocations_but_not_some() {
         let mut pairing = InvocationMatcher::default();
         let actor = ProcessIdInFile::Name("a".into());
-        let who = pairing.assign_process_and_lane(&actor, None);
+        let who = pairing.assign_process_indices(&actor, None);
         assert_eq!(pairing.match_completion(&actor, who, 1, 0, none), Ok(None));
         assert_eq!(pairing.match_completion(&actor, who, 2, 1, none), Ok(None));
         assert_eq!(pairing.last_completion_position(who), Some(1));
@@ -259,12 +262,12 @@ mod tests {
     #[test]
     fn anonymous_events_are_matched_by_function_and_value() {
         let mut pairing = InvocationMatcher::default();
-        fn match_key(name: &str, value: Value) -> impl FnOnce() -> AnonymousMatchKey {
+        fn match_key(name: &str, value: Value) -> impl FnOnce() -> ProcesslessPairingKey {
             let match_key = (Arc::from(name), value);
             move || match_key
         }
         let begin = |pairing: &mut InvocationMatcher, number, name: &str, value: Value| {
-            let who = pairing.assign_process_and_lane(&ProcessIdInFile::Anonymous, None);
+            let who = pairing.assign_process_indices(&ProcessIdInFile::Anonymous, None);
             pairing
                 .record_invocation(&ProcessIdInFile::Anonymous, who, 1, number, match_key(name, value))
                 .unwrap();
@@ -273,7 +276,7 @@ mod tests {
         begin(&mut pairing, 1, "write", 1.into());
         begin(&mut pairing, 2, "write", 2.into());
         let mut complete = |name: &str, value: Value| {
-            let who = pairing.assign_process_and_lane(&ProcessIdInFile::Anonymous, None);
+            let who = pairing.assign_process_indices(&ProcessIdInFile::Anonymous, None);
             pairing.match_completion(&ProcessIdInFile::Anonymous, who, 1, 9, match_key(name, value)).unwrap()
         };
         assert_eq!(complete("write", 2.into()), Some(2));

@@ -20,7 +20,7 @@ use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
 use super::model_inference;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
@@ -44,7 +44,7 @@ pub(super) fn read_porcupine_operations(
 ) -> Result<ImportedHistory, ReadError> {
     let mut reader = StreamingParser::new(source, InputSyntax::Json);
     let mut interner = ValueInterner::default();
-    let mut timed_operations: Vec<(Operation, OperationSourceInfo)> = Vec::new();
+    let mut timed_operations: Vec<(Operation, OperationFileMetadata)> = Vec::new();
     let mut lanes: Vec<Arc<str>> = Vec::new();
     let mut clients: BTreeMap<i64, u32> = BTreeMap::new();
     while let Some((tape, location)) = reader.next_event()? {
@@ -59,10 +59,10 @@ pub(super) fn read_porcupine_operations(
         });
         let (call, returned_at) =
             (operation.invoked as i64, operation.completed.map(|returned_at| returned_at as i64));
-        let mut origin = OperationSourceInfo::new(location.line, None, Some(call));
+        let mut origin = OperationFileMetadata::new(location.line, None, Some(call));
         origin.record_completion(location.line, returned_at);
-        origin.has_explicit_arguments = true;
-        origin.has_explicit_results = true;
+        origin.has_input_field = true;
+        origin.has_output_field = true;
         timed_operations.push((Operation { lane, process: u64::from(lane), ..operation }, origin));
     }
     if timed_operations.is_empty() {
@@ -88,8 +88,8 @@ pub(super) fn read_porcupine_operations(
 /// Replaces the timestamps in each operation's `invoked` and `completed` with positions in the order of all events, and sorts the
 /// operations by invocation. At equal times, invocations come before completions.
 fn assign_event_positions(
-    timed_operations: Vec<(Operation, OperationSourceInfo)>,
-) -> (Vec<Operation>, Vec<OperationSourceInfo>) {
+    timed_operations: Vec<(Operation, OperationFileMetadata)>,
+) -> (Vec<Operation>, Vec<OperationFileMetadata>) {
     let time = |at: u64| at as i64;
     let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * timed_operations.len());
     for (number, (operation, _)) in timed_operations.iter().enumerate() {
@@ -105,7 +105,7 @@ fn assign_event_positions(
             places[number].0 = position;
         }
     }
-    let mut placed: Vec<(Operation, OperationSourceInfo)> = timed_operations
+    let mut placed: Vec<(Operation, OperationFileMetadata)> = timed_operations
         .into_iter()
         .zip(places)
         .map(|((operation, origin), (invoked, completed))| {
@@ -125,7 +125,7 @@ fn parse_operation(
 ) -> Result<(i64, Operation), ReadError> {
     let wrong = |item: ParsedValueRef<'_>| {
         let cause =
-            ReadErrorCause::BadLine { expected: OPERATION_SYNTAX_HINT, found: item.abbreviated_text() };
+            ReadErrorCause::BadLine { expected: OPERATION_SYNTAX_HINT, found: item.excerpt_for_error() };
         Err(ReadError::at_location(location, cause))
     };
     let (Some(input), Some(call)) =
@@ -144,23 +144,24 @@ fn parse_operation(
         let value = interner.intern_value(key);
         interner.key_to_string(&value)
     });
-    let value = find_field(input, &["value", "val", "arg"]).map(|value| parse_stored_value(interner, value));
-    let (function, input): (&'static str, Values) =
-        match (find_field(input, &["op", "type", "f"]).map(|op| (op.as_int(), op.as_name())), value) {
-            (Some((Some(0), _) | (_, Some("get" | "Get" | "read" | "Read" | "true"))), _) => {
-                (if key.is_some() { "get" } else { "read" }, smallvec![])
-            }
-            (Some((Some(1), _) | (_, Some("put" | "Put" | "write" | "Write" | "false"))), Some(value)) => {
-                (if key.is_some() { "put" } else { "write" }, smallvec![value])
-            }
-            (Some((Some(2), _) | (_, Some("append" | "Append"))), Some(value)) => {
-                ("append", smallvec![value])
-            }
-            _ => return wrong(input),
-        };
+    let value =
+        find_field(input, &["value", "val", "arg"]).map(|value| parse_register_value(interner, value));
+    let (function, input): (&'static str, Values) = match (
+        find_field(input, &["op", "type", "f"]).map(|op| (op.as_int(), op.as_keyword_name())),
+        value,
+    ) {
+        (Some((Some(0), _) | (_, Some("get" | "Get" | "read" | "Read" | "true"))), _) => {
+            (if key.is_some() { "get" } else { "read" }, smallvec![])
+        }
+        (Some((Some(1), _) | (_, Some("put" | "Put" | "write" | "Write" | "false"))), Some(value)) => {
+            (if key.is_some() { "put" } else { "write" }, smallvec![value])
+        }
+        (Some((Some(2), _) | (_, Some("append" | "Append"))), Some(value)) => ("append", smallvec![value]),
+        _ => return wrong(input),
+    };
     let output = find_field(root, &["output"]).filter(|output| !output.is_nil());
     let unknown =
-        output.and_then(|output| find_field(output, &["unknown"])).and_then(ParsedValueRef::as_name)
+        output.and_then(|output| find_field(output, &["unknown"])).and_then(ParsedValueRef::as_keyword_name)
             == Some("true");
     let seen = match output {
         Some(output) if output.kind() == ParsedValueKind::Map => find_field(output, &["value", "val"]),
@@ -179,7 +180,7 @@ fn parse_operation(
         function: function.into(),
         key,
         input,
-        output: seen.filter(|_| reads).map(|seen| parse_stored_value(interner, seen)).into_iter().collect(),
+        output: seen.filter(|_| reads).map(|seen| parse_register_value(interner, seen)).into_iter().collect(),
         invoked: call as u64,
         completed: returned_at.map(|returned_at| returned_at as u64),
         outcome,
@@ -196,7 +197,7 @@ fn find_field<'t>(map: ParsedValueRef<'t>, names: &[&str]) -> Option<ParsedValue
 }
 
 /// Converts a value that an operation wrote or read. The empty string, which stands for an absent key, becomes nil.
-fn parse_stored_value(interner: &mut ValueInterner, item: ParsedValueRef<'_>) -> Value {
+fn parse_register_value(interner: &mut ValueInterner, item: ParsedValueRef<'_>) -> Value {
     match interner.intern_value(item) {
         Value::Text(text) if text.is_empty() => Value::Nil,
         value => value,

@@ -11,18 +11,18 @@ use crate::history::{Operation, Outcome};
 use crate::names::DataModelName;
 use crate::value::{Value, as_pair};
 
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 
 /// Rewrites the `input` and `output` of an operation whose Jepsen `:value` holds an argument in the invocation but a result in
 /// the completion, such as a log append that returns an offset. Returns false, and changes nothing, for any other operation.
 /// `nil_is_absent` says whether a transaction's read of nil means an absent key rather than an unknown result.
-pub(super) fn split_argument_and_result(
+pub(super) fn try_split_jepsen_value(
     operation: &mut Operation,
-    origin: &OperationSourceInfo,
+    origin: &OperationFileMetadata,
     model: DataModelName,
     nil_is_absent: bool,
 ) -> bool {
-    if origin.has_explicit_arguments || origin.has_explicit_results {
+    if origin.has_input_field || origin.has_output_field {
         return false;
     }
     let argument = operation.input.first().filter(|value| **value != Value::Nil);

@@ -94,7 +94,7 @@ impl<'a> ByteSource<'a> {
     /// Returns the next byte without consuming it.
     #[inline]
     pub(crate) fn peek(&mut self) -> Option<u8> {
-        if self.cursor == self.filled_len && !self.read_next_block() {
+        if self.cursor == self.filled_len && !self.try_read_next_block() {
             return None;
         }
         Some(self.buffer[self.cursor])
@@ -177,7 +177,7 @@ impl<'a> ByteSource<'a> {
         if self.unread_bytes().len() < unicode_spaces::MAX_SPACE_UTF8_BYTES && !self.is_at_eof {
             self.compact_and_refill();
         }
-        unicode_spaces::leading_space_len(self.unread_bytes())
+        unicode_spaces::first_space_byte_len(self.unread_bytes())
     }
 
     /// Skips a Unicode space. Returns whether there was one.
@@ -264,7 +264,7 @@ impl<'a> ByteSource<'a> {
         }
     }
 
-    fn read_next_block(&mut self) -> bool {
+    fn try_read_next_block(&mut self) -> bool {
         if self.is_at_eof {
             return false;
         }

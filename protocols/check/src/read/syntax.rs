@@ -40,7 +40,7 @@ impl OpenDelimiter {
 }
 
 /// What one parsing step found: a value, something to skip, or a closing delimiter.
-enum ParseStepOutcome {
+enum ParseValueOutcome {
     /// A value was parsed and added to the arena.
     ValueAdded,
     /// The input held no value, only something to ignore: a `#!` comment, a `#_` discard or `^` metadata.
@@ -91,9 +91,9 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                 continue;
             }
             match self.parse_value(self.top_level_list, 0)? {
-                ParseStepOutcome::ValueAdded => return Ok(Some((&self.parsed_values, location))),
-                ParseStepOutcome::SkippedCommentOrMetadata => {}
-                ParseStepOutcome::CollectionClosed => self.top_level_list = None,
+                ParseValueOutcome::ValueAdded => return Ok(Some((&self.parsed_values, location))),
+                ParseValueOutcome::SkippedCommentOrMetadata => {}
+                ParseValueOutcome::CollectionClosed => self.top_level_list = None,
             }
         }
     }
@@ -110,7 +110,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             if self.source.peek().is_none() {
                 return Ok(None);
             }
-            if matches!(self.parse_value(None, 0)?, ParseStepOutcome::ValueAdded) {
+            if matches!(self.parse_value(None, 0)?, ParseValueOutcome::ValueAdded) {
                 return Ok(Some(&self.parsed_values));
             }
         }
@@ -148,13 +148,13 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         &mut self,
         enclosing: Option<OpenDelimiter>,
         depth: u32,
-    ) -> Result<ParseStepOutcome, ReadError> {
+    ) -> Result<ParseValueOutcome, ReadError> {
         if self.parsed_values.len() >= MAX_VALUES_PER_EVENT {
             return Err(self.error_here(ReadErrorCause::EventTooLong(MAX_VALUES_PER_EVENT as u64)));
         }
         if let Some(number) = self.source.try_read_small_integer(is_token_delimiter) {
             self.parsed_values.push_int(number);
-            return Ok(ParseStepOutcome::ValueAdded);
+            return Ok(ParseValueOutcome::ValueAdded);
         }
         let location = self.source.location();
         let Some(byte) = self.source.peek() else {
@@ -189,7 +189,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                 return match enclosing {
                     Some(open) if open.closing_byte == byte => {
                         self.source.next_byte();
-                        Ok(ParseStepOutcome::CollectionClosed)
+                        Ok(ParseValueOutcome::CollectionClosed)
                     }
                     Some(OpenDelimiter {
                         collection_name,
@@ -208,7 +208,9 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                     None => Err(self.error_here(ReadErrorCause::ClosesNothing(byte as char))),
                 };
             }
-            b'#' if self.dialect == InputSyntax::Edn => return self.parse_hash_form(enclosing, depth),
+            b'#' if self.dialect == InputSyntax::Edn => {
+                return self.parse_edn_dispatch_form(enclosing, depth);
+            }
             b'^' if self.dialect == InputSyntax::Edn => {
                 // Metadata precedes the value that it annotates.
                 self.source.next_byte();
@@ -216,7 +218,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             }
             _ => self.parse_atom(location)?,
         }
-        Ok(ParseStepOutcome::ValueAdded)
+        Ok(ParseValueOutcome::ValueAdded)
     }
 
     /// Parses a collection, from its opening delimiter to its closing one.
@@ -241,9 +243,9 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                 self.skip_blanks();
             }
             match self.parse_value(Some(open), depth + 1)? {
-                ParseStepOutcome::ValueAdded => count += 1,
-                ParseStepOutcome::SkippedCommentOrMetadata => {}
-                ParseStepOutcome::CollectionClosed => break,
+                ParseValueOutcome::ValueAdded => count += 1,
+                ParseValueOutcome::SkippedCommentOrMetadata => {}
+                ParseValueOutcome::CollectionClosed => break,
             }
         }
         if kind == ParsedValueKind::Map && count % 2 == 1 {
@@ -258,7 +260,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         &mut self,
         enclosing: Option<OpenDelimiter>,
         depth: u32,
-    ) -> Result<ParseStepOutcome, ReadError> {
+    ) -> Result<ParseValueOutcome, ReadError> {
         if depth >= MAX_NESTING_DEPTH {
             return Err(self.error_here(ReadErrorCause::TooDeep(MAX_NESTING_DEPTH)));
         }
@@ -266,22 +268,22 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         self.skip_blanks();
         loop {
             match self.parse_value(enclosing, depth + 1)? {
-                ParseStepOutcome::SkippedCommentOrMetadata => self.skip_blanks(),
-                ParseStepOutcome::ValueAdded => break,
-                ParseStepOutcome::CollectionClosed => return Ok(ParseStepOutcome::CollectionClosed),
+                ParseValueOutcome::SkippedCommentOrMetadata => self.skip_blanks(),
+                ParseValueOutcome::ValueAdded => break,
+                ParseValueOutcome::CollectionClosed => return Ok(ParseValueOutcome::CollectionClosed),
             }
         }
         self.parsed_values.truncate(before);
-        Ok(ParseStepOutcome::SkippedCommentOrMetadata)
+        Ok(ParseValueOutcome::SkippedCommentOrMetadata)
     }
 
     /// Parses EDN syntax that starts with `#`: a set, a `#_` discard, a regular expression, a symbolic value such as `##Inf`, a
     /// `#!` comment or a tagged value.
-    fn parse_hash_form(
+    fn parse_edn_dispatch_form(
         &mut self,
         enclosing: Option<OpenDelimiter>,
         depth: u32,
-    ) -> Result<ParseStepOutcome, ReadError> {
+    ) -> Result<ParseValueOutcome, ReadError> {
         let location = self.source.location();
         self.source.next_byte();
         match self.source.peek() {
@@ -291,7 +293,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                     OpenDelimiter { collection_name: "set", closing_byte: b'}', opened_at: location },
                     depth,
                 )?;
-                Ok(ParseStepOutcome::ValueAdded)
+                Ok(ParseValueOutcome::ValueAdded)
             }
             Some(b'_') => {
                 self.source.next_byte();
@@ -300,22 +302,22 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             Some(b'"') => {
                 self.source.next_byte();
                 self.parse_string(location, true)?;
-                Ok(ParseStepOutcome::ValueAdded)
+                Ok(ParseValueOutcome::ValueAdded)
             }
             Some(b'#') => {
                 // ##Inf, ##NaN
                 self.source.next_byte();
-                self.read_token(location)?;
-                self.push_bare_word(location, "##")?;
-                Ok(ParseStepOutcome::ValueAdded)
+                self.read_token_into_buffer(location)?;
+                self.push_token_as_bare_word(location, "##")?;
+                Ok(ParseValueOutcome::ValueAdded)
             }
             Some(b'!') => {
                 self.source.skip_line();
-                Ok(ParseStepOutcome::SkippedCommentOrMetadata)
+                Ok(ParseValueOutcome::SkippedCommentOrMetadata)
             }
             _ => {
                 // Ignore the tag and parse its value.
-                self.read_token(location)?;
+                self.read_token_into_buffer(location)?;
                 if depth >= MAX_NESTING_DEPTH {
                     return Err(self.error_here(ReadErrorCause::TooDeep(MAX_NESTING_DEPTH)));
                 }
@@ -326,7 +328,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
     }
 
     /// Reads an unquoted token into `self.token_buffer`. If it is too long, the error is reported at `location`.
-    fn read_token(&mut self, location: LineColumn) -> Result<(), ReadError> {
+    fn read_token_into_buffer(&mut self, location: LineColumn) -> Result<(), ReadError> {
         self.token_buffer.clear();
         let json = self.dialect == InputSyntax::Json;
         let is_plain = |byte: u8| {
@@ -354,7 +356,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
 
     /// Parses a number, keyword, symbol or character.
     fn parse_atom(&mut self, location: LineColumn) -> Result<(), ReadError> {
-        self.read_token(location)?;
+        self.read_token_into_buffer(location)?;
         if let Some(number) = parse_integer(&self.token_buffer) {
             self.parsed_values.push_int(number);
             return Ok(());
@@ -371,19 +373,19 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                 // A character literal for a delimiter, such as `\(` or `\,`.
                 let byte = self.source.next_byte().unwrap_or(b' ');
                 self.token_buffer.push(if byte.is_ascii() { byte } else { b'?' });
-                self.push_bare_word(location, "")?;
+                self.push_token_as_bare_word(location, "")?;
             }
             token if self.dialect == InputSyntax::Json && !is_json_literal(token) => {
                 return bad(abbreviate_token(&self.token_buffer));
             }
-            _ => self.push_bare_word(location, "")?,
+            _ => self.push_token_as_bare_word(location, "")?,
         }
         Ok(())
     }
 
     /// Adds the current token to the arena as a bare word, with `prefix` prepended. Decimal numbers are normalised, so that
     /// `1.50` equals `1.5`.
-    fn push_bare_word(&mut self, location: LineColumn, prefix: &str) -> Result<(), ReadError> {
+    fn push_token_as_bare_word(&mut self, location: LineColumn, prefix: &str) -> Result<(), ReadError> {
         let Ok(token) = std::str::from_utf8(&self.token_buffer) else {
             return Err(ReadError::at_location(location, ReadErrorCause::InvalidUtf8));
         };
@@ -466,7 +468,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                     self.source.next_byte();
                     number = number * 8 + u32::from(more - b'0');
                 }
-                self.push_char(number);
+                self.append_char_to_token(number);
                 return Ok(());
             }
             Some(other) if other.is_ascii_graphic() => {
@@ -485,7 +487,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             return Err(half(high));
         }
         if !(0xd800..0xdc00).contains(&high) {
-            self.push_char(high);
+            self.append_char_to_token(high);
             return Ok(());
         }
         // A character beyond 16 bits is written as a surrogate pair.
@@ -499,7 +501,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         if !(0xdc00..0xe000).contains(&low) {
             return Err(half(high));
         }
-        self.push_char(0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00));
+        self.append_char_to_token(0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00));
         Ok(())
     }
 
@@ -514,7 +516,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(number)
     }
 
-    fn push_char(&mut self, code_point: u32) {
+    fn append_char_to_token(&mut self, code_point: u32) {
         let char = char::from_u32(code_point).unwrap_or(char::REPLACEMENT_CHARACTER);
         self.token_buffer.extend_from_slice(char.encode_utf8(&mut [0; 4]).as_bytes());
     }
@@ -591,7 +593,7 @@ mod tests {
         let mut reader = StreamingParser::new(&mut source, dialect);
         let mut events = Vec::new();
         while let Some((tape, _)) = reader.next_event().map_err(|wrong| wrong.to_string())? {
-            events.extend(tape.root().map(super::super::value_arena::ParsedValueRef::abbreviated_text));
+            events.extend(tape.root().map(super::super::value_arena::ParsedValueRef::excerpt_for_error));
         }
         Ok(events)
     }
@@ -616,7 +618,7 @@ mod tests {
         let mut reader = StreamingParser::new(&mut source, InputSyntax::Edn);
         let (tape, _) = reader.next_event().unwrap().unwrap();
         let words: Vec<String> =
-            tape.root().unwrap().map_entries().map(|(_, value)| value.abbreviated_text()).collect();
+            tape.root().unwrap().map_entries().map(|(_, value)| value.excerpt_for_error()).collect();
         let expected = ["-5", "1/2", "1.5", "\\a", "\\(", "true", "##Inf", "12345678901234567890", "foo/bar"];
         assert_eq!(words, expected);
     }

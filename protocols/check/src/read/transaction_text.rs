@@ -6,16 +6,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::Outcome;
-use crate::isolation::{
-    HistoryFormatAssumptions, InitialValue, KeyDataType, TransactionDraft, TransactionStepInput,
-};
+use crate::isolation::{HistoryFormatAssumptions, InitialValue, KeyDataType, MicroOpInput, TransactionInput};
 use crate::value::Value;
 
 use super::HistoryReadOptions;
 use super::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
 use super::format::Format;
 use super::imported::ImportedHistory;
-use super::origin::OperationSourceInfo;
+use super::origin::OperationFileMetadata;
 use super::source::ByteSource;
 use super::transactions::TransactionCollector;
 use super::values::ValueInterner;
@@ -66,7 +64,7 @@ pub(super) fn read_awdit_format_history(
     let conventions = override_initial_value(HistoryFormatAssumptions::for_awdit_format(), options);
     let mut transactions = TransactionCollector::new(Some(KeyDataType::Registers), conventions);
     let mut interner = ValueInterner::default();
-    let mut draft = TransactionDraft::default();
+    let mut draft = TransactionInput::default();
     let (mut session, mut begun) = (0, 0);
     source.for_each_line(|line, text| {
         let text = text.trim();
@@ -88,8 +86,8 @@ pub(super) fn read_awdit_format_history(
             begun = line;
         }
         draft.steps.push(match name {
-            "r" => TransactionStepInput::Read { key, seen: Some(value) },
-            "w" => TransactionStepInput::Write { key, value },
+            "r" => MicroOpInput::Read { key, seen: Some(value) },
+            "w" => MicroOpInput::Write { key, value },
             _ => return Err(bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text)),
         });
         Ok(())
@@ -101,7 +99,7 @@ pub(super) fn read_awdit_format_history(
 /// Adds the current transaction to the history as committed, unless it is empty.
 fn end_transaction(
     transactions: &mut TransactionCollector,
-    draft: &mut TransactionDraft,
+    draft: &mut TransactionInput,
     session: u64,
     line: u64,
 ) -> Result<(), ReadError> {
@@ -111,7 +109,7 @@ fn end_transaction(
     draft.process = session;
     draft.label = line;
     draft.outcome = Outcome::Ok;
-    transactions.add_transaction(std::mem::take(draft), OperationSourceInfo::on_line(line))
+    transactions.add_transaction(std::mem::take(draft), OperationFileMetadata::on_line(line))
 }
 
 /// Parses a token as an integer if possible, and otherwise returns it as a string.
@@ -144,8 +142,8 @@ pub(super) fn read_plume(
         "`r(key,value,session,transaction)` or `w(key,value,session,transaction)`";
     let mut conventions = HistoryFormatAssumptions::for_plume_format();
     let mut interner = ValueInterner::default();
-    let mut aborted: Vec<(TransactionDraft, u64)> = Vec::new();
-    let mut drafts: Vec<(TransactionDraft, u64)> = Vec::new();
+    let mut aborted: Vec<(TransactionInput, u64)> = Vec::new();
+    let mut drafts: Vec<(TransactionInput, u64)> = Vec::new();
     let mut by_name: BTreeMap<i64, u32> = BTreeMap::new();
     let mut sessions = 0;
     source.for_each_line(|line, text| {
@@ -165,12 +163,12 @@ pub(super) fn read_plume(
         let number: i64 = number.parse().map_err(|_| wrong())?;
         let (key, value) = (parse_integer_or_name(&mut interner, key), parse_integer_or_name(&mut interner, value));
         let step = match name.trim() {
-            "r" => TransactionStepInput::Read { key, seen: Some(value) },
+            "r" => MicroOpInput::Read { key, seen: Some(value) },
             "w" => {
                 if conventions.initial == InitialValue::Written(value.clone()) {
                     conventions.initial = InitialValue::InferredFromReads;
                 }
-                TransactionStepInput::Write { key, value }
+                MicroOpInput::Write { key, value }
             }
             _ => return Err(wrong()),
         };
@@ -179,14 +177,14 @@ pub(super) fn read_plume(
         if number == -1 {
             // The file does not group aborted steps, so each becomes its own transaction.
             let (label, process, outcome) = (line, session, Outcome::Failed);
-            let draft = TransactionDraft { label, process, outcome, steps: vec![step], ..TransactionDraft::default() };
+            let draft = TransactionInput { label, process, outcome, steps: vec![step], ..TransactionInput::default() };
             aborted.push((draft, line));
             return Ok(());
         }
         let place = *by_name.entry(number).or_insert(drafts.len() as u32);
         if place as usize == drafts.len() {
             let (label, outcome) = (u64::try_from(number).unwrap_or(line), Outcome::Ok);
-            drafts.push((TransactionDraft { label, process: session, outcome, ..TransactionDraft::default() }, line));
+            drafts.push((TransactionInput { label, process: session, outcome, ..TransactionInput::default() }, line));
         }
         let (draft, since) = &mut drafts[place as usize];
         if draft.process != session {
@@ -202,7 +200,7 @@ pub(super) fn read_plume(
     let mut transactions =
         TransactionCollector::new(Some(KeyDataType::Registers), override_initial_value(conventions, options));
     for (draft, line) in aborted.into_iter().chain(drafts) {
-        transactions.add_transaction(draft, OperationSourceInfo::on_line(line))?;
+        transactions.add_transaction(draft, OperationFileMetadata::on_line(line))?;
     }
     build_history_without_timestamps(Format::Plume, options, transactions, sessions.min(1 << 20))
 }
@@ -232,7 +230,7 @@ pub(super) fn read_dbcop_text(
             let wrong = || bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text);
             let (steps, rest) =
                 text.strip_prefix('[').and_then(|rest| rest.split_once(']')).ok_or_else(wrong)?;
-            let steps: Option<Vec<TransactionStepInput>> = steps
+            let steps: Option<Vec<MicroOpInput>> = steps
                 .split_ascii_whitespace()
                 .map(|step| parse_dbcop_micro_op(&mut interner, step))
                 .collect();
@@ -242,14 +240,14 @@ pub(super) fn read_dbcop_text(
                 None => (Outcome::Ok, rest),
             };
             text = rest.trim_start();
-            let draft = TransactionDraft {
+            let draft = TransactionInput {
                 label: line,
                 process: session,
                 outcome,
                 steps,
-                ..TransactionDraft::default()
+                ..TransactionInput::default()
             };
-            drafts.push((draft, OperationSourceInfo::on_line(line)));
+            drafts.push((draft, OperationFileMetadata::on_line(line)));
         }
         Ok(())
     })?;
@@ -257,9 +255,9 @@ pub(super) fn read_dbcop_text(
     build_history_without_timestamps(Format::DbcopText, options, transactions, session + 1)
 }
 
-fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<TransactionStepInput> {
+fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<MicroOpInput> {
     if let Some((key, value)) = step.split_once(":=") {
-        return Some(TransactionStepInput::Write {
+        return Some(MicroOpInput::Write {
             key: parse_integer_or_name(interner, key),
             value: parse_integer_or_name(interner, value),
         });
@@ -267,20 +265,20 @@ fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<Tran
     let (key, value) = step.split_once("==")?;
     let seen = if value == "?" { Value::Nil } else { parse_integer_or_name(interner, value) };
     (!key.is_empty())
-        .then(|| TransactionStepInput::Read { key: parse_integer_or_name(interner, key), seen: Some(seen) })
+        .then(|| MicroOpInput::Read { key: parse_integer_or_name(interner, key), seen: Some(seen) })
 }
 
 /// Collects the transactions of a dbcop history. In dbcop, a key's initial version is 0, so a read of 0 becomes a read of nil
 /// unless some transaction writes 0 to that key.
 pub(super) fn collect_dbcop_transactions(
-    mut drafts: Vec<(TransactionDraft, OperationSourceInfo)>,
+    mut drafts: Vec<(TransactionInput, OperationFileMetadata)>,
     options: &HistoryReadOptions,
 ) -> Result<TransactionCollector, ReadError> {
     let zero = Value::Int(0);
     let mut written = std::collections::BTreeSet::new();
     for (draft, _) in &drafts {
         written.extend(draft.steps.iter().filter_map(|step| match step {
-            TransactionStepInput::Write { key, value } if *value == zero => Some(key.clone()),
+            MicroOpInput::Write { key, value } if *value == zero => Some(key.clone()),
             _ => None,
         }));
     }
@@ -288,7 +286,7 @@ pub(super) fn collect_dbcop_transactions(
     let mut transactions = TransactionCollector::new(Some(KeyDataType::Registers), conventions);
     for (mut draft, origin) in drafts.drain(..) {
         for step in &mut draft.steps {
-            if let TransactionStepInput::Read { key, seen: Some(seen) } = step
+            if let MicroOpInput::Read { key, seen: Some(seen) } = step
                 && *seen == zero
                 && !written.contains(key)
             {

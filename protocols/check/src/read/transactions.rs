@@ -8,18 +8,18 @@ use std::sync::Arc;
 
 use crate::english::count_with_noun;
 use crate::history::Outcome;
-use crate::isolation::history::FIRST_SYNTHETIC_PROCESS_ID;
+use crate::isolation::history::FIRST_ID_FOR_UNNUMBERED_PROCESSES;
 use crate::isolation::{
-    EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType, TransactionDraft,
-    TransactionHistory as History, TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType, MicroOpInput,
+    TransactionHistory as History, TransactionHistoryBuilder, TransactionHistoryError, TransactionInput,
 };
 use crate::value::Value;
 
 use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, RawEvent};
-use super::origin::OperationSourceInfo;
-use super::pairing::{AnonymousMatchKey, InvocationMatcher, ProcessIdInFile};
+use super::origin::OperationFileMetadata;
+use super::pairing::{InvocationMatcher, ProcessIdInFile, ProcesslessPairingKey};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
@@ -29,11 +29,11 @@ pub(crate) struct TransactionCollector {
     format_assumptions: HistoryFormatAssumptions,
     builder: Option<TransactionHistoryBuilder>,
     /// Transactions that are held back until it is known whether keys hold lists or registers.
-    deferred_transactions: Vec<(TransactionDraft, OperationSourceInfo)>,
-    pending_transaction_slots: Vec<(TransactionDraft, OperationSourceInfo)>,
+    transactions_awaiting_data_type: Vec<(TransactionInput, OperationFileMetadata)>,
+    pending_transaction_slots: Vec<(TransactionInput, OperationFileMetadata)>,
     /// The unused slots of `pending_transaction_slots`.
-    free_slots: Vec<u32>,
-    source_locations: Vec<OperationSourceInfo>,
+    free_pending_slot_indices: Vec<u32>,
+    source_locations: Vec<OperationFileMetadata>,
     /// Whether transaction steps are spelled `:read` and `:write`, as in Knossos's multi-register tests. Those tests start with
     /// values that no transaction wrote, so all transactions are held back until the end of the file, when the initial value can
     /// be inferred.
@@ -51,9 +51,9 @@ impl TransactionCollector {
         Self {
             format_assumptions,
             builder,
-            deferred_transactions: Vec::new(),
+            transactions_awaiting_data_type: Vec::new(),
             pending_transaction_slots: Vec::new(),
-            free_slots: Vec::new(),
+            free_pending_slot_indices: Vec::new(),
             source_locations: Vec::new(),
             uses_knossos_micro_op_names: false,
             process_names: BTreeMap::new(),
@@ -73,20 +73,21 @@ impl TransactionCollector {
         position: u64,
     ) -> Result<(), ReadError> {
         let line = event.line;
-        let client = event.client.and_then(ParsedValueRef::as_name).map(|name| interner.intern_text(name));
-        let indices = matcher.assign_process_and_lane(process_id, client.as_ref());
+        let client =
+            event.client.and_then(ParsedValueRef::as_keyword_name).map(|name| interner.intern_text(name));
+        let indices = matcher.assign_process_indices(process_id, client.as_ref());
         let moment = Some(EventPositionAndTimestamp { at: position, time: event.timestamp_nanos });
         if self.builder.is_none() {
             self.uses_knossos_micro_op_names |= event.value.is_some_and(has_knossos_micro_op_names);
         }
         if event.kind == EventType::Invoke {
-            let slot_index = self.free_slots.pop().unwrap_or_else(|| {
+            let slot_index = self.free_pending_slot_indices.pop().unwrap_or_else(|| {
                 self.pending_transaction_slots
-                    .push((TransactionDraft::default(), OperationSourceInfo::new(line, None, None)));
+                    .push((TransactionInput::default(), OperationFileMetadata::new(line, None, None)));
                 self.pending_transaction_slots.len() as u32 - 1
             });
             let (draft, origin) = &mut self.pending_transaction_slots[slot_index as usize];
-            *origin = OperationSourceInfo::new(line, event.index_in_file, event.timestamp_nanos);
+            *origin = OperationFileMetadata::new(line, event.index_in_file, event.timestamp_nanos);
             draft.label = event.index_in_file.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
             draft.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
             (draft.began, draft.ended, draft.outcome) = (moment, None, Outcome::Pending);
@@ -95,16 +96,16 @@ impl TransactionCollector {
                 match_key_for_anonymous_txn(&self.pending_transaction_slots[slot_index as usize].0)
             });
         }
-        let mut lone = TransactionDraft::default();
+        let mut lone = TransactionInput::default();
         // A failure's value may be an arbitrary error message, but a success must list its steps.
         if event.kind == EventType::Ok || event.value.is_some_and(is_micro_op_list) {
             parse_micro_ops(event, interner, &mut lone.steps)?;
         }
-        let open =
-            matcher.match_completion(process_id, indices, line, position, || match_key_for_anonymous_txn(&lone))?;
+        let open = matcher
+            .match_completion(process_id, indices, line, position, || match_key_for_anonymous_txn(&lone))?;
         let (mut draft, mut origin) = match open {
             Some(slot_index) => {
-                self.free_slots.push(slot_index);
+                self.free_pending_slot_indices.push(slot_index);
                 let (draft, origin) = &mut self.pending_transaction_slots[slot_index as usize];
                 (std::mem::take(draft), *origin)
             }
@@ -114,7 +115,7 @@ impl TransactionCollector {
                 lone.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
                 (
                     std::mem::take(&mut lone),
-                    OperationSourceInfo::new(line, event.index_in_file, event.timestamp_nanos),
+                    OperationFileMetadata::new(line, event.index_in_file, event.timestamp_nanos),
                 )
             }
         };
@@ -142,8 +143,8 @@ impl TransactionCollector {
     /// If it is inconsistent with the earlier ones.
     pub(crate) fn add_transaction(
         &mut self,
-        draft: TransactionDraft,
-        origin: OperationSourceInfo,
+        draft: TransactionInput,
+        origin: OperationFileMetadata,
     ) -> Result<(), ReadError> {
         if self.source_locations.len() as u64 >= MAX_OPERATIONS {
             return Err(ReadError::on_line(
@@ -154,23 +155,23 @@ impl TransactionCollector {
         if self.builder.is_none() {
             let held = draft.steps.iter().find_map(implied_data_type);
             let Some(data_type) = held.filter(|_| !self.uses_knossos_micro_op_names) else {
-                self.deferred_transactions.push((draft, origin));
+                self.transactions_awaiting_data_type.push((draft, origin));
                 return Ok(());
             };
-            self.start_builder(data_type)?;
+            self.start_history_builder(data_type)?;
         }
         self.add_to_builder(&draft, origin)
     }
 
-    fn start_builder(&mut self, data_type: KeyDataType) -> Result<(), ReadError> {
+    fn start_history_builder(&mut self, data_type: KeyDataType) -> Result<(), ReadError> {
         if self.uses_knossos_micro_op_names
             && data_type == KeyDataType::Registers
             && self.format_assumptions.initial == InitialValue::Empty
         {
-            self.format_assumptions.initial = infer_initial_value(&self.deferred_transactions);
+            self.format_assumptions.initial = infer_initial_value(&self.transactions_awaiting_data_type);
         }
         self.builder = Some(TransactionHistoryBuilder::new(data_type, self.format_assumptions.clone()));
-        for (draft, origin) in std::mem::take(&mut self.deferred_transactions) {
+        for (draft, origin) in std::mem::take(&mut self.transactions_awaiting_data_type) {
             self.add_to_builder(&draft, origin)?;
         }
         Ok(())
@@ -178,8 +179,8 @@ impl TransactionCollector {
 
     fn add_to_builder(
         &mut self,
-        draft: &TransactionDraft,
-        origin: OperationSourceInfo,
+        draft: &TransactionInput,
+        origin: OperationFileMetadata,
     ) -> Result<(), ReadError> {
         let Some(builder) = &mut self.builder else { return Ok(()) };
         builder.add(draft).map_err(|error| bad_transaction_error(error, origin))?;
@@ -193,8 +194,8 @@ impl TransactionCollector {
     /// If a pending transaction is inconsistent with the others.
     pub(crate) fn into_history_and_sources(
         mut self,
-    ) -> Result<(History, Vec<OperationSourceInfo>), ReadError> {
-        let mut free = std::mem::take(&mut self.free_slots);
+    ) -> Result<(History, Vec<OperationFileMetadata>), ReadError> {
+        let mut free = std::mem::take(&mut self.free_pending_slot_indices);
         free.sort_unstable();
         let open = std::mem::take(&mut self.pending_transaction_slots);
         for (slot_index, (draft, origin)) in open.into_iter().enumerate() {
@@ -203,13 +204,13 @@ impl TransactionCollector {
             }
         }
         if self.builder.is_none() {
-            let mut steps = self.deferred_transactions.iter().flat_map(|(draft, _)| &draft.steps);
+            let mut steps = self.transactions_awaiting_data_type.iter().flat_map(|(draft, _)| &draft.steps);
             // If nothing was ever read or written, either kind of object will do.
-            self.start_builder(steps.find_map(implied_data_type).unwrap_or(KeyDataType::Registers))?;
+            self.start_history_builder(steps.find_map(implied_data_type).unwrap_or(KeyDataType::Registers))?;
         }
-        let builder = self
-            .builder
-            .unwrap_or_else(|| TransactionHistoryBuilder::new(KeyDataType::Registers, self.format_assumptions));
+        let builder = self.builder.unwrap_or_else(|| {
+            TransactionHistoryBuilder::new(KeyDataType::Registers, self.format_assumptions)
+        });
         let mut history = builder.finish();
         history.set_process_names(self.process_names);
         Ok((history, self.source_locations))
@@ -218,12 +219,12 @@ impl TransactionCollector {
 
 /// Infers the initial value that all keys share, from the reads that completed before any write to their key began. Returns
 /// `InferredFromReads` if there are no such reads or they disagree.
-fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> InitialValue {
+fn infer_initial_value(drafts: &[(TransactionInput, OperationFileMetadata)]) -> InitialValue {
     let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
     let mut written: BTreeMap<&Value, u64> = BTreeMap::new();
     for (draft, _) in drafts {
         for step in &draft.steps {
-            if let TransactionStepInput::Write { key, .. } = step {
+            if let MicroOpInput::Write { key, .. } = step {
                 let began = at(draft.began).unwrap_or(0);
                 written.entry(key).and_modify(|first| *first = began.min(*first)).or_insert(began);
             }
@@ -232,7 +233,7 @@ fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> In
     let mut found: Option<&Value> = None;
     for (draft, _) in drafts.iter().filter(|(draft, _)| draft.outcome == Outcome::Ok) {
         for step in &draft.steps {
-            let TransactionStepInput::Read { key, seen: Some(seen) } = step else { continue };
+            let MicroOpInput::Read { key, seen: Some(seen) } = step else { continue };
             let early =
                 written.get(key).is_none_or(|first| at(draft.ended).is_some_and(|ended| ended < *first));
             if early && found.is_some_and(|found| found != seen) {
@@ -248,20 +249,20 @@ fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> In
     }
 }
 
-fn bad_transaction_error(error: TransactionHistoryError, origin: OperationSourceInfo) -> ReadError {
+fn bad_transaction_error(error: TransactionHistoryError, origin: OperationFileMetadata) -> ReadError {
     ReadError::on_line(origin.invocation_line(), ReadErrorCause::BadTransaction(error.to_string()))
 }
 
-/// Returns the history's ID for a process. This is its number in the file if that is in `0..FIRST_SYNTHETIC_PROCESS_ID`.
+/// Returns the history's ID for a process. This is its number in the file if that is in `0..FIRST_ID_FOR_UNNUMBERED_PROCESSES`.
 /// Otherwise the ID is derived from `process_index`, and the process's name, if it has one, is recorded in `names`.
 fn assign_process_id(
     names: &mut BTreeMap<u64, Arc<str>>,
     id_in_file: &ProcessIdInFile,
     process_index: u32,
 ) -> u64 {
-    let made = FIRST_SYNTHETIC_PROCESS_ID + u64::from(process_index);
+    let made = FIRST_ID_FOR_UNNUMBERED_PROCESSES + u64::from(process_index);
     match id_in_file {
-        ProcessIdInFile::Number(own) if (0..FIRST_SYNTHETIC_PROCESS_ID as i64).contains(own) => {
+        ProcessIdInFile::Number(own) if (0..FIRST_ID_FOR_UNNUMBERED_PROCESSES as i64).contains(own) => {
             return *own as u64;
         }
         ProcessIdInFile::Number(own) => drop(names.insert(made, Arc::from(format!("process {own}")))),
@@ -274,8 +275,8 @@ fn assign_process_id(
 /// Checks that a transaction's completion lists the same steps as its invocation, apart from the values read. The error describes
 /// the first difference.
 fn check_response_matches_request(
-    requested: &[TransactionStepInput],
-    returned: &[TransactionStepInput],
+    requested: &[MicroOpInput],
+    returned: &[MicroOpInput],
 ) -> Result<(), String> {
     if requested.is_empty() || returned.is_empty() {
         return Ok(());
@@ -289,17 +290,11 @@ fn check_response_matches_request(
     }
     for (number, (requested, returned)) in (1..).zip(requested.iter().zip(returned)) {
         let fits = match (requested, returned) {
-            (TransactionStepInput::Read { key, .. }, TransactionStepInput::Read { key: other, .. }) => {
-                key == other
+            (MicroOpInput::Read { key, .. }, MicroOpInput::Read { key: other, .. }) => key == other,
+            (MicroOpInput::Append { key, value }, MicroOpInput::Append { key: other, value: given })
+            | (MicroOpInput::Write { key, value }, MicroOpInput::Write { key: other, value: given }) => {
+                key == other && (value == given || *value == Value::Nil)
             }
-            (
-                TransactionStepInput::Append { key, value },
-                TransactionStepInput::Append { key: other, value: given },
-            )
-            | (
-                TransactionStepInput::Write { key, value },
-                TransactionStepInput::Write { key: other, value: given },
-            ) => key == other && (value == given || *value == Value::Nil),
             _ => false,
         };
         if !fits {
@@ -314,36 +309,36 @@ fn check_response_matches_request(
 }
 
 /// Formats a step for an error message.
-fn describe_micro_op(step: &TransactionStepInput) -> String {
+fn describe_micro_op(step: &MicroOpInput) -> String {
     let said = match step {
-        TransactionStepInput::Read { key, .. } => format!("`read {key}`"),
-        TransactionStepInput::Append { key, value } => format!("`append {value} to {key}`"),
-        TransactionStepInput::Write { key, value } => format!("`write {value} to {key}`"),
+        MicroOpInput::Read { key, .. } => format!("`read {key}`"),
+        MicroOpInput::Append { key, value } => format!("`append {value} to {key}`"),
+        MicroOpInput::Write { key, value } => format!("`write {value} to {key}`"),
     };
     if said.chars().count() <= 60 { said } else { said.chars().take(59).chain("…`".chars()).collect() }
 }
 
 /// Returns the key that pairs a transaction's invocation with its completion when the events name no process. It consists of the
 /// transaction's appends and writes.
-fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> AnonymousMatchKey {
+fn match_key_for_anonymous_txn(draft: &TransactionInput) -> ProcesslessPairingKey {
     let written = draft.steps.iter().filter_map(|step| match step {
-        TransactionStepInput::Append { key, value } | TransactionStepInput::Write { key, value } => {
+        MicroOpInput::Append { key, value } | MicroOpInput::Write { key, value } => {
             Some(Value::from(vec![key.clone(), value.clone()]))
         }
-        TransactionStepInput::Read { .. } => None,
+        MicroOpInput::Read { .. } => None,
     });
     (Arc::from(""), Value::from(written.collect::<Vec<_>>()))
 }
 
 /// Whether a transaction step shows that keys hold lists or registers. Returns `None` for a read of nil or of an unknown value,
 /// which fits both.
-fn implied_data_type(step: &TransactionStepInput) -> Option<KeyDataType> {
+fn implied_data_type(step: &MicroOpInput) -> Option<KeyDataType> {
     match step {
-        TransactionStepInput::Append { .. } => Some(KeyDataType::Lists),
-        TransactionStepInput::Write { .. } => Some(KeyDataType::Registers),
-        TransactionStepInput::Read { seen: Some(Value::List(_)), .. } => Some(KeyDataType::Lists),
-        TransactionStepInput::Read { seen: None | Some(Value::Nil), .. } => None,
-        TransactionStepInput::Read { .. } => Some(KeyDataType::Registers),
+        MicroOpInput::Append { .. } => Some(KeyDataType::Lists),
+        MicroOpInput::Write { .. } => Some(KeyDataType::Registers),
+        MicroOpInput::Read { seen: Some(Value::List(_)), .. } => Some(KeyDataType::Lists),
+        MicroOpInput::Read { seen: None | Some(Value::Nil), .. } => None,
+        MicroOpInput::Read { .. } => Some(KeyDataType::Registers),
     }
 }
 
@@ -353,14 +348,14 @@ pub(crate) fn is_micro_op_list(value: ParsedValueRef<'_>) -> bool {
         && value.children().all(|part| {
             let mut items = part.children();
             part.kind() == ParsedValueKind::List
-                && items.next().and_then(ParsedValueRef::as_name).is_some_and(is_micro_op_name)
+                && items.next().and_then(ParsedValueRef::as_keyword_name).is_some_and(is_micro_op_name)
                 && matches!(items.count(), 1 | 2)
         })
 }
 
 fn has_knossos_micro_op_names(value: ParsedValueRef<'_>) -> bool {
     value.children().any(|part| {
-        matches!(part.children().next().and_then(ParsedValueRef::as_name), Some("read" | "write"))
+        matches!(part.children().next().and_then(ParsedValueRef::as_keyword_name), Some("read" | "write"))
     })
 }
 
@@ -372,12 +367,12 @@ fn is_micro_op_name(name: &str) -> bool {
 fn parse_micro_ops(
     event: &RawEvent<'_>,
     interner: &mut ValueInterner,
-    steps: &mut Vec<TransactionStepInput>,
+    steps: &mut Vec<MicroOpInput>,
 ) -> Result<(), ReadError> {
     steps.clear();
     let Some(value) = event.value.filter(|value| !value.is_nil()) else { return Ok(()) };
     let bad_step = |item: ParsedValueRef<'_>| {
-        Err(ReadError::on_line(event.line, ReadErrorCause::BadMop(item.abbreviated_text())))
+        Err(ReadError::on_line(event.line, ReadErrorCause::BadMop(item.excerpt_for_error())))
     };
     if value.kind() != ParsedValueKind::List {
         return bad_step(value);
@@ -385,7 +380,8 @@ fn parse_micro_ops(
     for part in value.children() {
         let mut items =
             if part.kind() == ParsedValueKind::List { part.children() } else { return bad_step(part) };
-        let (Some(name), Some(key)) = (items.next().and_then(ParsedValueRef::as_name), items.next()) else {
+        let (Some(name), Some(key)) = (items.next().and_then(ParsedValueRef::as_keyword_name), items.next())
+        else {
             return bad_step(part);
         };
         let given = items.next();
@@ -395,16 +391,14 @@ fn parse_micro_ops(
         let key = interner.intern_key(key);
         steps.push(match (name, given) {
             ("append" | "a", Some(value)) => {
-                TransactionStepInput::Append { key, value: interner.intern_value(value) }
+                MicroOpInput::Append { key, value: interner.intern_value(value) }
             }
-            ("w" | "write", Some(value)) => {
-                TransactionStepInput::Write { key, value: interner.intern_value(value) }
-            }
+            ("w" | "write", Some(value)) => MicroOpInput::Write { key, value: interner.intern_value(value) },
             // Only a successful completion has read results.
             ("r" | "read", Some(value)) if event.kind == EventType::Ok => {
-                TransactionStepInput::Read { key, seen: Some(interner.convert_transient_value(value)) }
+                MicroOpInput::Read { key, seen: Some(interner.convert_without_interning_root(value)) }
             }
-            ("r" | "read", _) => TransactionStepInput::Read { key, seen: None },
+            ("r" | "read", _) => MicroOpInput::Read { key, seen: None },
             _ => return bad_step(part),
         });
     }

@@ -22,7 +22,7 @@ pub(super) fn can_start_unicode_space(byte: u8) -> bool {
 }
 
 /// The length in bytes of the Unicode space at the start of `bytes`, if there is one.
-pub(super) fn leading_space_len(bytes: &[u8]) -> Option<usize> {
+pub(super) fn first_space_byte_len(bytes: &[u8]) -> Option<usize> {
     let head = &bytes[..bytes.len().min(MAX_SPACE_UTF8_BYTES)];
     let first = head.utf8_chunks().next()?.valid().chars().next()?;
     is_unicode_space(first).then_some(first.len_utf8())
@@ -60,10 +60,10 @@ mod tests {
         for space in ('\u{80}'..='\u{ffff}').filter(|c| is_unicode_space(*c)) {
             let text = format!("{space}é");
             assert!(can_start_unicode_space(text.as_bytes()[0]), "{space:?}");
-            assert_eq!(leading_space_len(text.as_bytes()), Some(space.len_utf8()), "{space:?}");
+            assert_eq!(first_space_byte_len(text.as_bytes()), Some(space.len_utf8()), "{space:?}");
         }
-        assert_eq!(leading_space_len("€".as_bytes()), None);
-        assert_eq!(leading_space_len(b"\xc2"), None);
+        assert_eq!(first_space_byte_len("€".as_bytes()), None);
+        assert_eq!(first_space_byte_len(b"\xc2"), None);
     }
 
     #[test]

@@ -7,7 +7,7 @@ const DECODE_CHUNK_BYTES: usize = 1 << 15;
 
 /// Detects UTF-16 from a byte order mark, or from the alternating zero bytes of ASCII text. Returns whether it is
 /// big-endian, or `None` if it is not UTF-16.
-fn utf16_is_big_endian(head: &[u8]) -> Option<bool> {
+fn detect_utf16_endianness(head: &[u8]) -> Option<bool> {
     match head {
         [0xff, 0xfe, ..] | [(9..), 0, (9..), 0, ..] => Some(false),
         [0xfe, 0xff, ..] | [0, (9..), 0, (9..), ..] => Some(true),
@@ -22,24 +22,24 @@ pub(crate) fn transcode_to_utf8(input: &mut dyn Read) -> Box<dyn Read + '_> {
     let mut head = Vec::new();
     // Save any error, to be returned after the head has been read.
     let failure = Read::take(&mut *input, 4).read_to_end(&mut head).err();
-    let is_big_endian = utf16_is_big_endian(&head);
-    let rest = io::Cursor::new(head).chain(FailOnceReader(failure)).chain(input);
+    let is_big_endian = detect_utf16_endianness(&head);
+    let rest = io::Cursor::new(head).chain(DeferredErrorReader(failure)).chain(input);
     match is_big_endian {
         Some(is_big_endian) => Box::new(Utf16Decoder {
             input: Box::new(rest),
             is_big_endian,
             undecoded_bytes: Vec::new(),
             decoded_text: String::new(),
-            decoded_offset: 0,
+            returned_byte_count: 0,
         }),
         None => Box::new(rest),
     }
 }
 
 /// A reader that returns its error once, if it has one, and is otherwise empty.
-struct FailOnceReader(Option<io::Error>);
+struct DeferredErrorReader(Option<io::Error>);
 
-impl Read for FailOnceReader {
+impl Read for DeferredErrorReader {
     fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
         self.0.take().map_or(Ok(0), Err)
     }
@@ -52,14 +52,14 @@ struct Utf16Decoder<'a> {
     undecoded_bytes: Vec<u8>,
     decoded_text: String,
     /// How many bytes of `decoded_text` have been returned.
-    decoded_offset: usize,
+    returned_byte_count: usize,
 }
 
 impl Utf16Decoder<'_> {
     /// Decodes input until there is some text or the file ends.
     fn decode_next_chunk(&mut self) -> io::Result<()> {
         self.decoded_text.clear();
-        self.decoded_offset = 0;
+        self.returned_byte_count = 0;
         while self.decoded_text.is_empty() {
             let mut chunk = [0; DECODE_CHUNK_BYTES];
             let read = self.input.read(&mut chunk)?;
@@ -88,13 +88,13 @@ impl Utf16Decoder<'_> {
 
 impl Read for Utf16Decoder<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        if self.decoded_offset == self.decoded_text.len() {
+        if self.returned_byte_count == self.decoded_text.len() {
             self.decode_next_chunk()?;
         }
-        let rest = &self.decoded_text.as_bytes()[self.decoded_offset..];
+        let rest = &self.decoded_text.as_bytes()[self.returned_byte_count..];
         let count = rest.len().min(into.len());
         into[..count].copy_from_slice(&rest[..count]);
-        self.decoded_offset += count;
+        self.returned_byte_count += count;
         Ok(count)
     }
 }

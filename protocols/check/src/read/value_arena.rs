@@ -133,7 +133,7 @@ impl<'t> ParsedValueRef<'t> {
     }
 
     /// The name in a keyword, symbol or string: `:read`, `read` and `"read"` all give `read`.
-    pub(crate) fn as_name(self) -> Option<&'t str> {
+    pub(crate) fn as_keyword_name(self) -> Option<&'t str> {
         let text = self.as_text()?;
         Some(if self.kind() == ParsedValueKind::BareWord {
             text.strip_prefix(':').unwrap_or(text)
@@ -176,7 +176,7 @@ impl<'t> ParsedValueRef<'t> {
     }
 
     /// Formats the value for an error message, truncating it.
-    pub(crate) fn abbreviated_text(self) -> String {
+    pub(crate) fn excerpt_for_error(self) -> String {
         const MAX_ABBREVIATED_CHARS: usize = 40;
         let mut text = String::new();
         self.write_abbreviated(&mut text, MAX_ABBREVIATED_CHARS);

@@ -46,7 +46,7 @@ impl ValueInterner {
                 Value::List(shared)
             }
             ParsedValueKind::Map => {
-                if let Some(value) = self.decode_tagged_value(item) {
+                if let Some(value) = self.decode_json_wrapper_object(item) {
                     return value;
                 }
                 let pairs: Vec<(Value, Value)> = item
@@ -60,7 +60,7 @@ impl ValueInterner {
 
     /// Decodes the wrappers that the Potholes format uses for values that JSON cannot express: `{"word": ..}` for a
     /// [`Value::Word`], and `{"map": ..}` for a map with arbitrary keys. Returns `None` for any other map.
-    fn decode_tagged_value(&mut self, item: ParsedValueRef<'_>) -> Option<Value> {
+    fn decode_json_wrapper_object(&mut self, item: ParsedValueRef<'_>) -> Option<Value> {
         let mut pairs = item.map_entries();
         let (name, value) = pairs.next()?;
         let name =
@@ -79,7 +79,7 @@ impl ValueInterner {
     }
 
     /// Like [`Self::intern_value`], but does not intern the outermost list. Use it for values that will not be retained.
-    pub(crate) fn convert_transient_value(&mut self, item: ParsedValueRef<'_>) -> Value {
+    pub(crate) fn convert_without_interning_root(&mut self, item: ParsedValueRef<'_>) -> Value {
         match item.kind() {
             ParsedValueKind::List => {
                 let start = self.list_scratch.len();

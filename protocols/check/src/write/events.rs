@@ -5,10 +5,10 @@ use std::io;
 use std::sync::Arc;
 
 use crate::history::{Operation, Outcome};
-use crate::isolation::history::FIRST_SYNTHETIC_PROCESS_ID;
+use crate::isolation::history::FIRST_ID_FOR_UNNUMBERED_PROCESSES;
 use crate::isolation::{MicroOp, ReadResult, TransactionHistory};
 use crate::names::Guarantee;
-use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationSourceInfo};
+use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationFileMetadata};
 use crate::value::{Value, Values, as_pair};
 
 /// Whether events are written as EDN or JSON. This also affects their fields, because Jepsen's tools expect slightly different
@@ -74,7 +74,7 @@ pub(super) fn for_each_output_event(
                     operation.completed.map(|at| (at, op_index as u32, OperationEventKind::Completion)),
                 );
             }
-            emit_events_in_order(history, events, on_event, |op_index, phase| {
+            emit_events_in_history_order(history, events, on_event, |op_index, phase| {
                 let operation = &operations[op_index as usize];
                 operation_event(history, operation, history.origins.get(op_index as usize), phase, syntax)
             })
@@ -100,7 +100,7 @@ pub(super) fn for_each_output_event(
                     }
                 }
             }
-            emit_events_in_order(history, events, on_event, |op_index, phase| {
+            emit_events_in_history_order(history, events, on_event, |op_index, phase| {
                 transaction_event(transactions, op_index, phase)
             })
         }
@@ -109,7 +109,7 @@ pub(super) fn for_each_output_event(
 
 /// Passes the operations' events and the history's nemesis (fault) events to `on_event`, numbered in order of position. Each
 /// entry of `events` is a position, an operation index and an event kind; `make_event` builds the event from the last two.
-fn emit_events_in_order<'a>(
+fn emit_events_in_history_order<'a>(
     history: &'a ImportedHistory,
     mut events: Vec<(u64, u32, OperationEventKind)>,
     on_event: &mut dyn FnMut(&OutputEvent<'_>) -> io::Result<()>,
@@ -156,7 +156,7 @@ fn event_type_name(outcome: Outcome, phase: OperationEventKind) -> &'static str 
 fn operation_event<'a>(
     history: &'a ImportedHistory,
     operation: &'a Operation,
-    origin: Option<&OperationSourceInfo>,
+    origin: Option<&OperationFileMetadata>,
     phase: OperationEventKind,
     syntax: OutputSyntax,
 ) -> OutputEvent<'a> {
@@ -192,7 +192,7 @@ fn operation_event<'a>(
         value,
         explicit_arguments: exact_input,
         explicit_results: exact_output,
-        ran_after_faults_healed: origin.is_some_and(OperationSourceInfo::ran_after_faults_healed),
+        ran_after_faults_healed: origin.is_some_and(OperationFileMetadata::ran_after_faults_healed),
         ..OutputEvent::default()
     }
 }
@@ -207,12 +207,12 @@ enum JepsenValueLayout {
     /// The event's `:value` is a list of the two arguments, such as `[old new]` for `cas`.
     ArgumentPair,
     /// The event's `:value` is a bank transfer: a map with the keys `from`, `to` and `amount`.
-    TransferMap,
+    BankTransferMap,
     /// The function has no arguments and no result, as for `release`.
     NoValue,
     /// Jepsen has no convention for this function, so its arguments and results are written in separate `input` and `output`
     /// fields.
-    ExplicitArgumentsAndResult,
+    SeparateInputOutputFields,
 }
 
 impl JepsenValueLayout {
@@ -221,9 +221,9 @@ impl JepsenValueLayout {
             "read" | "get" | "dequeue" | "drain" | "generate" => JepsenValueLayout::ValueIsResult,
             "write" | "put" | "append" | "add" | "remove" | "enqueue" => JepsenValueLayout::SingleArgument,
             "cas" | "compare-and-set" => JepsenValueLayout::ArgumentPair,
-            "transfer" => JepsenValueLayout::TransferMap,
+            "transfer" => JepsenValueLayout::BankTransferMap,
             "acquire" | "release" | "delete" => JepsenValueLayout::NoValue,
-            _ => JepsenValueLayout::ExplicitArgumentsAndResult,
+            _ => JepsenValueLayout::SeparateInputOutputFields,
         }
     }
 
@@ -235,8 +235,8 @@ impl JepsenValueLayout {
             JepsenValueLayout::SingleArgument => input.len() == 1,
             // `[5 [1 2]]` could also be read as a compare-and-set from 1 to 2 on key 5.
             JepsenValueLayout::ArgumentPair => matches!(input, [_, to] if as_pair(to).is_none()),
-            JepsenValueLayout::TransferMap => input.len() == 3,
-            JepsenValueLayout::ExplicitArgumentsAndResult => false,
+            JepsenValueLayout::BankTransferMap => input.len() == 3,
+            JepsenValueLayout::SeparateInputOutputFields => false,
         }
     }
 
@@ -245,7 +245,7 @@ impl JepsenValueLayout {
     fn completion_value_encodes_result(self, operation: &Operation, syntax: OutputSyntax) -> bool {
         let answered_read = self == JepsenValueLayout::ValueIsResult && operation.outcome == Outcome::Ok;
         match operation.output.as_slice() {
-            [] => self != JepsenValueLayout::ExplicitArgumentsAndResult,
+            [] => self != JepsenValueLayout::SeparateInputOutputFields,
             // In EDN, a read of nil means that the result is unknown.
             [Value::Nil] if operation.function != "dequeue" => {
                 answered_read && syntax == OutputSyntax::Json && operation.function != "drain"
@@ -259,7 +259,7 @@ impl JepsenValueLayout {
     /// transfer, and otherwise a list.
     fn pack_arguments_into_value(self, input: &[Value]) -> Value {
         match (self, input) {
-            (JepsenValueLayout::TransferMap, [from, to, amount]) => Value::map([
+            (JepsenValueLayout::BankTransferMap, [from, to, amount]) => Value::map([
                 ("from".into(), from.clone()),
                 ("to".into(), to.clone()),
                 ("amount".into(), amount.clone()),
@@ -283,9 +283,9 @@ fn transaction_event(
         timestamp_nanos: moment.and_then(|moment| moment.time),
         event_type: event_type_name(transaction.outcome, phase),
         process: match history.original_process_id(transaction.process) {
-            number if number < FIRST_SYNTHETIC_PROCESS_ID => EventProcess::Numbered(number),
+            number if number < FIRST_ID_FOR_UNNUMBERED_PROCESSES => EventProcess::Numbered(number),
             _ => history
-                .explicit_process_name(transaction.process)
+                .non_numeric_process_name(transaction.process)
                 .map_or(EventProcess::Anonymous, EventProcess::Named),
         },
         function: Cow::Borrowed("txn"),

@@ -17,38 +17,38 @@ pub(super) struct EventPrinter<'t> {
 /// Writes the header line of the Potholes format.
 pub(super) fn write_header(history: &ImportedHistory, output: &mut String) {
     let mut printer = EventPrinter { output, syntax: OutputSyntax::Json };
-    printer.write_raw("{\"potholes\":\"history\",\"version\":1");
+    printer.write_unescaped("{\"potholes\":\"history\",\"version\":1");
     if !history.guessed {
         printer.begin_map_field("model");
         printer.write_quoted(history.model.name());
     }
     for (index, guarantee) in history.asked.iter().enumerate() {
-        printer.write_raw(if index == 0 { ",\"asked\":[" } else { "," });
+        printer.write_unescaped(if index == 0 { ",\"asked\":[" } else { "," });
         printer.write_quoted(guarantee.name());
     }
     if !history.asked.is_empty() {
-        printer.write_raw("]");
+        printer.write_unescaped("]");
     }
     if let HistoryContents::Transactions(transactions) = &history.subject {
         let conventions = transactions.conventions();
         match &conventions.initial {
             InitialValue::Empty => {}
             InitialValue::Written(written) => {
-                printer.write_raw(",\"initial\":{\"written\":");
+                printer.write_unescaped(",\"initial\":{\"written\":");
                 printer.write_value(written);
-                printer.write_raw("}");
+                printer.write_unescaped("}");
             }
-            InitialValue::InferredFromReads => printer.write_raw(",\"initial\":\"unstated\""),
+            InitialValue::InferredFromReads => printer.write_unescaped(",\"initial\":\"unstated\""),
         }
         if conventions.sessions == LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels {
-            printer.write_raw(",\"sessions\":\"always\"");
+            printer.write_unescaped(",\"sessions\":\"always\"");
         }
     }
-    printer.write_raw("}\n");
+    printer.write_unescaped("}\n");
 }
 
 impl EventPrinter<'_> {
-    fn write_raw(&mut self, text: &str) {
+    fn write_unescaped(&mut self, text: &str) {
         self.output.push_str(text);
     }
 
@@ -58,7 +58,7 @@ impl EventPrinter<'_> {
 
     /// Writes the separator between a key and its value.
     fn write_key_separator(&mut self) {
-        self.write_raw(if self.is_edn() { " " } else { ":" });
+        self.write_unescaped(if self.is_edn() { " " } else { ":" });
     }
 
     fn write_number(&mut self, number: impl std::fmt::Display) {
@@ -68,7 +68,7 @@ impl EventPrinter<'_> {
 
     /// Writes the start of a map field other than the first: a comma, `name`, and the separator that precedes the value.
     fn begin_map_field(&mut self, name: &str) {
-        self.write_raw(if self.is_edn() { ", " } else { "," });
+        self.write_unescaped(if self.is_edn() { ", " } else { "," });
         self.write_keyword_or_string(name);
         self.write_key_separator();
     }
@@ -78,8 +78,8 @@ impl EventPrinter<'_> {
         let plain =
             |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'!' | b'?' | b'*');
         if self.is_edn() && !name.is_empty() && name.bytes().all(plain) {
-            self.write_raw(":");
-            self.write_raw(name);
+            self.write_unescaped(":");
+            self.write_unescaped(name);
         } else {
             self.write_quoted(name);
         }
@@ -87,7 +87,7 @@ impl EventPrinter<'_> {
 
     /// Writes one event.
     pub(super) fn write_event(&mut self, event: &OutputEvent<'_>) {
-        self.write_raw("{");
+        self.write_unescaped("{");
         self.write_keyword_or_string("index");
         self.write_key_separator();
         self.write_number(event.index);
@@ -133,7 +133,7 @@ impl EventPrinter<'_> {
         }
         if event.ran_after_faults_healed {
             self.begin_map_field("final?");
-            self.write_raw("true");
+            self.write_unescaped("true");
         }
         if !event.expected_guarantees.is_empty() {
             self.begin_map_field("potholes-asked");
@@ -141,12 +141,12 @@ impl EventPrinter<'_> {
                 event.expected_guarantees.iter().map(|guarantee| guarantee.name().into()).collect();
             self.write_list(&names, Self::write_value);
         }
-        self.write_raw("}");
+        self.write_unescaped("}");
     }
 
     /// Writes one network message on its own line.
     pub(super) fn write_message(&mut self, message: &NetworkMessage) {
-        self.write_raw("{\"message\":");
+        self.write_unescaped("{\"message\":");
         self.write_quoted(&message.name);
         for (name, word) in [("from", &message.from), ("to", &message.to)] {
             self.begin_map_field(name);
@@ -162,7 +162,7 @@ impl EventPrinter<'_> {
             self.begin_map_field("lost");
             self.write_quoted(lost);
         }
-        self.write_raw("}\n");
+        self.write_unescaped("}\n");
     }
 
     fn write_input_and_output_fields(&mut self, event: &OutputEvent<'_>) {
@@ -187,34 +187,34 @@ impl EventPrinter<'_> {
     }
 
     fn write_list(&mut self, items: &[Value], mut write_item: impl FnMut(&mut Self, &Value)) {
-        self.write_raw("[");
+        self.write_unescaped("[");
         for (index, item) in items.iter().enumerate() {
             if index > 0 {
-                self.write_raw(if self.is_edn() { " " } else { "," });
+                self.write_unescaped(if self.is_edn() { " " } else { "," });
             }
             write_item(self, item);
         }
-        self.write_raw("]");
+        self.write_unescaped("]");
     }
 
     fn write_value(&mut self, value: &Value) {
         match value {
-            Value::Nil => self.write_raw(if self.is_edn() { "nil" } else { "null" }),
+            Value::Nil => self.write_unescaped(if self.is_edn() { "nil" } else { "null" }),
             Value::Int(number) => self.write_number(number),
             Value::Text(text) => self.write_quoted(text),
-            Value::Word(word) if self.is_edn() && can_write_unquoted(word) => self.write_raw(word),
+            Value::Word(word) if self.is_edn() && can_write_unquoted(word) => self.write_unescaped(word),
             Value::Word(word) => {
-                self.write_raw("{\"word\"");
+                self.write_unescaped("{\"word\"");
                 self.write_key_separator();
                 self.write_quoted(word);
-                self.write_raw("}");
+                self.write_unescaped("}");
             }
             Value::List(items) => self.write_list(items, Self::write_value),
-            Value::Map(pairs) if self.map_round_trips_unescaped(pairs) => {
-                self.write_raw("{");
+            Value::Map(pairs) if self.can_write_as_plain_map(pairs) => {
+                self.write_unescaped("{");
                 for (index, (key, held)) in pairs.iter().enumerate() {
                     if index > 0 {
-                        self.write_raw(if self.is_edn() { ", " } else { "," });
+                        self.write_unescaped(if self.is_edn() { ", " } else { "," });
                     }
                     match key {
                         // The fields of a transfer are keywords in Jepsen's bank test.
@@ -228,22 +228,22 @@ impl EventPrinter<'_> {
                     self.write_key_separator();
                     self.write_value(held);
                 }
-                self.write_raw("}");
+                self.write_unescaped("}");
             }
             Value::Map(pairs) => {
-                self.write_raw("{\"map\"");
+                self.write_unescaped("{\"map\"");
                 self.write_key_separator();
                 let pairs: Vec<Value> =
                     pairs.iter().map(|(key, held)| Value::from(vec![key.clone(), held.clone()])).collect();
                 self.write_list(&pairs, Self::write_value);
-                self.write_raw("}");
+                self.write_unescaped("}");
             }
         }
     }
 
     /// Whether a map can be written in plain map syntax and read back unchanged. It cannot if a key would be misread (the string
     /// `"1"` becomes a number), or if the map would be mistaken for a `{"word": ..}` or `{"map": ..}` wrapper.
-    fn map_round_trips_unescaped(&self, pairs: &[(Value, Value)]) -> bool {
+    fn can_write_as_plain_map(&self, pairs: &[(Value, Value)]) -> bool {
         let special = |key: &Value| matches!(key, Value::Text(text) if matches!(&**text, "word" | "map"));
         let is_name = |(key, _): &(Value, Value)| match key {
             Value::Text(text) => text.parse::<i64>().is_err(),
@@ -255,21 +255,21 @@ impl EventPrinter<'_> {
 
     /// Writes a quoted string that is valid in both JSON and EDN.
     fn write_quoted(&mut self, text: &str) {
-        self.write_raw("\"");
+        self.write_unescaped("\"");
         for char in text.chars() {
             match char {
-                '"' => self.write_raw("\\\""),
-                '\\' => self.write_raw("\\\\"),
-                '\n' => self.write_raw("\\n"),
-                '\r' => self.write_raw("\\r"),
-                '\t' => self.write_raw("\\t"),
+                '"' => self.write_unescaped("\\\""),
+                '\\' => self.write_unescaped("\\\\"),
+                '\n' => self.write_unescaped("\\n"),
+                '\r' => self.write_unescaped("\\r"),
+                '\t' => self.write_unescaped("\\t"),
                 control if control.is_ascii_control() => {
                     self.write_number(format_args!("\\u{:04x}", u32::from(control)));
                 }
                 other => self.output.push(other),
             }
         }
-        self.write_raw("\"");
+        self.write_unescaped("\"");
     }
 }
 

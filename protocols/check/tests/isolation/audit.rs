@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use check::Outcome;
 use check::isolation::{
-    Anomaly, AnomalyFinding, AnomalyProof, CycleShape, Dependency, DependencyReason, ExtraOrderingEdges,
-    KeyDataType, MicroOp, ReadExpectedWithinTransaction, ReadResult, TransactionHistory,
-    VersionOrderCaseAnalysis,
+    Anomaly, AnomalyFinding, AnomalyProof, CycleShape, Dependency, DependencyReason, ExpectedInternalRead,
+    ExtraOrderingEdges, KeyDataType, MicroOp, ReadResult, TransactionHistory, VersionOrderCaseAnalysis,
 };
 
 type Audit = Result<(), String>;
@@ -336,9 +335,9 @@ impl Auditor<'_> {
                     _ => return Err("no read there".into()),
                 };
                 match expected {
-                    ReadExpectedWithinTransaction::Version(version) => sight[..] != [*version],
-                    ReadExpectedWithinTransaction::List(list) => sight != *list,
-                    ReadExpectedWithinTransaction::Ending(end) => !sight.ends_with(end),
+                    ExpectedInternalRead::Version(version) => sight[..] != [*version],
+                    ExpectedInternalRead::List(list) => sight != *list,
+                    ExpectedInternalRead::Ending(end) => !sight.ends_with(end),
                 }
             }
             (Anomaly::NonRepeatableRead, AnomalyProof::NotRepeated { transaction, first, second }) => {

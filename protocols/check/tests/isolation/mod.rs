@@ -12,8 +12,8 @@ pub mod oracle;
 pub mod source;
 
 use check::isolation::{
-    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, TransactionDraft, TransactionHistory,
-    TransactionHistoryBuilder, TransactionStepInput,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, MicroOpInput, TransactionHistory,
+    TransactionHistoryBuilder, TransactionInput,
 };
 use check::{Outcome, Value};
 
@@ -57,12 +57,10 @@ impl PlainHistory {
             let key = |key: u32| Value::from(key_name(key).as_str());
             let step = |act: &Act| match act {
                 Act::Write(at, value) if self.lists => {
-                    TransactionStepInput::Append { key: key(*at), value: (*value).into() }
+                    MicroOpInput::Append { key: key(*at), value: (*value).into() }
                 }
-                Act::Write(at, value) => {
-                    TransactionStepInput::Write { key: key(*at), value: (*value).into() }
-                }
-                Act::Read(at, sight) => TransactionStepInput::Read {
+                Act::Write(at, value) => MicroOpInput::Write { key: key(*at), value: (*value).into() },
+                Act::Read(at, sight) => MicroOpInput::Read {
                     key: key(*at),
                     seen: match sight {
                         Sight::Unknown => None,
@@ -74,7 +72,7 @@ impl PlainHistory {
                 },
             };
             let known_end = plain.outcome != Outcome::Unknown;
-            let draft = TransactionDraft {
+            let draft = TransactionInput {
                 label: label as u64,
                 process: plain.process,
                 began: plain.ran.map(|(began, _)| EventPositionAndTimestamp::at_position(began)),

@@ -24,7 +24,7 @@ pub struct TargetedRequest {
 }
 
 /// A request that awaits its response.
-type OpenCall = OpenRequest<TargetedRequest>;
+type OutstandingBoardRequest = OutstandingRequest<TargetedRequest>;
 
 /// What a message board client remembers between requests: the last known leaseholder and the highest timestamps that it has
 /// seen.
@@ -106,11 +106,16 @@ impl Requests for BoardClient {
     }
 
     /// Sends the open request. A post is retried at the same server, and any other request at the next one.
-    fn send(&mut self, open: &mut OpenCall, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        open: &mut OutstandingBoardRequest,
+        is_retry: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         let (ask, number) = (open.request.request.clone(), open.number);
         let posts = matches!(ask, ClientRequest::Post(_));
         if is_retry && !posts {
-            open.node = server_after(open.node, 1, context.settings());
+            open.node = nth_next_server(open.node, 1, context.settings());
         }
         let (text, node) = (ask.label().into(), open.node);
         let sent = if is_retry { Fact::Retried { text, node } } else { Fact::Asked { number, text, node } };
@@ -129,7 +134,7 @@ impl Requests for BoardClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenCall, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingBoardRequest, context: &mut Context<'_>) {
         self.known_leaseholder = None;
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
@@ -137,14 +142,14 @@ impl Requests for BoardClient {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         if let Response::NotMine(holder) = answer {
-            let Some(open) = client.open_request_if_current(number, context) else { return };
+            let Some(open) = client.outstanding_request_for_response(number, context) else { return };
             if open.node == from {
                 retry_at_leaseholder(open, holder, context);
             }
             client.memory.known_leaseholder = holder;
             return;
         }
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let text = open.request.request.label().into();
         let (output, post) = match answer {
             Response::Last(Some(post)) => (Some(Value::Text(Arc::clone(&post.text))), Some(post)),
@@ -176,16 +181,20 @@ fn parse_server(word: &str) -> Result<ActorId, String> {
 }
 
 /// The server `steps` places after `node`, wrapping around.
-fn server_after(node: ActorId, steps: u16, settings: &Settings) -> ActorId {
+fn nth_next_server(node: ActorId, steps: u16, settings: &Settings) -> ActorId {
     Settings::server_id((Settings::server_index(node) + steps) % settings.servers.max(1))
 }
 
 /// Schedules an early retry of a request that a server refused because it does not hold the lease. The retry goes to `holder` if
 /// that is known, and otherwise to the next server.
-fn retry_at_leaseholder(request: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
+fn retry_at_leaseholder(
+    request: &mut OutstandingBoardRequest,
+    holder: Option<ActorId>,
+    context: &mut Context<'_>,
+) {
     if let Some(holder) = holder {
         // Select the server before the holder, because the retry advances to the next one.
-        request.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
+        request.node = nth_next_server(holder, context.settings().servers.max(1) - 1, context.settings());
     }
     context.set_timer(Timer::ClientRetry, Span(context.settings().timeout.0 / 8 + 1));
 }

@@ -71,7 +71,7 @@ pub enum Fact {
     Posted { post: Arc<Post>, order: PostSortOrder },
     /// A post was acknowledged and published, after it became durable and, if `waited` is set, after commit
     /// wait.
-    #[says("{}", describe_publication(me, text, *commit, *waited))]
+    #[says("{}", describe_post_published(me, text, *commit, *waited))]
     #[values(text, to_signed_nanos(Span(commit.0)) / 1_000)]
     #[matters]
     Released {
@@ -133,9 +133,11 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-fn describe_publication(me: ActorId, text: &str, commit_timestamp: Time, did_commit_wait: bool) -> String {
+fn describe_post_published(me: ActorId, text: &str, commit_timestamp: Time, did_commit_wait: bool) -> String {
     if did_commit_wait {
-        format!("{me} publishes the post “{text}” after waiting for its commit timestamp, {commit_timestamp}, to pass")
+        format!(
+            "{me} publishes the post “{text}” after waiting for its commit timestamp, {commit_timestamp}, to pass"
+        )
     } else {
         format!("{me} publishes the post “{text}” with the commit timestamp {commit_timestamp}")
     }

@@ -3,7 +3,7 @@
 //! invariant.
 
 use super::monitor::Monitor;
-use super::scan::check_causal_pairs;
+use super::scan::find_causal_order_violations;
 use super::settings::PostSortOrder;
 use super::{Fact, Invariant, Post, PostId, Settings, Timestamps};
 use crate::logical::{HybridClock, LamportClock, VectorClock};
@@ -216,11 +216,12 @@ fn detects_broken_lamport_clock() {
     for bug in [ClockBug::LamportNeverMerges, ClockBug::LamportNeverTicks] {
         assert_eq!(
             scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::LamportRespectsCausality.place()],
+            [Invariant::LamportClockRespectsCausality.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it = [Invariant::CausalOrderRespected.place(), Invariant::LamportRespectsCausality.place()];
+    let sorted_by_it =
+        [Invariant::CausalOrderRespected.place(), Invariant::LamportClockRespectsCausality.place()];
     assert_eq!(
         scenario_violations(300, PostSortOrder::LamportTimestamp, ClockBug::LamportNeverMerges),
         sorted_by_it
@@ -232,7 +233,7 @@ fn detects_miscounting_vector_clock() {
     for bug in [ClockBug::VectorNeverMerges, ClockBug::VectorCountsReceives] {
         assert_eq!(
             scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::VectorMatchesCausalPast.place()],
+            [Invariant::VectorClockMatchesCausalPast.place()],
             "{bug:?}"
         );
     }
@@ -256,7 +257,7 @@ fn detects_omission_with_partial_history() {
     };
     assert!(broken([1, 2, 0]).is_empty());
     assert!(broken([7, 2, 3]).is_empty());
-    assert_eq!(broken([1, 1, 0]), [Invariant::VectorMatchesCausalPast.place()]);
+    assert_eq!(broken([1, 1, 0]), [Invariant::VectorClockMatchesCausalPast.place()]);
 }
 
 #[test]
@@ -264,11 +265,12 @@ fn detects_broken_hybrid_clock() {
     for bug in [ClockBug::HybridNeverMerges, ClockBug::HybridCounterStuck] {
         assert_eq!(
             scenario_violations(300, PostSortOrder::LamportTimestamp, bug),
-            [Invariant::HybridRespectsCausality.place()],
+            [Invariant::HybridClockRespectsCausality.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it = [Invariant::CausalOrderRespected.place(), Invariant::HybridRespectsCausality.place()];
+    let sorted_by_it =
+        [Invariant::CausalOrderRespected.place(), Invariant::HybridClockRespectsCausality.place()];
     assert_eq!(
         scenario_violations(300, PostSortOrder::HybridTimestamp, ClockBug::HybridNeverMerges),
         sorted_by_it
@@ -361,9 +363,9 @@ fn causality_passes_through_clients() {
     assert!(broken(false, true).is_empty(), "what it was told after it had asked is not before");
     let all = [
         Invariant::CausalOrderRespected,
-        Invariant::LamportRespectsCausality,
-        Invariant::VectorMatchesCausalPast,
-        Invariant::HybridRespectsCausality,
+        Invariant::LamportClockRespectsCausality,
+        Invariant::VectorClockMatchesCausalPast,
+        Invariant::HybridClockRespectsCausality,
     ]
     .map(Invariant::place);
     assert_eq!(broken(false, false), all);
@@ -442,20 +444,23 @@ fn the_scan_detects_each_faulty_clock() {
         let mut n2 = ServerClocks::new(N2, Span::ZERO, ClockBug::None);
         let (one, mut two) = (n2.timestamp_post(ms(1_000)), n2.timestamp_post(ms(1_100)));
         change(&mut two.stamps, &one.stamps);
-        let broken = check_causal_pairs(&[Arc::new(one), Arc::new(two)], &test_settings());
+        let broken = find_causal_order_violations(&[Arc::new(one), Arc::new(two)], &test_settings());
         broken.into_iter().map(|(invariant, _)| invariant.place()).collect::<Vec<_>>()
     };
     assert!(broken(&|_, _| {}).is_empty());
-    assert_eq!(broken(&|two, one| two.lamport = one.lamport), [Invariant::LamportRespectsCausality.place()]);
+    assert_eq!(
+        broken(&|two, one| two.lamport = one.lamport),
+        [Invariant::LamportClockRespectsCausality.place()]
+    );
     assert_eq!(
         broken(&|two, one| two.hybrid = one.hybrid),
-        [Invariant::HybridRespectsCausality.place()],
+        [Invariant::HybridClockRespectsCausality.place()],
         "the name decides the board"
     );
     let early = HybridClock::default();
     assert_eq!(
         broken(&|two, _| two.hybrid = early),
-        [Invariant::HybridRespectsCausality.place(), Invariant::CausalOrderRespected.place()]
+        [Invariant::HybridClockRespectsCausality.place(), Invariant::CausalOrderRespected.place()]
     );
     assert_eq!(broken(&|two, _| two.wall = ms(999)), [Invariant::WallClockMonotonic.place()]);
 }

@@ -2,19 +2,19 @@
 //! algorithm, and how far hybrid clocks run ahead.
 
 use super::Fact;
-use super::measure::{uncertainties_and_commit_waits, uncertainty_in_millis};
+use super::measure::{measure_commit_wait_samples, uncertainty_in_millis};
 use crate::logical::HybridClock;
 use crate::sync::{ClockOffsetBounds, marzullo_intersection};
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{Span, Time, bars};
 
-const PUBLISHED_SAWTOOTH_POINTS: &[(f64, f64)] =
+const SPANNER_PAPER_UNCERTAINTY_POINTS: &[(f64, f64)] =
     &[(0.0, 1.0), (30.0, 7.0), (30.0, 1.0), (60.0, 7.0), (60.0, 1.0), (90.0, 7.0), (90.0, 1.0)];
 const UNCERTAINTY_CURVE_NAME: &str = "doubt";
 const COMMIT_WAIT_CURVE_NAME: &str = "commit wait";
-const CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
+const LOGICAL_CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
 
 /// The examples in the figure of Marzullo's algorithm. Each has a label and one `(low, high)` interval per time source.
 const MARZULLO_EXAMPLES: &[(&str, &[(i64, i64)])] = &[
@@ -34,8 +34,8 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("time", "s"),
         y: Axis::linear("ε", "ms"),
-        published: &[ReferenceCurve { name: UNCERTAINTY_CURVE_NAME, points: PUBLISHED_SAWTOOTH_POINTS }],
-        ours: FigureMethod::Computed { names: &[UNCERTAINTY_CURVE_NAME], parts: 1, part: uncertainty_sawtooth_points },
+        published: &[ReferenceCurve { name: UNCERTAINTY_CURVE_NAME, points: SPANNER_PAPER_UNCERTAINTY_POINTS }],
+        ours: FigureReproductionMethod::Computed { names: &[UNCERTAINTY_CURVE_NAME], parts: 1, part: uncertainty_sawtooth_points },
         tolerance: "within 0.1 ms at each corner, and each corner within 0.2 s",
     }
 
@@ -49,7 +49,7 @@ sim::figures! {
         x: Axis::linear("ε", "ms"),
         y: Axis::linear("wait", "ms"),
         published: &[ReferenceCurve { name: COMMIT_WAIT_CURVE_NAME, points: &[(2.0, 4.0), (3.0, 6.0), (5.0, 10.0), (8.0, 16.0)] }],
-        ours: FigureMethod::Computed { names: &[COMMIT_WAIT_CURVE_NAME], parts: 4, part: commit_wait_points },
+        ours: FigureReproductionMethod::Computed { names: &[COMMIT_WAIT_CURVE_NAME], parts: 4, part: commit_wait_curve_points },
         tolerance: "within 3 %; every wait must also be at least twice the measured ε",
     }
 
@@ -65,7 +65,7 @@ sim::figures! {
             bars!(MARZULLO_CURVE_NAMES[1] => 12.0, 12.0),
             bars!(MARZULLO_CURVE_NAMES[2] => 3.0, 2.0),
         ],
-        ours: FigureMethod::Computed { names: MARZULLO_CURVE_NAMES, parts: 2, part: marzullo_points },
+        ours: FigureReproductionMethod::Computed { names: MARZULLO_CURVE_NAMES, parts: 2, part: marzullo_example_curve_points },
         tolerance: "equal",
     }
 
@@ -79,8 +79,8 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("ticks", ""),
         y: Axis::linear("lead over the wall clock", "ticks"),
-        published: &[ReferenceCurve { name: CLOCK_LEAD_CURVE_NAMES[0], points: &[(250.0, 10.0), (4_000.0, 10.0)] }],
-        ours: FigureMethod::Computed { names: &CLOCK_LEAD_CURVE_NAMES, parts: 2, part: logical_clock_lead_points },
+        published: &[ReferenceCurve { name: LOGICAL_CLOCK_LEAD_CURVE_NAMES[0], points: &[(250.0, 10.0), (4_000.0, 10.0)] }],
+        ours: FigureReproductionMethod::Computed { names: &LOGICAL_CLOCK_LEAD_CURVE_NAMES, parts: 2, part: logical_clock_lead_points },
         tolerance: "equal: the clock reaches the bound and never exceeds it",
     }
 }
@@ -107,15 +107,15 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
 /// Runs the lab to compute one point of the commit-wait figure; `latency_index` (0 to 3) selects the message latency. The point's x is the
 /// mean clock uncertainty when a post is timestamped, and its y is the mean time until the post is published, both in
 /// milliseconds.
-fn commit_wait_points(latency_index: u32) -> Vec<CurvePoint> {
+fn commit_wait_curve_points(latency_index: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][latency_index as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
     let (uncertainties, waits) =
-        uncertainties_and_commit_waits(&single_server_experiment().set(&settings).run(Span::secs(30)));
+        measure_commit_wait_samples(&single_server_experiment().set(&settings).run(Span::secs(30)));
     vec![(0, uncertainties.mean(), waits.mean())]
 }
 
-fn marzullo_points(example_index: u32) -> Vec<CurvePoint> {
+fn marzullo_example_curve_points(example_index: u32) -> Vec<CurvePoint> {
     let (_, sources) = MARZULLO_EXAMPLES[example_index as usize % MARZULLO_EXAMPLES.len()];
     let sources = sources.iter().map(|&(low, high)| ClockOffsetBounds { low, high });
     let Some((bounds, count)) = marzullo_intersection(sources) else { return Vec::new() };
@@ -126,21 +126,22 @@ fn marzullo_points(example_index: u32) -> Vec<CurvePoint> {
 /// The largest difference between two nodes' wall clocks, in ticks, in the figure of how far a hybrid clock runs ahead.
 const MAX_CLOCK_SKEW_TICKS: u64 = 10;
 /// The number of nodes simulated for the figure of how far a hybrid clock runs ahead.
-const LEAD_FIGURE_NODES: usize = 4;
+const CLOCK_LEAD_FIGURE_NODE_COUNT: usize = 4;
 
 /// Simulates a small cluster and returns, every 250 ticks, the furthest that any node's logical clock has been ahead of its wall
 /// clock. `algorithm_index` is 0 for the hybrid logical clock and 1 for the naive algorithm of Kulkarni et al.
 fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
     let mut draw = KeyedRng::new(1, RandomPurpose::Workload, 0, 0, 0);
-    let mut clocks = [HybridClock::default(); LEAD_FIGURE_NODES];
+    let mut clocks = [HybridClock::default(); CLOCK_LEAD_FIGURE_NODE_COUNT];
     let (mut points, mut max_lead) = (Vec::new(), 0u64);
     for tick in 1..=4_000u64 {
         // In each tick, every node timestamps an event and receives two timestamps from random nodes.
-        for step in 0..LEAD_FIGURE_NODES * 3 {
-            let node = step % LEAD_FIGURE_NODES;
-            let wall = Time(tick + MAX_CLOCK_SKEW_TICKS * node as u64 / (LEAD_FIGURE_NODES as u64 - 1));
-            let received = (step >= LEAD_FIGURE_NODES)
-                .then(|| clocks[draw.random_below(LEAD_FIGURE_NODES as u64) as usize]);
+        for step in 0..CLOCK_LEAD_FIGURE_NODE_COUNT * 3 {
+            let node = step % CLOCK_LEAD_FIGURE_NODE_COUNT;
+            let wall =
+                Time(tick + MAX_CLOCK_SKEW_TICKS * node as u64 / (CLOCK_LEAD_FIGURE_NODE_COUNT as u64 - 1));
+            let received = (step >= CLOCK_LEAD_FIGURE_NODE_COUNT)
+                .then(|| clocks[draw.random_below(CLOCK_LEAD_FIGURE_NODE_COUNT as u64) as usize]);
             let clock = &mut clocks[node];
             match (algorithm_index, received) {
                 (0, None) => _ = clock.tick(wall),
@@ -164,8 +165,8 @@ mod tests {
     #[test]
     fn uncertainty_matches_the_papers_sawtooth() {
         let ours = uncertainty_sawtooth_points(0);
-        assert_eq!(ours.len(), PUBLISHED_SAWTOOTH_POINTS.len(), "{ours:?}");
-        for ((_, at, doubt), (published_at, published)) in ours.iter().zip(PUBLISHED_SAWTOOTH_POINTS) {
+        assert_eq!(ours.len(), SPANNER_PAPER_UNCERTAINTY_POINTS.len(), "{ours:?}");
+        for ((_, at, doubt), (published_at, published)) in ours.iter().zip(SPANNER_PAPER_UNCERTAINTY_POINTS) {
             assert!((at - published_at).abs() < 0.2 && (doubt - published).abs() < 0.1, "{ours:?}");
         }
     }
@@ -173,7 +174,7 @@ mod tests {
     #[test]
     fn commit_wait_is_twice_the_uncertainty() {
         for part in 0..4 {
-            let (_, doubt, wait) = commit_wait_points(part)[0];
+            let (_, doubt, wait) = commit_wait_curve_points(part)[0];
             assert!(
                 doubt > 0.5 && wait >= 2.0 * doubt && wait <= 2.1 * doubt,
                 "{doubt} ms of doubt, {wait} ms of waiting"
@@ -184,7 +185,7 @@ mod tests {
     #[test]
     fn marzullo_matches_the_published_examples() {
         for row in 0..2 {
-            for (curve, x, ours) in marzullo_points(row) {
+            for (curve, x, ours) in marzullo_example_curve_points(row) {
                 let published =
                     FIGURES[2].published[curve].points.iter().find(|(at, _)| *at == x).map(|(_, y)| *y);
                 assert_eq!(

@@ -11,13 +11,13 @@ pub enum Invariant {
     CausalOrderRespected,
     /// If a happens before b, then a has the smaller Lamport timestamp (Lamport 1978).
     #[always("Lamport's clock condition")]
-    LamportRespectsCausality,
+    LamportClockRespectsCausality,
     /// A post's vector timestamp counts exactly the posts that happen before it, plus the post itself (Mattern 1989).
     #[always("vectors tell before from neither")]
-    VectorMatchesCausalPast,
+    VectorClockMatchesCausalPast,
     /// If a happens before b, then a has the smaller hybrid timestamp (Kulkarni et al. 2014, theorem 1).
     #[always("hybrid clock condition")]
-    HybridRespectsCausality,
+    HybridClockRespectsCausality,
     /// A hybrid logical clock is never more than max_offset ahead of the highest reading of its node's wall clock
     /// (Kulkarni et al. 2014, corollary 1 and section 4.1).
     #[always("bounded-ahead")]

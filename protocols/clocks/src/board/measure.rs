@@ -20,7 +20,7 @@ sim::measures! {
     /// The 99th percentile latency of successful requests.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// The mean time from timestamping a post to publishing it, including the disk write and commit wait.
-    wait in "ms" = uncertainties_and_commit_waits(trace).1.mean();
+    wait in "ms" = measure_commit_wait_samples(trace).1.mean();
     /// The mean clock uncertainty (ε) that servers reported.
     doubt in "ms" = uncertainty.mean();
     /// The largest clock uncertainty (ε) that any server reported.
@@ -36,7 +36,7 @@ pub(super) fn uncertainty_in_millis(uncertainty: Span) -> f64 {
 
 /// For each published post, the clock uncertainty of its timestamp and the time from timestamping to publishing it. Both are
 /// in milliseconds.
-pub(super) fn uncertainties_and_commit_waits(trace: &Trace) -> (Samples, Samples) {
+pub(super) fn measure_commit_wait_samples(trace: &Trace) -> (Samples, Samples) {
     let mut stamped = SortedMap::new();
     let (mut uncertainties, mut waits) = (Samples::default(), Samples::default());
     for (at, server, fact) in trace.facts_of_type() {

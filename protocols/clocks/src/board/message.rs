@@ -2,7 +2,7 @@
 //! servers.
 
 use super::{MaxSeenTimestamps, Post, Timestamps};
-use crate::sync::signed_nanos_between;
+use crate::sync::signed_difference_nanos;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ pub enum Message {
     /// server received the request and responded, by its own clock.
     #[named("time")]
     #[says("{answered}")]
-    #[detail("the time server received the request at {received} and responded {} ns later", signed_nanos_between(*answered, *received))]
+    #[detail("the time server received the request at {received} and responded {} ns later", signed_difference_nanos(*answered, *received))]
     #[routine]
     Told { number: u64, sent: Time, received: Time, answered: Time },
     /// Consecutive posts from one server. `skip` means that the sender no longer has the earlier ones, so the

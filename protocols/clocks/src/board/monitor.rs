@@ -33,8 +33,8 @@ struct CausalPast {
     may_be_incomplete: bool,
     /// The highest sort key under each of [`ALL_SORT_ORDERS`].
     max_sort_keys: [Option<SortKey>; ALL_SORT_ORDERS.len()],
-    max_lamport: Option<LamportClock>,
-    max_hybrid: Option<HybridClock>,
+    max_lamport_timestamp: Option<LamportClock>,
+    max_hybrid_timestamp: Option<HybridClock>,
     max_wall_time: Option<Time>,
 }
 
@@ -44,12 +44,12 @@ impl CausalPast {
     }
 
     /// Raises the highest timestamps and sort keys of this causal past to at least those of `post`.
-    fn include_timestamps(&mut self, post: &Post) {
+    fn raise_max_timestamps(&mut self, post: &Post) {
         for (key, order) in self.max_sort_keys.iter_mut().zip(ALL_SORT_ORDERS) {
             *key = (*key).max(Some(Settings::sort_key_for_order(order, post)));
         }
-        self.max_lamport = self.max_lamport.max(Some(post.stamps.lamport));
-        self.max_hybrid = self.max_hybrid.max(Some(post.stamps.hybrid));
+        self.max_lamport_timestamp = self.max_lamport_timestamp.max(Some(post.stamps.lamport));
+        self.max_hybrid_timestamp = self.max_hybrid_timestamp.max(Some(post.stamps.hybrid));
         self.max_wall_time = self.max_wall_time.max(Some(post.stamps.wall));
     }
 
@@ -67,8 +67,8 @@ impl CausalPast {
         for (key, other) in self.max_sort_keys.iter_mut().zip(other.max_sort_keys) {
             *key = (*key).max(other);
         }
-        self.max_lamport = self.max_lamport.max(other.max_lamport);
-        self.max_hybrid = self.max_hybrid.max(other.max_hybrid);
+        self.max_lamport_timestamp = self.max_lamport_timestamp.max(other.max_lamport_timestamp);
+        self.max_hybrid_timestamp = self.max_hybrid_timestamp.max(other.max_hybrid_timestamp);
         self.max_wall_time = self.max_wall_time.max(other.max_wall_time);
     }
 }
@@ -86,7 +86,7 @@ struct TrackedClient {
     /// The causal past of everything that the client has seen.
     causal_past: Arc<CausalPast>,
     /// The client's causal past at each of its recent requests, by request number.
-    past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
+    causal_past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
 }
 
 /// The number of requests tracked per client. A post may be accepted long after its client gave up.
@@ -100,37 +100,43 @@ struct TrackedServer {
     /// receive late.
     recent_posts: VecDeque<TrackedPost>,
     /// The highest wall-clock reading that the server has reported.
-    max_wall_reading: Time,
+    max_wall_clock_reading: Time,
 }
 
 /// The number of recent posts that the monitor tracks per server. It exceeds `POST_BUFFER_CAPACITY`, the number that a server
 /// keeps.
 const MAX_TRACKED_POSTS: usize = 96;
 /// The number of recent posts that each new post is compared with, to find concurrent ones.
-const MAX_COMPARED_POSTS: usize = 12;
+const MAX_POSTS_CHECKED_FOR_CONCURRENCY: usize = 12;
 
 /// Checks each clock's timestamps against the true causal order and true time.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     server_count: u16,
     /// How far a hybrid clock may run ahead of its server's wall clock.
-    max_hybrid_lead: Span,
+    max_hybrid_clock_lead: Span,
     servers: SortedMap<ActorId, TrackedServer>,
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
     /// The highest commit timestamp of any published post, and a description of that post for violation messages.
-    max_published_commit: Option<(Time, String)>,
+    max_published_commit_timestamp: Option<(Time, String)>,
     /// The highest hybrid timestamp of any published post.
-    max_published_hybrid: Option<HybridClock>,
+    max_published_hybrid_timestamp: Option<HybridClock>,
     /// The epoch and holder of the last lease granted.
-    latest_lease: Option<(u64, ActorId)>,
+    latest_leaseholder_with_epoch: Option<(u64, ActorId)>,
 }
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let node = TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
+        let node =
+            TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node.clone())).collect();
-        Self { server_count: settings.servers, max_hybrid_lead: settings.ahead, servers, ..Self::default() }
+        Self {
+            server_count: settings.servers,
+            max_hybrid_clock_lead: settings.ahead,
+            servers,
+            ..Self::default()
+        }
     }
 
     fn on_fact(&mut self, at: Time, me: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -138,23 +144,24 @@ impl sim::Monitor<MessageBoard> for Monitor {
         match fact {
             Fact::Posted { post, order } => self.on_posted(at, post, *order, report),
             Fact::Released { id, text, commit, .. } => {
-                self.on_publish(me, *commit, format!("post {id} “{text}”"))
+                self.on_post_published(me, *commit, format!("post {id} “{text}”"))
             }
             Fact::Heard { post, hybrid, wall } => {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
                 node.causal_past.merge(past.as_deref());
-                self.check_hybrid_lead(me, *hybrid, *wall, report);
+                self.check_hybrid_clock_lead(me, *hybrid, *wall, report);
             }
             Fact::Asked { number, .. } => self.on_request(me, *number),
             Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
 
             Fact::Granted { epoch, holder } => {
-                let has_changed = self.latest_lease.is_some_and(|(_, before)| before != *holder);
+                let has_changed =
+                    self.latest_leaseholder_with_epoch.is_some_and(|(_, before)| before != *holder);
                 report.goal_reached_if(has_changed, SometimesLeaseholderChange);
-                self.latest_lease = Some((*epoch, *holder));
+                self.latest_leaseholder_with_epoch = Some((*epoch, *holder));
             }
-            Fact::Pinned { epoch, text } => self.check_leaseholder(me, *epoch, text, report),
+            Fact::Pinned { epoch, text } => self.check_writer_holds_latest_lease(me, *epoch, text, report),
             _ => {}
         }
     }
@@ -164,11 +171,12 @@ impl sim::Monitor<MessageBoard> for Monitor {
         let Some(Actor::Server(server)) = state else { return };
         let Some(node) = self.servers.get_mut(&who) else { return };
         report.goal_reached_if(server.unpublished_posts().next().is_some(), SometimesPostRecovery);
-        let (found, seen) = (server.timestamped_post_count(), node.recent_posts.len());
+        let (found, seen) = (server.last_own_post_number(), node.recent_posts.len());
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
         report.goal_reached_if(node.recent_posts.len() < seen, SometimesUnsyncedPostLoss);
         let empty = || CausalPast::new(self.server_count);
-        node.causal_past = node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
+        node.causal_past =
+            node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
     }
 
     fn reference(&self) -> Option<ActorId> {
@@ -180,14 +188,14 @@ impl Monitor {
     /// The monitor's state for a client, created on first use.
     fn client_state(&mut self, client: ActorId) -> &mut TrackedClient {
         let empty = || Arc::new(CausalPast::new(self.server_count));
-        let new = || TrackedClient { causal_past: empty(), past_by_request: VecDeque::new() };
+        let new = || TrackedClient { causal_past: empty(), causal_past_by_request: VecDeque::new() };
         self.clients.entry(client).or_insert_with(new)
     }
 
     /// Records the client's causal past at the moment of a request.
     fn on_request(&mut self, client: ActorId, number: u64) {
-        let TrackedClient { causal_past, past_by_request } = self.client_state(client);
-        push_bounded(past_by_request, (number, Arc::clone(causal_past)), MAX_TRACKED_REQUESTS);
+        let TrackedClient { causal_past, causal_past_by_request } = self.client_state(client);
+        push_bounded(causal_past_by_request, (number, Arc::clone(causal_past)), MAX_TRACKED_REQUESTS);
     }
 
     /// Adds a post that a client has seen, and that post's causal past, to the client's past.
@@ -207,8 +215,9 @@ impl Monitor {
         let key = Settings::sort_key_for_order(order, post);
         Self::check_truetime_interval(at, post, report);
         self.check_external_consistency(post, report);
-        self.report_concurrency_goals(post, report);
-        let mut requests = self.clients.get(&post.client).into_iter().flat_map(|it| &it.past_by_request);
+        self.report_concurrent_post_coverage(post, report);
+        let mut requests =
+            self.clients.get(&post.client).into_iter().flat_map(|it| &it.causal_past_by_request);
         let asked = requests.find(|(number, _)| *number == post.request).map(|(_, past)| &**past);
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
         let known = &node.causal_past.post_counts;
@@ -229,15 +238,15 @@ impl Monitor {
             );
             report.violation(invariant, sentence);
         };
-        if let Some(before) = past.max_lamport.filter(|before| *before >= stamps.lamport) {
-            report_inversion(LamportRespectsCausality, "Lamport", &stamps.lamport, &before);
+        if let Some(before) = past.max_lamport_timestamp.filter(|before| *before >= stamps.lamport) {
+            report_inversion(LamportClockRespectsCausality, "Lamport", &stamps.lamport, &before);
         }
-        if let Some(before) = past.max_hybrid.filter(|before| *before >= stamps.hybrid) {
-            report_inversion(HybridRespectsCausality, "hybrid", &stamps.hybrid, &before);
+        if let Some(before) = past.max_hybrid_timestamp.filter(|before| *before >= stamps.hybrid) {
+            report_inversion(HybridClockRespectsCausality, "hybrid", &stamps.hybrid, &before);
         }
         let (vector, history) = (&stamps.vector, &past.post_counts);
         let is_wrong = history != vector && !(past.may_be_incomplete && history < vector);
-        report.violation_if(is_wrong, VectorMatchesCausalPast, || {
+        report.violation_if(is_wrong, VectorClockMatchesCausalPast, || {
             format!("post {id} has vector timestamp [{vector}], but its causal history is [{history}]")
         });
         report.goal_reached_if(past.max_wall_time > Some(stamps.wall), SometimesWallClockInversion);
@@ -249,15 +258,15 @@ impl Monitor {
             );
             report.violation(WallClockMonotonic, sentence);
         }
-        node.causal_past.include_timestamps(post);
+        node.causal_past.raise_max_timestamps(post);
         let tracked = TrackedPost { post: Arc::clone(post), causal_past: Arc::new(node.causal_past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
-        self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
+        self.check_hybrid_clock_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
-    /// Checks that `server`'s hybrid clock is at most `max_hybrid_lead` ahead of the highest reading of its wall clock so far,
+    /// Checks that `server`'s hybrid clock is at most `max_hybrid_clock_lead` ahead of the highest reading of its wall clock so far,
     /// including `wall`.
-    fn check_hybrid_lead(
+    fn check_hybrid_clock_lead(
         &mut self,
         server: ActorId,
         hybrid: HybridClock,
@@ -265,10 +274,10 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let Some(node) = self.servers.get_mut(&server) else { return };
-        node.max_wall_reading = node.max_wall_reading.max(wall);
+        node.max_wall_clock_reading = node.max_wall_clock_reading.max(wall);
         report.goal_reached_if(hybrid.count > 0, SometimesHybridCounterIncrements);
-        if hybrid.latest > node.max_wall_reading + self.max_hybrid_lead {
-            let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
+        if hybrid.latest > node.max_wall_clock_reading + self.max_hybrid_clock_lead {
+            let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_clock_reading)));
             let sentence =
                 format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
             report.violation(HybridClockLeadIsBounded, sentence);
@@ -291,7 +300,8 @@ impl Monitor {
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         let Post { id, text, stamps, .. } = post;
-        if let Some((commit, earlier)) = self.max_published_commit.as_ref().filter(|it| it.0 >= stamps.commit)
+        if let Some((commit, earlier)) =
+            self.max_published_commit_timestamp.as_ref().filter(|it| it.0 >= stamps.commit)
         {
             let by = commit.since(stamps.commit);
             let sentence = format!(
@@ -300,13 +310,13 @@ impl Monitor {
             );
             report.violation(ExternalConsistency, sentence);
         }
-        let is_inverted = self.max_published_hybrid > Some(stamps.hybrid);
+        let is_inverted = self.max_published_hybrid_timestamp > Some(stamps.hybrid);
         report.goal_reached_if(is_inverted, SometimesHybridRealTimeInversion);
     }
 
     /// Compares a new post with the recent posts that are concurrent with it, and reports coverage goals for how the clocks order
     /// them. Then adds it to the recent posts.
-    fn report_concurrency_goals(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
+    fn report_concurrent_post_coverage(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
         let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
         for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {
             report.goal_reached(SometimesConcurrentPosts);
@@ -318,20 +328,27 @@ impl Monitor {
                 SometimesTrueTimeOverlap,
             );
         }
-        push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
+        push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_POSTS_CHECKED_FOR_CONCURRENCY);
     }
 
-    fn on_publish(&mut self, server: ActorId, commit_timestamp: Time, post_description: String) {
-        if self.max_published_commit.as_ref().is_none_or(|(latest, _)| *latest < commit_timestamp) {
-            self.max_published_commit = Some((commit_timestamp, post_description));
+    fn on_post_published(&mut self, server: ActorId, commit_timestamp: Time, post_description: String) {
+        if self.max_published_commit_timestamp.as_ref().is_none_or(|(latest, _)| *latest < commit_timestamp) {
+            self.max_published_commit_timestamp = Some((commit_timestamp, post_description));
         }
         let Some(node) = self.servers.get(&server) else { return };
         let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit_timestamp);
-        self.max_published_hybrid = self.max_published_hybrid.max(seen.map(|seen| seen.post.stamps.hybrid));
+        self.max_published_hybrid_timestamp =
+            self.max_published_hybrid_timestamp.max(seen.map(|seen| seen.post.stamps.hybrid));
     }
 
-    fn check_leaseholder(&self, server: ActorId, epoch: u64, post_text: &str, report: &mut MonitorReport) {
-        let Some((newest, holder)) = self.latest_lease else { return };
+    fn check_writer_holds_latest_lease(
+        &self,
+        server: ActorId,
+        epoch: u64,
+        post_text: &str,
+        report: &mut MonitorReport,
+    ) {
+        let Some((newest, holder)) = self.latest_leaseholder_with_epoch else { return };
         report.violation_if((epoch, server) != (newest, holder), AtMostOneLeaseholder, || {
 format!(
                 "{server} served a write (pinning the post “{post_text}”) under lease {epoch}, after lease {newest} had \

@@ -7,22 +7,22 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("servers", "Servers"),
     Name::setting("poll", "Clock sync interval")
         .with_alias("poll_interval")
-        .with_real_system_setting("NTP: minpoll and maxpoll"),
+        .with_real_world_equivalent("NTP: minpoll and maxpoll"),
     Name::setting("doubt_rate", "Uncertainty growth rate")
         .with_alias("uncertainty_rate")
-        .with_real_system_setting("Spanner: applied drift rate (200 µs per second)"),
+        .with_real_world_equivalent("Spanner: applied drift rate (200 µs per second)"),
     Name::setting("drift", "Clock drift"),
     Name::setting("skew", "Initial clock skew"),
     Name::setting("adjust", "Clock correction"),
     Name::setting("slew", "Slew rate")
         .with_alias("slew_rate")
-        .with_real_system_setting("chrony: maxslewrate"),
+        .with_real_world_equivalent("chrony: maxslewrate"),
     Name::setting("step_over", "Step threshold")
         .with_alias("step_threshold")
-        .with_real_system_setting("ntpd: tinker step"),
+        .with_real_world_equivalent("ntpd: tinker step"),
     Name::setting("ahead", "Maximum clock offset")
         .with_alias("max_offset")
-        .with_real_system_setting("CockroachDB: --max-offset"),
+        .with_real_world_equivalent("CockroachDB: --max-offset"),
     Name::setting("order", "Sort order"),
     Name::setting("lease", "Lease duration").with_alias("lease_duration"),
     Name::setting("gossip", "Gossip interval").with_alias("gossip_interval"),

@@ -14,12 +14,15 @@ fn all_stored_posts(cluster: &Cluster<'_, MessageBoard>) -> Vec<Arc<Post>> {
 
 /// Compares the posts on all running servers, and returns each violation as the invariant and a description.
 pub(super) fn find_violations(cluster: &Cluster<'_, MessageBoard>) -> Vec<(Invariant, String)> {
-    check_causal_pairs(&all_stored_posts(cluster), cluster.settings)
+    find_causal_order_violations(&all_stored_posts(cluster), cluster.settings)
 }
 
 /// Checks every pair of `posts` in which one happened before the other, and returns each violation as the invariant and a
 /// description.
-pub(super) fn check_causal_pairs(posts: &[Arc<Post>], settings: &Settings) -> Vec<(Invariant, String)> {
+pub(super) fn find_causal_order_violations(
+    posts: &[Arc<Post>],
+    settings: &Settings,
+) -> Vec<(Invariant, String)> {
     use Invariant::*;
     let mut violations = Vec::new();
     for a in posts {
@@ -30,12 +33,15 @@ pub(super) fn check_causal_pairs(posts: &[Arc<Post>], settings: &Settings) -> Ve
             };
             if a.stamps.lamport >= b.stamps.lamport {
                 report(
-                    LamportRespectsCausality,
+                    LamportClockRespectsCausality,
                     "the earlier post does not have a smaller Lamport timestamp",
                 );
             }
             if a.stamps.hybrid >= b.stamps.hybrid {
-                report(HybridRespectsCausality, "the earlier post does not have a smaller hybrid timestamp");
+                report(
+                    HybridClockRespectsCausality,
+                    "the earlier post does not have a smaller hybrid timestamp",
+                );
             }
             if settings.sort_key(a) >= settings.sort_key(b) {
                 report(CausalOrderRespected, "the message board does not list the earlier post first");

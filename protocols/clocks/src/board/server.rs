@@ -19,7 +19,7 @@ use super::{
     Timestamps,
 };
 use crate::logical::{HybridClock, LamportClock, VectorClock};
-use crate::sync::{ClockCorrectionMethod, CorrectedWallClock, NtpExchange, signed_nanos_between};
+use crate::sync::{ClockCorrectionMethod, CorrectedWallClock, NtpExchange, signed_difference_nanos};
 use crate::truetime::{TimeInterval, TrueTime};
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -31,9 +31,9 @@ const MAX_UNPUBLISHED_POSTS: usize = 24;
 /// The maximum number of posts in one message.
 const MAX_POSTS_PER_MESSAGE: usize = 16;
 /// The smallest clock correction that is reported, in nanoseconds.
-const MIN_REPORTED_OFFSET_NANOS: u64 = 100_000;
+const MIN_REPORTED_CLOCK_CORRECTION_NANOS: u64 = 100_000;
 /// The poll interval before a server's first synchronisation.
-const INITIAL_POLL_INTERVAL: Span = Span::millis(100);
+const INITIAL_TIME_SYNC_INTERVAL: Span = Span::millis(100);
 
 /// A post that has been timestamped but not yet published.
 #[derive(Clone, Debug, Serialize)]
@@ -64,7 +64,7 @@ pub struct Server {
     /// The outcome of each client's last request to post.
     last_outcome_by_client: SortedMap<ActorId, PostRequestOutcome>,
     /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
-    pinned_post_epoch_and_text: Option<(u64, Arc<str>)>,
+    last_pinned_post: Option<(u64, Arc<str>)>,
     lease_state: LeaseState,
 }
 
@@ -93,7 +93,7 @@ impl Server {
             unpublished_posts: unpublished.into_iter().map(already_durable).collect(),
             last_time_poll_number: 0,
             last_outcome_by_client: log.requests.clone(),
-            pinned_post_epoch_and_text: None,
+            last_pinned_post: None,
             lease_state: LeaseState::start(recovery, context),
         }
     }
@@ -126,7 +126,7 @@ impl Server {
     }
 
     /// The number of posts that this server has timestamped.
-    pub fn timestamped_post_count(&self) -> u32 {
+    pub fn last_own_post_number(&self) -> u32 {
         let published = self.last_post_number_from(self.server_index).unwrap_or(0);
         self.unpublished_posts.back().map_or(published, |pending| pending.post.id.number)
     }
@@ -142,8 +142,8 @@ impl Server {
     }
 
     /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
-    pub fn pinned_post_epoch_and_text(&self) -> Option<&(u64, Arc<str>)> {
-        self.pinned_post_epoch_and_text.as_ref()
+    pub fn last_pinned_post(&self) -> Option<&(u64, Arc<str>)> {
+        self.last_pinned_post.as_ref()
     }
 
     // --- events ---
@@ -184,7 +184,7 @@ impl Server {
             Message::Request { number, ask, told } => match ask {
                 ClientRequest::Post(text) => self.on_post(from, number, text, told.as_deref(), context),
                 ClientRequest::Read => self.on_read(from, number, context),
-                ClientRequest::Pin(text) => self.on_pin(from, number, text, context),
+                ClientRequest::Pin(text) => self.on_pin_post_request(from, number, text, context),
             },
             _ => {}
         }
@@ -199,7 +199,13 @@ impl Server {
         context.send(client, Message::Reply { number: request_number, answer: Response::Last(newest) });
     }
 
-    fn on_pin(&mut self, client: ActorId, request_number: u64, text: Arc<str>, context: &mut Context<'_>) {
+    fn on_pin_post_request(
+        &mut self,
+        client: ActorId,
+        request_number: u64,
+        text: Arc<str>,
+        context: &mut Context<'_>,
+    ) {
         let wall = self.read_wall_clock(context);
         let lease = self.lease_state.unexpired_lease_epoch(wall, context);
         context.rule("pin", || match lease {
@@ -211,7 +217,7 @@ impl Server {
             return context.send(client, Message::Reply { number: request_number, answer });
         };
         context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
-        self.pinned_post_epoch_and_text = Some((epoch, text));
+        self.last_pinned_post = Some((epoch, text));
         context.send(client, Message::Reply { number: request_number, answer: Response::Pinned(epoch) });
     }
 
@@ -282,7 +288,7 @@ impl Server {
                 context.write(LogEntry::Refused { client, request });
                 self.last_outcome_by_client
                     .insert(client, PostRequestOutcome { number: request, post: None });
-                return reject_after_sync(client, request, context);
+                return send_rejection_once_durable(client, request, context);
             }
             self.merge_timestamps(seen, wall);
         }
@@ -317,7 +323,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let last = self.last_outcome_by_client.get(&client);
         let Some(known) = last.filter(|known| known.number == request) else { return };
         let Some(post) = &known.post else {
-            return reject_after_sync(client, request, context);
+            return send_rejection_once_durable(client, request, context);
         };
         if !self.unpublished_posts.iter().any(|pending| pending.post.id == post.id) {
             let answer = Response::Posted(Arc::clone(post));
@@ -437,15 +443,17 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         let (number, sent) = (self.last_time_poll_number, context.monotonic_time());
         context.send(Settings::TIME_SERVER, Message::Poll { number, sent });
         let poll = context.settings().poll;
-        let interval = if known.is_some() { poll } else { poll.min(INITIAL_POLL_INTERVAL) };
+        let interval = if known.is_some() { poll } else { poll.min(INITIAL_TIME_SYNC_INTERVAL) };
         context.set_timer(Timer::PollTimeServer, interval);
     }
 
     /// The estimated number of nanoseconds by which the wall clock is behind the time server.
     fn nanos_behind_time_server(&self, context: &Context<'_>) -> i64 {
         let monotonic = context.monotonic_time();
-        let Some(likely) = self.truetime.best_estimate(monotonic, context.settings().rate) else { return 0 };
-        signed_nanos_between(likely, self.wall_clock.unclamped_reading(context.wall_time(), monotonic))
+        let Some(likely) = self.truetime.estimated_current_time(monotonic, context.settings().rate) else {
+            return 0;
+        };
+        signed_difference_nanos(likely, self.wall_clock.non_monotonic_reading(context.wall_time(), monotonic))
     }
 
     /// Handles the time server's response, which narrows the uncertainty and corrects the wall clock.
@@ -467,7 +475,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         if let Some(now) = self.truetime_now(context) {
             context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
         }
-        if behind.unsigned_abs() >= MIN_REPORTED_OFFSET_NANOS {
+        if behind.unsigned_abs() >= MIN_REPORTED_CLOCK_CORRECTION_NANOS {
             context.rule("synchronise", || {
                 let [offset, delay] = [behind, exchange.round_trip_nanos()].map(fact::format_nanos);
                 format!("measures a clock offset of {offset} and a round-trip delay of {delay}")
@@ -480,9 +488,13 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
 
 /// Rejects the client's request `request_number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
 /// durable, so that a retry can never be accepted afterwards.
-fn reject_after_sync(client: ActorId, request_number: u64, context: &mut Context<'_>) {
+fn send_rejection_once_durable(client: ActorId, request_number: u64, context: &mut Context<'_>) {
     let sync = context.sync();
-    context.send_after_sync(sync, client, Message::Reply { number: request_number, answer: Response::TimestampTooFarAhead });
+    context.send_after_sync(
+        sync,
+        client,
+        Message::Reply { number: request_number, answer: Response::TimestampTooFarAhead },
+    );
 }
 
 crate::deprecated::aliases!(board::server);

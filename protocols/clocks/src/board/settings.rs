@@ -123,9 +123,9 @@ pub struct Potholes {
     #[breaks(
         "Clients drop timestamps",
         CausalOrderRespected,
-        LamportRespectsCausality,
-        VectorMatchesCausalPast,
-        HybridRespectsCausality
+        LamportClockRespectsCausality,
+        VectorClockMatchesCausalPast,
+        HybridClockRespectsCausality
     )]
     pub clients_unstamped: bool,
     /// A server does not widen its TrueTime interval between synchronisations, as if its clock could not drift.

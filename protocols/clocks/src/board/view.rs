@@ -3,7 +3,7 @@
 
 use super::fact::{self, format_nanos};
 use super::{Actor, BoardClient, DurableState, MessageBoard, Post, Server, Settings, TimeServer};
-use crate::sync::signed_nanos_between;
+use crate::sync::signed_difference_nanos;
 use crate::truetime::TimeInterval;
 use sim::kit::inspector::*;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
@@ -57,7 +57,7 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
         view.add_field("lease", "lease", held.epoch, "holds");
         view.add_field("until", "lease expiry (monotonic clock)", held.until, "holds");
     }
-    let pinned = server.pinned_post_epoch_and_text().map(|(epoch, text)| format!("{text} (lease {epoch})"));
+    let pinned = server.last_pinned_post().map(|(epoch, text)| format!("{text} (lease {epoch})"));
     view.add_field_if_some("pinned", "pinned post", pinned, "pinned");
 }
 
@@ -76,13 +76,13 @@ pub(super) fn state_panels(cluster: &Cluster<'_, MessageBoard>) -> Vec<StatePane
 }
 
 /// The servers that are up, each with its wall-clock reading and TrueTime interval.
-pub(super) fn running_server_clocks<'a>(
+pub(super) fn clocks_of_running_servers<'a>(
     cluster: &'a Cluster<'_, MessageBoard>,
 ) -> impl Iterator<Item = (ActorId, &'a Server, Time, Option<TimeInterval>)> {
     let settings = cluster.settings;
     settings.server_ids().filter_map(move |id| {
         let server = cluster.actor_state(id)?.server()?;
-        let (monotonic, wall) = cluster.monotonic_and_wall_time(id)?;
+        let (monotonic, wall) = cluster.clock_readings(id)?;
         let reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
         Some((id, server, reading, server.truetime().now(monotonic, settings.rate)))
     })
@@ -90,14 +90,14 @@ pub(super) fn running_server_clocks<'a>(
 
 /// Builds the panel that plots each clock's offset from true time.
 fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let offset = |time| signed_nanos_between(time, cluster.now);
+    let offset = |time| signed_difference_nanos(time, cluster.now);
     let mark = |time, name: &str, tone| ClockReading { at: offset(time), name: name.into(), tone };
     let mut rows = Vec::new();
-    if let Some((monotonic, _)) = cluster.monotonic_and_wall_time(Settings::TIME_SERVER) {
+    if let Some((monotonic, _)) = cluster.clock_readings(Settings::TIME_SERVER) {
         let marks = smallvec![mark(monotonic, "time server", Emphasis::Leader)];
         rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, doubt: None });
     }
-    rows.extend(running_server_clocks(cluster).map(|(actor, server, reading, time)| {
+    rows.extend(clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {
         let (_, _, hybrid) = server.logical_clocks();
         // A hybrid clock advances only on events, so show it only when it is ahead of the wall clock.
         let hybrid = (hybrid.latest > reading).then(|| mark(hybrid.latest, "hybrid", Emphasis::InTransition));
@@ -120,13 +120,13 @@ pub(super) fn describe_offset(nanos: i64) -> String {
 
 /// A table of each server's current clock readings.
 fn clock_readings_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let rows = running_server_clocks(cluster).map(|(actor, server, reading, time)| {
+    let rows = clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
         let doubt = time.map_or(TableEntry::new("not synced").emphasised(Emphasis::Faint), |time| {
             let doubt = format_nanos(fact::to_signed_nanos(time.uncertainty()));
             TableEntry::new(format!("± {doubt}")).with_tooltip(time.to_string())
         });
-        let offset = describe_offset(signed_nanos_between(reading, cluster.now));
+        let offset = describe_offset(signed_difference_nanos(reading, cluster.now));
         let entry = |clock: &dyn ToString| TableEntry::new(clock.to_string());
         let wall = entry(&reading).with_tooltip(offset);
         let vector =
@@ -142,7 +142,7 @@ fn clock_readings_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
 /// A table of the newest published posts in the board's order, with their timestamps. A timestamp that
 /// contradicts happens-before is highlighted.
 fn message_board_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
-    let shelves = running_server_clocks(cluster).flat_map(|(_, server, ..)| server.posts_by_origin());
+    let shelves = clocks_of_running_servers(cluster).flat_map(|(_, server, ..)| server.posts_by_origin());
     let mut posts = SortedMap::new();
     for post in shelves.flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS)) {
         posts.insert(cluster.settings.sort_key(post), Arc::clone(post));

@@ -6,7 +6,7 @@ use sim::whiteboard::ItemStyle::{Faint, Violation};
 
 use super::settings::PostSortOrder;
 use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
-use crate::sync::signed_nanos_between;
+use crate::sync::signed_difference_nanos;
 use sim::prelude::drawing::*;
 
 /// The maximum number of recent posts that the whiteboard shows.
@@ -89,10 +89,10 @@ fn space_time_panel(
     for server in cluster.settings.server_ids() {
         // The error when the server last timestamped a post explains that timestamp; the clock may have been corrected since.
         let last_post = posts.iter().rfind(|(_, post)| post.id.origin == server);
-        let at_post = last_post.map(|(at, post)| signed_nanos_between(post.stamps.wall, *at));
-        let running = || view::running_server_clocks(cluster).find(|(id, ..)| *id == server);
+        let at_post = last_post.map(|(at, post)| signed_difference_nanos(post.stamps.wall, *at));
+        let running = || view::clocks_of_running_servers(cluster).find(|(id, ..)| *id == server);
         let error =
-            at_post.or_else(|| running().map(|(_, _, wall, _)| signed_nanos_between(wall, cluster.now)));
+            at_post.or_else(|| running().map(|(_, _, wall, _)| signed_difference_nanos(wall, cluster.now)));
         let clock = error.map_or("down".to_owned(), |it| format!("clock {}", view::describe_offset(it)));
         lanes.lanes.push(past.lane_with_downtime(&format!("server {server}\n{clock}"), server, period));
     }

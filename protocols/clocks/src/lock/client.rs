@@ -15,7 +15,7 @@ use super::{
     Caveat, Context, DistributedLock, Fact, LockAlgorithm, LockCredential, Message, RejectionReason,
     SHOPPING_LIST_DAYS, Settings, ShoppingList, StoreRequest, Timer,
 };
-use sim::client::{UniqueValues, excerpt};
+use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
 
 use std::fmt;
@@ -36,7 +36,7 @@ pub struct ListOperation {
 
 /// A client that edits the shopping list.
 type ShoppingListClient = Client<LockClient>;
-type OpenOperation = OpenRequest<ListOperation>;
+type OutstandingListOperation = OutstandingRequest<ListOperation>;
 
 impl fmt::Display for ListOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -74,7 +74,7 @@ pub struct Lease {
 /// the enclosing `Client`.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct LockClient {
-    value_generator: UniqueValues,
+    unique_write_values: UniqueValueGenerator,
     /// The sequence number of the latest request to the store.
     store_request_number: u64,
     /// How far the current operation has got.
@@ -90,7 +90,7 @@ pub struct LockClient {
     pub lease: Option<Lease>,
     /// The request time, and thus the ID, of a lease that the client leaves to expire instead of releasing it, because a write
     /// under that lease may still be in flight.
-    abandoned_lease_requested_at: Option<Time>,
+    unreleased_lease_id: Option<Time>,
     /// The list as last read from the store.
     pub list: ShoppingList,
 }
@@ -136,13 +136,13 @@ impl LockClient {
 
     /// Releases the lock and schedules a new attempt after a random backoff. `reason` says why, and is recorded in the trace.
     fn retry_after_backoff(&mut self, reason: &str, context: &mut Context<'_>) {
-        let pause = self.back_off(reason, context);
+        let pause = self.release_lock_for_retry(reason, context);
         context.set_timer(Timer::ClientRetry, pause);
     }
 
     /// Releases the lock so that the operation can start over, and records `reason` in the trace. Returns a random delay to wait
     /// before retrying.
-    fn back_off(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
+    fn release_lock_for_retry(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
         context.report_fact(Fact::StartsOver { why: reason.to_owned() });
         self.release_lock(context);
         Span(1_000 + context.new_rng().random_below(context.settings().timeout.0))
@@ -200,7 +200,8 @@ impl Requests for LockClient {
         let settings = context.settings();
         let day = draw.random_range(0..SHOPPING_LIST_DAYS.len() as u64) as DayIndex;
         let writes = draw.random_range(0..100) >= settings.reads_share;
-        let put = writes.then(|| client.memory.value_generator.next_value(context.me(), settings.clients));
+        let put =
+            writes.then(|| client.memory.unique_write_values.next_value(context.me(), settings.clients));
         Some(ListOperation { day, put })
     }
 
@@ -213,7 +214,12 @@ impl Requests for LockClient {
         (context.invoke_operation(function, day_name(operation.day), input, label), ActorId::node(2))
     }
 
-    fn send(&mut self, open: &mut OpenOperation, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        open: &mut OutstandingListOperation,
+        is_retry: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         use LockCredential::Token;
         let is_redlock = context.settings().lock == LockAlgorithm::Redlock;
         let is_too_late = || {
@@ -222,14 +228,16 @@ impl Requests for LockClient {
                 && !self.lease_outlasts(settings.max_store_request_delay(), context)
         };
         let ask = match self.step {
-            AcquiringLock if is_redlock => return Some(self.back_off("too few have answered", context)),
+            AcquiringLock if is_redlock => {
+                return Some(self.release_lock_for_retry("too few have answered", context));
+            }
             Idle | AcquiringLock => {
                 open.node = ActorId::node(2);
                 return Some(self.request_lock(context));
             }
             EditingList => return None,
             ReadingList if is_retry && !self.lease_outlasts(Span::ZERO, context) => {
-                return Some(self.back_off("the lock has run out", context));
+                return Some(self.release_lock_for_retry("the lock has run out", context));
             }
             ReadingList => StoreRequest::Read,
             // Without fencing, a late retry could be applied after the next holder's write.
@@ -252,9 +260,9 @@ impl Requests for LockClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenOperation, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingListOperation, context: &mut Context<'_>) {
         if self.step == WritingList {
-            self.abandoned_lease_requested_at = self.lease.take().map(|lease| lease.requested_at);
+            self.unreleased_lease_id = self.lease.take().map(|lease| lease.requested_at);
             self.reset_to_idle(context);
         } else {
             self.release_lock(context);
@@ -276,7 +284,7 @@ impl Requests for LockClient {
                 }
             }
             Message::Reply { number, answer } if number == client.memory.store_request_number => {
-                on_reply(client, from, answer, context)
+                on_store_response(client, from, answer, context)
             }
             _ => context.note_decision(|| "ignores a late response to an earlier request".to_owned()),
         }
@@ -293,7 +301,7 @@ fn on_grant(
     let memory = &mut client.memory;
     if memory.step != AcquiringLock || requested_at < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
-        if ![known, memory.abandoned_lease_requested_at].contains(&Some(requested_at)) {
+        if ![known, memory.unreleased_lease_id].contains(&Some(requested_at)) {
             context.send(from, Message::Done { asked: requested_at });
         }
         return;
@@ -317,12 +325,17 @@ fn on_grant(
     memory.lease = Some(Lease { requested_at, until, pass: credential });
     memory.step = ReadingList;
     memory.store_request_number += 1;
-    client.send_open_request(false, context);
+    client.send_outstanding_request(false, context);
 }
 
-fn on_reply(client: &mut ShoppingListClient, from: ActorId, answer: StoreResponse, context: &mut Context<'_>) {
+fn on_store_response(
+    client: &mut ShoppingListClient,
+    from: ActorId,
+    answer: StoreResponse,
+    context: &mut Context<'_>,
+) {
     use StoreResponse::{Refused, Shown, Stored};
-    let Some(OpenRequest { request, .. }) = client.open_request() else { return };
+    let Some(OutstandingRequest { request, .. }) = client.outstanding_request() else { return };
     let (day, writes) = (request.day, request.put.is_some());
     let memory = &mut client.memory;
     let (outcome, output, result) = match (memory.step, answer) {
@@ -340,7 +353,7 @@ fn on_reply(client: &mut ShoppingListClient, from: ActorId, answer: StoreRespons
         }
         _ => return,
     };
-    let Some(open) = client.take_open_request() else { return };
+    let Some(open) = client.take_outstanding_request() else { return };
     context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result.into() });
     client.memory.release_lock(context);
     client.complete_request(open.id, outcome, output, from, context);
@@ -348,14 +361,14 @@ fn on_reply(client: &mut ShoppingListClient, from: ActorId, answer: StoreRespons
 
 /// Sends the write once editing has finished, without checking the lease again.
 pub(super) fn on_edit_finished(client: &mut ShoppingListClient, context: &mut Context<'_>) {
-    let Some(open) = client.open_request() else { return };
+    let Some(open) = client.outstanding_request() else { return };
     let ListOperation { day, put: Some(value) } = &open.request else { return };
     if client.memory.step == EditingList {
         context.rule("write", || "sends its write without checking its lease again".to_owned());
         context.report_fact(Fact::Sends { text: format!("{} {value}", day_name(*day)).into() });
         client.memory.step = WritingList;
         client.memory.store_request_number += 1;
-        client.send_open_request(false, context);
+        client.send_outstanding_request(false, context);
     }
 }
 

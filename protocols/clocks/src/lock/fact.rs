@@ -39,7 +39,7 @@ fn describe_list_write(entry: &str) -> String {
 /// Formats shopping list entries for a sentence: `mon milk, tue tea` becomes "mon=milk and tue=tea". The input format is fixed
 /// because it is part of the trace hash.
 fn describe_list_entries(text: &str) -> String {
-    sim::kit::join_and(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
+    sim::kit::join_as_prose_list(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
 }
 
 /// Turns a request such as `read mon` or `write mon milk` into a verb phrase such as "read the key “mon”". The input format is

@@ -3,7 +3,7 @@
 
 use super::store::FencingDecision;
 use super::{Durable, LockCredential, SHOPPING_LIST_DAYS, Settings, ShoppingList, StoreRequest};
-use sim::figure::{Axis, CurvePoint, FigureMethod};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::kit::Experiment;
 use sim::{ActorId, bars};
 use std::sync::Arc;
@@ -12,12 +12,13 @@ const LOST_WRITES_CURVE_NAME: &str = "orders that lose something";
 
 /// The figure's three cases, each as a label that says which requests the store checks for a fencing token, and the setting that
 /// selects the case.
-const FENCING_CASES: [(&str, &str); 3] = [
+const TOKEN_CHECK_SCENARIOS: [(&str, &str); 3] = [
     ("none", "no_numbers=on"),
     ("writes only", "reads_unchecked=on"),
     ("reads and writes", "no_numbers=off"),
 ];
-const FENCING_CASE_LABELS: &[&str] = &[FENCING_CASES[0].0, FENCING_CASES[1].0, FENCING_CASES[2].0];
+const TOKEN_CHECK_SCENARIO_LABELS: &[&str] =
+    &[TOKEN_CHECK_SCENARIOS[0].0, TOKEN_CHECK_SCENARIOS[1].0, TOKEN_CHECK_SCENARIOS[2].0];
 
 sim::figures! {
     /// Two clients both believe that they hold the lock. Each reads the shopping list and writes it back with
@@ -27,29 +28,31 @@ sim::figures! {
     "orders": "Fencing with two lock holders" {
         source: "Our own example of the sequencers (fencing tokens) in Burrows, OSDI 2006, section 2.4",
         provenance: OwnMeasurement,
-        x: Axis::categories("request types checked for a fencing token", FENCING_CASE_LABELS),
+        x: Axis::categories("request types checked for a fencing token", TOKEN_CHECK_SCENARIO_LABELS),
         y: Axis::linear("request interleavings (out of six)", ""),
         published: &[bars!(LOST_WRITES_CURVE_NAME => 4.0, 2.0, 0.0)],
-        ours: FigureMethod::Computed { names: &[LOST_WRITES_CURVE_NAME], parts: 3, part: lost_write_points },
+        ours: FigureReproductionMethod::Computed { names: &[LOST_WRITES_CURVE_NAME], parts: 3, part: lost_write_curve_points },
         tolerance: "equal",
     }
 }
 
 /// The interleavings of four requests from the old holder (0) and the new holder (1). Each holder reads and
 /// then writes.
-const REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
+const TWO_HOLDER_REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
     [[0, 0, 1, 1], [0, 1, 0, 1], [0, 1, 1, 0], [1, 0, 0, 1], [1, 0, 1, 0], [1, 1, 0, 0]];
 
-fn lost_write_points(case_index: u32) -> Vec<CurvePoint> {
-    let (_, fencing) = FENCING_CASES[case_index as usize];
+fn lost_write_curve_points(case_index: u32) -> Vec<CurvePoint> {
+    let (_, fencing) = TOKEN_CHECK_SCENARIOS[case_index as usize];
     let settings = Settings::of(Experiment::new(&super::LAB).set(fencing).parameters());
-    let losing =
-        REQUEST_INTERLEAVINGS.iter().filter(|order| interleaving_loses_write(order, &settings)).count();
+    let losing = TWO_HOLDER_REQUEST_INTERLEAVINGS
+        .iter()
+        .filter(|order| interleaving_loses_write(order, &settings))
+        .count();
     vec![(0, f64::from(case_index), losing as f64)]
 }
 
 /// Whether the store loses a write that it accepted when the two lock holders' requests arrive in `order`, an entry of
-/// `REQUEST_INTERLEAVINGS`.
+/// `TWO_HOLDER_REQUEST_INTERLEAVINGS`.
 fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
     let line: Arc<str> = "milk".into();
     let mut store = Durable::default();
@@ -87,7 +90,7 @@ mod tests {
     #[test]
     fn fencing_all_requests_loses_no_write() {
         for (part, published) in (0..).zip(FIGURES[0].published[0].points) {
-            assert_eq!(lost_write_points(part), [(0, published.0, published.1)]);
+            assert_eq!(lost_write_curve_points(part), [(0, published.0, published.1)]);
         }
     }
 }

@@ -59,13 +59,14 @@ const TOLERATED_FAULTS: &[FaultClass] = &[
 ];
 
 /// How many leading entries of `TOLERATED_FAULTS` leave the timing assumptions intact, and so are tolerated even without fencing.
-const TIMING_SAFE_FAULT_COUNT: usize = 9;
+const UNFENCED_TOLERATED_FAULT_COUNT: usize = 9;
 /// How many leading entries of `TOLERATED_FAULTS` are tolerated without signed tokens: all but forgery.
-const NON_BYZANTINE_FAULT_COUNT: usize = TOLERATED_FAULTS.len() - 1;
+const NON_BYZANTINE_FAULT_CLASS_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
     let is_timed = settings.safety_relies_on_timing();
-    &TOLERATED_FAULTS[..if is_timed { TIMING_SAFE_FAULT_COUNT } else { NON_BYZANTINE_FAULT_COUNT }]
+    &TOLERATED_FAULTS
+        [..if is_timed { UNFENCED_TOLERATED_FAULT_COUNT } else { NON_BYZANTINE_FAULT_CLASS_COUNT }]
 }
 
 /// The guarantees that the lab claims. Without fencing, only timing keeps two holders apart, so nothing is

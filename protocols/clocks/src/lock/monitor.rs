@@ -10,15 +10,15 @@ pub struct Monitor {
     lease_ttl: Span,
     read_only_client: Option<ActorId>,
     /// When the lock service last received each client's lock request, on the service's clock.
-    last_request_times: SortedMap<ActorId, Time>,
+    last_lock_request_by_client: SortedMap<ActorId, Time>,
     /// The client to which each lock node has granted its lock.
     holder_by_lock_node: SortedMap<ActorId, ActorId>,
     /// The clients that believe they hold the lock, each with `(time acquired, lease time left at that moment)`.
     believed_lease_by_client: SortedMap<ActorId, (Time, Span)>,
     /// The highest fencing token on any request that the store has served.
-    highest_served_token: u64,
+    highest_accepted_fencing_token: u64,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
-    highest_issued_token: u64,
+    highest_issued_fencing_token: u64,
     uses_signed_tokens: bool,
 }
 
@@ -33,7 +33,7 @@ impl sim::Monitor<DistributedLock> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Heard { client } => {
-                _ = self.last_request_times.insert(*client, report.actor_monotonic_time())
+                _ = self.last_lock_request_by_client.insert(*client, report.actor_monotonic_time())
             }
             Fact::Gives { client, lock } => self.on_grant(id, *client, *lock, report),
             Fact::Votes { client } | Fact::LockRecovered { client, .. } => {
@@ -41,18 +41,20 @@ impl sim::Monitor<DistributedLock> for Monitor {
             }
             Fact::Expired { .. } => _ = self.holder_by_lock_node.remove(&id),
             Fact::Freed { by, .. } => {
-                let Some(holder) = self.holder_by_lock_node.remove(&id).filter(|holder| holder != by) else { return };
+                let Some(holder) = self.holder_by_lock_node.remove(&id).filter(|holder| holder != by) else {
+                    return;
+                };
                 let sentence =
                     format!("{id} released {holder}'s lock at the request of another client, {by}");
                 report.violation(OnlyHolderReleases, sentence);
             }
-            Fact::Holds { left, .. } => self.on_acquired(at, id, *left, report),
+            Fact::Holds { left, .. } => self.on_lock_acquired(at, id, *left, report),
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
                 _ = self.believed_lease_by_client.remove(&id)
             }
-            Fact::Shown { client, lock } => self.check_served_token(*client, *lock, report),
+            Fact::Shown { client, lock } => self.check_accepted_fencing_token(*client, *lock, report),
             Fact::Took { client, lock, .. } => {
-                self.check_served_token(*client, *lock, report);
+                self.check_accepted_fencing_token(*client, *lock, report);
                 report.violation_if(self.read_only_client == Some(*client), TokenPermissionsEnforced, || {
                     format!("{id} accepted a write from {client}, whose token is read-only")
                 });
@@ -64,7 +66,7 @@ impl sim::Monitor<DistributedLock> for Monitor {
     fn on_start(&mut self, _: Time, _: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         // Anything that the store lost in the crash was never revealed to a client.
         if let Some(Actor::Store(store)) = state {
-            self.highest_served_token = store.state().newest;
+            self.highest_accepted_fencing_token = store.state().newest;
         }
     }
 
@@ -76,8 +78,8 @@ impl sim::Monitor<DistributedLock> for Monitor {
 impl Monitor {
     fn on_grant(&mut self, lock_node: ActorId, client: ActorId, token: u64, report: &mut MonitorReport) {
         self.holder_by_lock_node.insert(lock_node, client);
-        self.highest_issued_token = self.highest_issued_token.max(token);
-        let last_request = self.last_request_times.get(&client).copied().unwrap_or(Time::ZERO);
+        self.highest_issued_fencing_token = self.highest_issued_fencing_token.max(token);
+        let last_request = self.last_lock_request_by_client.get(&client).copied().unwrap_or(Time::ZERO);
         let waited = report.actor_monotonic_time().since(last_request);
         report.violation_if(waited >= self.lease_ttl, NoExpiredLeaseGranted, || {
 format!(
@@ -90,13 +92,14 @@ format!(
 
     /// Checks mutual exclusion when `client` acquires the lock with `time_left` remaining on its lease. Clocks may drift by 1%, so
     /// another client's lease counts as a conflict only if it is certainly still valid.
-    fn on_acquired(&mut self, at: Time, client: ActorId, time_left: Span, report: &mut MonitorReport) {
+    fn on_lock_acquired(&mut self, at: Time, client: ActorId, time_left: Span, report: &mut MonitorReport) {
         self.believed_lease_by_client.remove(&client);
         for (other, &(since, time_left)) in &self.believed_lease_by_client {
             let is_certainly_valid = since + (time_left - Span(time_left.0 / 64)) > at;
             if is_certainly_valid {
                 let time_left = (since + time_left).since(at).rounded();
-                let sentence = format!("{client} acquired the lock while {other}'s lease still had {time_left} left");
+                let sentence =
+                    format!("{client} acquired the lock while {other}'s lease still had {time_left} left");
                 report.violation(MutualExclusion, sentence);
             } else {
                 report.goal_reached(SometimesOverlappingHolders);
@@ -105,18 +108,18 @@ format!(
         self.believed_lease_by_client.insert(client, (at, time_left));
     }
 
-    fn check_served_token(&mut self, client: ActorId, token: u64, report: &mut MonitorReport) {
-        let is_forged = self.uses_signed_tokens && token > self.highest_issued_token;
+    fn check_accepted_fencing_token(&mut self, client: ActorId, token: u64, report: &mut MonitorReport) {
+        let is_forged = self.uses_signed_tokens && token > self.highest_issued_fencing_token;
         report.violation_if(is_forged, TokenPermissionsEnforced, || {
             format!("the store served {client} with fencing token {token}, which was never issued")
         });
-        let seen = self.highest_served_token;
+        let seen = self.highest_accepted_fencing_token;
         report.violation_if(token < seen, StaleHolderAlwaysFenced, || {
             format!(
                 "the store served {client} with fencing token {token} after it had already seen token {seen}"
             )
         });
-        self.highest_served_token = self.highest_served_token.max(token);
+        self.highest_accepted_fencing_token = self.highest_accepted_fencing_token.max(token);
     }
 }
 

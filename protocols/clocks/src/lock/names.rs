@@ -15,8 +15,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("store", "Token checks at the store"),
     Name::setting("ttl", "Lease duration")
         .with_alias("lock_ttl")
-        .with_real_system_setting("Redis: the PX option of SET"),
-    Name::setting("lock_delay", "Lock delay").with_real_system_setting("Chubby: lock-delay"),
+        .with_real_world_equivalent("Redis: the PX option of SET"),
+    Name::setting("lock_delay", "Lock delay").with_real_world_equivalent("Chubby: lock-delay"),
     Name::setting("edit", "Time to edit the list").with_alias("edit_time"),
     Name::switch("durable_leases", "Durable leases", "Without durable leases", "With durable leases"),
     Name::choice("lock=service", "Lock service"),

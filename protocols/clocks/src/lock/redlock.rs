@@ -10,7 +10,7 @@ use super::{Context, Event, Fact, LockCredential, Message};
 use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct RedlockEntry {
+pub struct RedlockGrant {
     pub client: ActorId,
     requested_at: Time,
     /// When the key expires, on the node's wall clock.
@@ -19,7 +19,7 @@ pub struct RedlockEntry {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct RedlockNode {
-    held_lock: Option<RedlockEntry>,
+    held_lock: Option<RedlockGrant>,
     /// The node ignores requests until this time on its monotonic clock.
     ignores_requests_until: Time,
 }
@@ -35,7 +35,7 @@ impl RedlockNode {
         Self { held_lock: None, ignores_requests_until }
     }
 
-    pub fn held_lock(&self) -> Option<&RedlockEntry> {
+    pub fn held_lock(&self) -> Option<&RedlockGrant> {
         self.held_lock.as_ref()
     }
 
@@ -48,16 +48,16 @@ impl RedlockNode {
             });
         }
         let now = read_lease_clock(context);
-        if let Some(RedlockEntry { client, .. }) = self.held_lock.take_if(|key| key.until <= now) {
+        if let Some(RedlockGrant { client, .. }) = self.held_lock.take_if(|key| key.until <= now) {
             context.report_fact(Fact::Expired { client });
         }
         match message {
             Message::Lock { asked: requested_at } => {
                 let until = now + context.settings().ttl;
-                let key = *self.held_lock.get_or_insert(RedlockEntry { client: from, requested_at, until });
+                let key = *self.held_lock.get_or_insert(RedlockGrant { client: from, requested_at, until });
                 if (key.client, key.requested_at) != (from, requested_at) {
                     context.rule("vote", || {
-                        let RedlockEntry { client, until, .. } = key;
+                        let RedlockGrant { client, until, .. } = key;
                         format!("refuses {from}, because its vote for {client} is valid until {until}")
                     });
                     return context.send(from, Message::Taken { asked: requested_at });
@@ -70,8 +70,8 @@ impl RedlockNode {
             }
             Message::Done { asked: requested_at } => {
                 let any = context.settings().potholes.release_any;
-                let is_own = |key: &RedlockEntry| (key.client, key.requested_at) == (from, requested_at);
-                if let Some(RedlockEntry { client, .. }) = self.held_lock.take_if(|key| any || is_own(key)) {
+                let is_own = |key: &RedlockGrant| (key.client, key.requested_at) == (from, requested_at);
+                if let Some(RedlockGrant { client, .. }) = self.held_lock.take_if(|key| any || is_own(key)) {
                     context.rule("release", || format!("frees {client}'s lock at the request of {from}"));
                     context.report_fact(Fact::Freed { by: from, client });
                 }

@@ -9,7 +9,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DistributedLock>) -> Vec<(In
     let margin = sim::Span(cluster.settings.ttl.0 / 16);
     let believers = cluster.running(Actor::client).filter_map(|(id, client)| {
         let until = client.memory.lease.as_ref()?.until;
-        (until > cluster.monotonic_and_wall_time(id)?.0 + margin).then_some(id)
+        (until > cluster.clock_readings(id)?.0 + margin).then_some(id)
     });
     let [one, other, ..] = believers.collect::<Vec<_>>()[..] else { return Vec::new() };
     vec![(Invariant::MutualExclusion, format!("{one} and {other} both hold the lock"))]

@@ -46,7 +46,7 @@ impl Durable {
             DiskRecord::Holder(holder) => self.holder = *holder,
             DiskRecord::Served { client, number, newest, list } => {
                 self.book.newest = *newest;
-                self.book.last_served_by_client.insert(*client, (*number, list.is_some()));
+                self.book.last_served_request_by_client.insert(*client, (*number, list.is_some()));
                 if let Some(list) = list {
                     self.book.list = list.clone();
                 }
@@ -62,7 +62,7 @@ pub struct StoreState {
     /// The highest fencing token seen.
     pub newest: u64,
     /// For each client, the sequence number of its last served request, and whether that request was a write.
-    last_served_by_client: SortedMap<ActorId, (u64, bool)>,
+    last_served_request_by_client: SortedMap<ActorId, (u64, bool)>,
 }
 
 /// The store's decision on a request.
@@ -88,7 +88,7 @@ impl StoreState {
         settings: &Settings,
     ) -> FencingDecision {
         use FencingDecision::{DuplicateWrite, Refuse, Serve, SupersededRequest};
-        match self.last_served_by_client.get(&client) {
+        match self.last_served_request_by_client.get(&client) {
             Some((last, _)) if request_number < *last => SupersededRequest,
             Some((last, true)) if request_number == *last => DuplicateWrite,
             _ => self.rejection_reason(credential, request, settings).map_or(Serve, Refuse),
@@ -215,7 +215,9 @@ impl Store {
         let newest = self.state().newest;
         let is_checked = context.settings().store_checks_token(matches!(request, StoreRequest::Write { .. }));
         context.rule("fence", || match is_checked {
-            true => format!("serves {client}, whose token is {fencing_token}; the highest token seen is {newest}"),
+            true => {
+                format!("serves {client}, whose token is {fencing_token}; the highest token seen is {newest}")
+            }
             false => format!("serves {client} without checking a fencing token"),
         });
         match request {

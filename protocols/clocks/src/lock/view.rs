@@ -107,7 +107,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
-        let (monotonic, wall) = cluster.monotonic_and_wall_time(*id)?;
+        let (monotonic, wall) = cluster.clock_readings(*id)?;
         let clock = if cluster.settings.leases_use_wall_clock() { wall } else { monotonic };
         let of = |lock: u64, whose: ActorId, until: Time, now: Time| {
             let entry = TableEntry::new(whose.to_string());
@@ -133,7 +133,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
                 (held.unwrap_or_else(free), TableEntry::default())
             }
             Actor::Client(client) => {
-                let phase = client.open_request().map_or("", |_| phase_label(client.memory.step));
+                let phase = client.outstanding_request().map_or("", |_| phase_label(client.memory.step));
                 let Some(lease) = &client.memory.lease else {
                     let (empty, status) = (TableEntry::default, TableEntry::new(phase).emphasised(Faint));
                     return Some(TableRow::for_actor(*id, [empty(), empty(), status]));
@@ -163,7 +163,7 @@ fn shopping_lists_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| match actor.as_ref()? {
         Actor::Store(store) => Some(row(*id, &store.state().list)),
         Actor::Client(client) if matches!(client.memory.step, EditingList | WritingList) => {
-            let request = &client.open_request()?.request;
+            let request = &client.outstanding_request()?.request;
             Some(row(*id, &client.memory.list.with_entry(request.day, request.put.as_ref()?)))
         }
         _ => None,

@@ -14,11 +14,11 @@ const MAX_SHOWN_LEASES: usize = 8;
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
-    let mut period = past.time_window(Span(settings.ttl.0 / 4 * 11).max(Span::secs(1)));
+    let mut period = past.timeline_window(Span(settings.ttl.0 / 4 * 11).max(Span::secs(1)));
     // A busy run shows only its latest leases, unless there is a violation, whose cause may be a whole lease earlier.
     let mut acquired = past.facts(period).rev().filter(|(.., fact)| matches!(fact, Fact::Holds { .. }));
     if let Some((at, ..)) = acquired.nth(MAX_SHOWN_LEASES).filter(|_| past.violation().is_none()) {
-        period = past.time_window(past.now().since(at).max(Span::millis(100)));
+        period = past.timeline_window(past.now().since(at).max(Span::millis(100)));
     }
     let mut sketch = LeaseTimeline::new(settings, past, period);
     // A lease that is in view may have been granted before the period.
@@ -26,7 +26,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     for (at, actor, fact) in past.facts::<Fact>((earlier, period.1)) {
         sketch.add_fact(at, actor, fact);
     }
-    let store = store_panel(cluster, sketch.erased_entries);
+    let store = store_panel(cluster, sketch.entries_lost_to_stale_write);
     Whiteboard { panels: vec![sketch.into_panel(), store] }
 }
 
@@ -44,26 +44,34 @@ struct LeaseTimeline<'a> {
     trace_so_far: &'a TraceSoFar<'a>,
     diagram: Swimlanes,
     /// For each lane of the diagram: its actor, that actor's current lease, and when the actor last sent a write.
-    lane_states: Vec<(ActorId, Option<LeaseInterval>, Time)>,
+    lease_activity_by_lane: Vec<(ActorId, Option<LeaseInterval>, Time)>,
     max_token: u64,
     /// The entries that a stale write erased, as in `tue tea`.
-    erased_entries: &'a str,
+    entries_lost_to_stale_write: &'a str,
     explanatory_note: Option<DiagramItem>,
 }
 
 impl<'a> LeaseTimeline<'a> {
     fn new(settings: &'a Settings, past: &'a TraceSoFar<'a>, period: (Time, Time)) -> Self {
         let cast = super::lab::actor_roles(settings);
-        let (mut diagram, mut lane_states) = (Swimlanes::new(period), Vec::new());
+        let (mut diagram, mut lease_activity_by_lane) = (Swimlanes::new(period), Vec::new());
         for actor in settings.lock_nodes().chain(client_ids(settings.clients)).chain([Settings::STORE_NODE]) {
-            diagram.lanes.push(past.lane_with_downtime(&cast.kind_name_and_id(actor), actor, period));
-            lane_states.push((actor, None, Time::ZERO));
+            diagram.lanes.push(past.lane_with_downtime(&cast.kind_prefixed_id(actor), actor, period));
+            lease_activity_by_lane.push((actor, None, Time::ZERO));
         }
-        Self { settings, trace_so_far: past, diagram, lane_states, max_token: 0, erased_entries: "", explanatory_note: None }
+        Self {
+            settings,
+            trace_so_far: past,
+            diagram,
+            lease_activity_by_lane,
+            max_token: 0,
+            entries_lost_to_stale_write: "",
+            explanatory_note: None,
+        }
     }
 
     fn lane_index(&self, actor: ActorId) -> usize {
-        self.lane_states.iter().position(|(id, ..)| *id == actor).unwrap_or(0)
+        self.lease_activity_by_lane.iter().position(|(id, ..)| *id == actor).unwrap_or(0)
     }
 
     fn add_fact(&mut self, at: Time, actor: ActorId, fact: &'a Fact) {
@@ -73,34 +81,34 @@ impl<'a> LeaseTimeline<'a> {
         };
         match fact {
             Fact::Gives { client, lock } | Fact::LockRecovered { client, lock } => {
-                self.replace_lease(lane, at, lease(client, *lock, ttl));
+                self.switch_lane_lease(lane, at, lease(client, *lock, ttl));
                 let note = format!(
                     "The lock service granted the lock to {client}, whose request had already outlived a whole lease."
                 );
                 self.mark_violation(NoExpiredLeaseGranted, lane, at, "expired grant", &note);
             }
-            Fact::Votes { client } => self.replace_lease(lane, at, lease(client, 0, ttl)),
+            Fact::Votes { client } => self.switch_lane_lease(lane, at, lease(client, 0, ttl)),
             Fact::Holds { lock, left } => {
-                self.replace_lease(lane, at, lease(&actor, *lock, *left));
+                self.switch_lane_lease(lane, at, lease(&actor, *lock, *left));
                 let note = format!(
                     "{actor} acquired the lock while another client's lease was still valid, so two clients hold it."
                 );
                 self.mark_violation(MutualExclusion, lane, at, "second holder", &note);
             }
             Fact::Expired { client } => {
-                self.replace_lease(lane, at, None);
+                self.switch_lane_lease(lane, at, None);
                 let item = DiagramItem::new("", InTransition).tooltip(&format!("{client}'s lease expires"));
                 self.diagram.lanes[lane].points.push((at, item));
             }
             Fact::Freed { by, client } => {
-                self.replace_lease(lane, at, None);
+                self.switch_lane_lease(lane, at, None);
                 let note = format!("{by} released a lock that {client} held.");
                 self.mark_violation(OnlyHolderReleases, lane, at, "wrong unlock", &note);
             }
             Fact::LockReleased | Fact::GaveUp { .. } | Fact::LeaseExpiryNoticed => {
-                self.replace_lease(lane, at, None)
+                self.switch_lane_lease(lane, at, None)
             }
-            Fact::Sends { .. } => self.lane_states[lane].2 = at,
+            Fact::Sends { .. } => self.lease_activity_by_lane[lane].2 = at,
             _ => self.add_store_fact(at, lane, fact),
         }
     }
@@ -118,7 +126,7 @@ impl<'a> LeaseTimeline<'a> {
                 (*client, DiagramItem::new(&format!("rejects {client}: token < {token}"), InTransition))
             }
             Fact::Undone { client, text } => {
-                self.erased_entries = text;
+                self.entries_lost_to_stale_write = text;
                 let lost = text.replace(", ", ",").replace(' ', "=");
                 let note = format!(
                     "{client} wrote after its lease had ended, and the store accepted the stale write, erasing {lost}."
@@ -143,7 +151,7 @@ impl<'a> LeaseTimeline<'a> {
             _ => return,
         };
         let from = self.lane_index(client);
-        let sent_at = self.lane_states[from].2;
+        let sent_at = self.lease_activity_by_lane[from].2;
         if sent_at + self.settings.ttl > at {
             let item = DiagramItem::new("", item.style);
             self.diagram.arrows.push(LaneArrow { from: (from, sent_at), to: (lane, at), item });
@@ -176,8 +184,8 @@ impl<'a> LeaseTimeline<'a> {
     }
 
     /// Ends the lane's current lease at `at` and draws it, if there is one. `next` becomes the lane's current lease.
-    fn replace_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
-        let (actor, lease, _) = &mut self.lane_states[lane];
+    fn switch_lane_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
+        let (actor, lease, _) = &mut self.lease_activity_by_lane[lane];
         if let Some(lease) = std::mem::replace(lease, next) {
             draw_lease(&mut self.diagram.lanes[lane], *actor, lease, at);
         }
@@ -185,7 +193,7 @@ impl<'a> LeaseTimeline<'a> {
 
     fn into_panel(mut self) -> Panel {
         let now = self.trace_so_far.now();
-        for ((actor, lease, _), lane) in self.lane_states.iter().zip(&mut self.diagram.lanes) {
+        for ((actor, lease, _), lane) in self.lease_activity_by_lane.iter().zip(&mut self.diagram.lanes) {
             let Some(lease) = *lease else { continue };
             draw_lease(lane, *actor, lease, now);
             if lease.expires_at > now {

@@ -1,7 +1,7 @@
 //! A bank branch: a node with an account, channels to all other nodes, and its share of each snapshot.
 //!
 //! It follows the two rules of Chandy and Lamport (1985, section 3.2). *Marker sending*: record the local
-//! state, and then send a marker on every channel before any other message ([`BankBranch::record_state`]). *Marker
+//! state, and then send a marker on every channel before any other message ([`BankBranch::record_local_snapshot`]). *Marker
 //! receiving*: on a snapshot's first marker, record the local state and record that channel as empty. On a
 //! later marker, the channel's state is whatever arrived on it since the local state was recorded
 //! ([`BankBranch::on_marker`]).
@@ -100,7 +100,13 @@ impl BankBranch {
         }
     }
 
-    fn on_request(&mut self, client: ActorId, request_number: u64, request: &ClientRequest, context: &mut Context<'_>) {
+    fn on_request(
+        &mut self,
+        client: ActorId,
+        request_number: u64,
+        request: &ClientRequest,
+        context: &mut Context<'_>,
+    ) {
         let last = self.last_request_by_client.get(&client);
         if let Some((newest, answer)) = last.filter(|(newest, _)| request_number <= *newest) {
             context.report_fact(Fact::Recognised { client, number: request_number });
@@ -170,7 +176,13 @@ impl BankBranch {
         }
     }
 
-    fn on_packet(&mut self, from: ActorId, sequence: u64, payload: ChannelPayload, context: &mut Context<'_>) {
+    fn on_packet(
+        &mut self,
+        from: ActorId,
+        sequence: u64,
+        payload: ChannelPayload,
+        context: &mut Context<'_>,
+    ) {
         let unordered = context.settings().potholes.unordered;
         let Some(inward) = self.incoming_channels.get_mut(&from) else { return };
         let (taken, upto) = (inward.accept_for_delivery(sequence, unordered), inward.delivered_up_to());
@@ -199,7 +211,7 @@ impl BankBranch {
             }
             Part { snapshot, account, channels } => {
                 let in_flight = channels.iter().map(|(_, coins)| *coins).sum();
-                self.on_node_report(from, snapshot, (account, in_flight), context);
+                self.on_local_snapshot_report(from, snapshot, (account, in_flight), context);
             }
         }
     }
@@ -259,15 +271,21 @@ impl BankBranch {
         if just_asks {
             self.send_on_all_channels(&Look(snapshot), context);
             self.report_balance_recorded(snapshot, context);
-            return self.on_node_report(context.me(), snapshot, (self.account, 0), context);
+            return self.on_local_snapshot_report(context.me(), snapshot, (self.account, 0), context);
         }
-        self.record_state(snapshot, None, context);
+        self.record_local_snapshot(snapshot, None, context);
     }
 
     /// Records this branch's balance for `snapshot` and sends a marker on every outgoing channel. `marker_sender` is the node whose
     /// marker triggered this, or `None` on the initiator.
-    fn record_state(&mut self, snapshot: SnapshotId, marker_sender: Option<ActorId>, context: &mut Context<'_>) {
-        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_sender).collect();
+    fn record_local_snapshot(
+        &mut self,
+        snapshot: SnapshotId,
+        marker_sender: Option<ActorId>,
+        context: &mut Context<'_>,
+    ) {
+        let open =
+            self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_sender).collect();
         let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };
         self.recordings.insert(snapshot, recording);
         self.report_balance_recorded(snapshot, context);
@@ -282,7 +300,7 @@ impl BankBranch {
         });
         if is_late {
             self.postponed_markers.push(snapshot);
-            context.set_timer(Timer::SendPostponedMarkers, context.settings().late_marker_delay());
+            context.set_timer(Timer::SendPostponedMarkers, context.settings().late_markers_bug_delay());
         } else {
             self.send_on_all_channels(&Marker(snapshot), context);
         }
@@ -304,7 +322,7 @@ impl BankBranch {
             context.rule("marker", || {
                 format!("gets its first marker from {from}, so that channel's state is empty")
             });
-            return self.record_state(snapshot, Some(from), context);
+            return self.record_local_snapshot(snapshot, Some(from), context);
         };
         if recording.open.remove(&from) {
             let coins = recording.channels.get(&from).copied().unwrap_or(0);
@@ -324,13 +342,18 @@ impl BankBranch {
         let Some(recording) = self.recordings.remove(&snapshot) else { return };
         if snapshot.by == context.me() {
             let in_flight = recording.channels.values().sum();
-            return self.on_node_report(snapshot.by, snapshot, (recording.account, in_flight), context);
+            return self.on_local_snapshot_report(
+                snapshot.by,
+                snapshot,
+                (recording.account, in_flight),
+                context,
+            );
         }
         let (account, channels) = (recording.account, recording.channels.into_iter().collect());
         self.send_on_channel(snapshot.by, Part { snapshot, account, channels }, context);
     }
 
-    fn on_node_report(
+    fn on_local_snapshot_report(
         &mut self,
         from: ActorId,
         snapshot: SnapshotId,

@@ -2,7 +2,7 @@
 
 use super::message::{ClientRequest, Response};
 use super::{ChandyLamport, Context, Fact, Message, Settings, Timer};
-use sim::client::{excerpt, parse_node, random_among};
+use sim::client::{excerpt, parse_node, random_actor_among};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub struct TargetedRequest {
 pub struct BankClient;
 
 /// A request that awaits its response.
-type OpenCall = OpenRequest<TargetedRequest>;
+type RequestAwaitingResponse = OutstandingRequest<TargetedRequest>;
 
 impl Requests for BankClient {
     type Protocol = ChandyLamport;
@@ -55,7 +55,12 @@ impl Requests for BankClient {
         (context.invoke_operation(ask.kind(), "", input, ask.label()), node)
     }
 
-    fn send(&mut self, open: &mut OpenCall, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        open: &mut RequestAwaitingResponse,
+        is_retry: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         let ask = open.request.request.clone();
         let (text, node) = (ask.label().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
@@ -63,14 +68,14 @@ impl Requests for BankClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenCall, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &RequestAwaitingResponse, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         use Response::{InsufficientBalance, MoneySent, Total, UnknownRecipient};
         let Message::Reply { number, answer } = message else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let response = answer.label();
         let (outcome, output) = match answer {
             MoneySent => (OperationOutcome::Ok, None),
@@ -86,7 +91,7 @@ impl Requests for BankClient {
 /// Picks a random node other than `except`.
 fn random_node(context: &mut Context<'_>, except: Option<ActorId>) -> ActorId {
     let nodes: Vec<ActorId> = context.settings().node_ids().filter(|node| Some(*node) != except).collect();
-    random_among(&nodes, context.new_rng())
+    random_actor_among(&nodes, context.new_rng())
 }
 
 /// Parses `20 from n1 to n2` or `20 n1 n2` for a transfer, or `at n1` for a snapshot.

@@ -2,11 +2,11 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const MARKER_COUNT_CURVE_NAME: &str = "markers";
-const CHANNELS_BY_NODE_COUNT: &[(f64, f64)] =
+const EXPECTED_MARKERS_BY_NODE_COUNT: &[(f64, f64)] =
     &[(2.0, 2.0), (3.0, 6.0), (4.0, 12.0), (5.0, 20.0), (6.0, 30.0), (7.0, 42.0), (8.0, 56.0)];
 
 sim::figures! {
@@ -17,8 +17,8 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("nodes", ""),
         y: Axis::linear("markers", ""),
-        published: &[ReferenceCurve { name: MARKER_COUNT_CURVE_NAME, points: CHANNELS_BY_NODE_COUNT }],
-        ours: FigureMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: marker_count_points },
+        published: &[ReferenceCurve { name: MARKER_COUNT_CURVE_NAME, points: EXPECTED_MARKERS_BY_NODE_COUNT }],
+        ours: FigureReproductionMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: marker_count_points },
         tolerance: "equal",
     }
 }

@@ -11,7 +11,7 @@ sim::measures! {
     let in_flight = sample_facts!(trace, Fact::Taken { channels, .. } => *channels as f64);
 
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::from_definite_responses(trace, end).successes_per_second();
+    answered in "1/s" = ResponseStats::from_ok_or_failed_operations(trace, end).successes_per_second();
     /// The number of snapshots that completed.
     snapshots = in_flight.count();
     /// The mean time that a snapshot took to complete.

@@ -35,7 +35,7 @@ pub enum ChannelPayload {
 }
 
 fn describe_channel_states(channels: &[(ActorId, u64)]) -> String {
-    join_or(channels.iter().map(|(from, coins)| format!("{coins} from {from}")), ", ", "nothing")
+    join_or_fallback(channels.iter().map(|(from, coins)| format!("{coins} from {from}")), ", ", "nothing")
 }
 
 /// A client operation: a transfer to another node, or a snapshot of the total.

@@ -19,28 +19,28 @@ struct TrackedSnapshot {
     /// Each node's recorded balance.
     recorded_balances: SortedMap<ActorId, u64>,
     /// The total coins sent on each channel up to the moment when its sender recorded its state.
-    sent_before_cut: MoneyPerChannel,
+    money_sent_before_cut: MoneyPerChannel,
     /// The total coins received on each channel up to the moment when its receiver recorded its state.
-    received_before_cut: MoneyPerChannel,
+    money_received_before_cut: MoneyPerChannel,
     /// The coins that the snapshot recorded as in flight on each channel.
-    in_flight: MoneyPerChannel,
-    /// The value of `Monitor::balance_version` when the first node recorded its state for this snapshot.
-    balance_version_at_start: u64,
+    money_recorded_in_flight: MoneyPerChannel,
+    /// The value of `Monitor::balance_change_count` when the first node recorded its state for this snapshot.
+    balance_changes_before_start: u64,
 }
 
 /// Checks that every snapshot is a consistent cut and has the correct total.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     nodes: Vec<ActorId>,
-    total_money: u64,
+    expected_total_money: u64,
     balances: SortedMap<ActorId, u64>,
-    money_sent: MoneyPerChannel,
-    money_received: MoneyPerChannel,
+    cumulative_money_sent: MoneyPerChannel,
+    cumulative_money_received: MoneyPerChannel,
     open_snapshots: Arc<SortedMap<SnapshotId, TrackedSnapshot>>,
     /// The recent history of `balances`, oldest first, with one copy per change.
     past_balances: VecDeque<Arc<SortedMap<ActorId, u64>>>,
     /// How many times any balance has changed so far.
-    balance_version: u64,
+    balance_change_count: u64,
 }
 
 /// The maximum number of entries in `Monitor::past_balances`, the history of all nodes' balances.
@@ -53,8 +53,8 @@ impl sim::Monitor<ChandyLamport> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let balances: SortedMap<_, _> = settings.node_ids().map(|node| (node, settings.opening)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
-        let (nodes, total_money) = (settings.node_ids().collect(), settings.total_money());
-        Self { nodes, total_money, past_balances, balances, ..Self::default() }
+        let (nodes, expected_total_money) = (settings.node_ids().collect(), settings.expected_total_money());
+        Self { nodes, expected_total_money, past_balances, balances, ..Self::default() }
     }
 
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -62,11 +62,11 @@ impl sim::Monitor<ChandyLamport> for Monitor {
         match fact {
             Fact::Opens { coins } => self.set_balance(id, *coins),
             Fact::Paid { coins, to } => {
-                *self.money_sent.entry((id, *to)).or_default() += coins;
+                *self.cumulative_money_sent.entry((id, *to)).or_default() += coins;
                 self.set_balance(id, self.balance_of(id).saturating_sub(*coins));
             }
             Fact::Got { coins, from } => {
-                *self.money_received.entry((*from, id)).or_default() += coins;
+                *self.cumulative_money_received.entry((*from, id)).or_default() += coins;
                 self.set_balance(id, self.balance_of(id) + coins);
             }
             Fact::Begins { .. } => {
@@ -75,7 +75,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
             Fact::Records { snapshot, coins, .. } => self.on_state_recorded(id, *snapshot, *coins),
             Fact::Closes { snapshot, from, coins, .. } => {
                 let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) else { return };
-                tracked.in_flight.insert((*from, id), *coins);
+                tracked.money_recorded_in_flight.insert((*from, id), *coins);
             }
             Fact::Taken { snapshot, accounts, channels } => {
                 self.check_snapshot(*snapshot, accounts + channels, report)
@@ -85,7 +85,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
     }
 }
 
-fn money_on_channel(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
+fn amount_for_channel(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
     flow.get(&(from, to)).copied().unwrap_or(0)
 }
 
@@ -96,7 +96,7 @@ impl Monitor {
 
     fn set_balance(&mut self, node: ActorId, coins: u64) {
         self.balances.insert(node, coins);
-        self.balance_version += 1;
+        self.balance_change_count += 1;
         push_bounded(&mut self.past_balances, Arc::new(self.balances.clone()), MAX_PAST_BALANCE_STATES);
     }
 
@@ -106,28 +106,33 @@ impl Monitor {
             snapshots.pop_first();
         }
         let new = || TrackedSnapshot {
-            balance_version_at_start: self.balance_version,
+            balance_changes_before_start: self.balance_change_count,
             ..TrackedSnapshot::default()
         };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
         tracked.recorded_balances.insert(node, coins);
         for other in &self.nodes {
-            tracked.sent_before_cut.insert((node, *other), money_on_channel(&self.money_sent, node, *other));
             tracked
-                .received_before_cut
-                .insert((*other, node), money_on_channel(&self.money_received, *other, node));
+                .money_sent_before_cut
+                .insert((node, *other), amount_for_channel(&self.cumulative_money_sent, node, *other));
+            tracked
+                .money_received_before_cut
+                .insert((*other, node), amount_for_channel(&self.cumulative_money_received, *other, node));
         }
     }
 
     fn check_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
         report.goal_reached(SometimesSnapshotCompletion);
-        report.goal_reached_if(tracked.in_flight.values().any(|coins| *coins > 0), SometimesInFlightMoney);
+        report.goal_reached_if(
+            tracked.money_recorded_in_flight.values().any(|coins| *coins > 0),
+            SometimesInFlightMoney,
+        );
         for from in &self.nodes {
             for to in self.nodes.iter().filter(|to| *to != from) {
-                let sent = money_on_channel(&tracked.sent_before_cut, *from, *to);
-                let got = money_on_channel(&tracked.received_before_cut, *from, *to);
-                let recorded = money_on_channel(&tracked.in_flight, *from, *to);
+                let sent = amount_for_channel(&tracked.money_sent_before_cut, *from, *to);
+                let got = amount_for_channel(&tracked.money_received_before_cut, *from, *to);
+                let recorded = amount_for_channel(&tracked.money_recorded_in_flight, *from, *to);
                 if sent < got {
                     let got = pluralize(got, "coin");
                     let sent = if sent == 0 { "none".to_owned() } else { format!("only {sent}") };
@@ -145,18 +150,18 @@ impl Monitor {
                 }
             }
         }
-        report.violation_if(total != self.total_money, MoneyConserved, || {
-            let (shown, actual) = (pluralize(total, "coin"), self.total_money);
+        report.violation_if(total != self.expected_total_money, MoneyConserved, || {
+            let (shown, actual) = (pluralize(total, "coin"), self.expected_total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
-        self.report_if_hypothetical_state(&tracked, report);
+        self.report_if_state_never_occurred(&tracked, report);
     }
 
     /// Reports the `SometimesSnapshotOfUnvisitedState` coverage goal if the snapshot recorded a combination of balances that the cluster
     /// never had at any single instant while the snapshot was being taken.
-    fn report_if_hypothetical_state(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
+    fn report_if_state_never_occurred(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
         // One state per change since the snapshot began, plus the state before them.
-        let wanted = self.balance_version - tracked.balance_version_at_start + 1;
+        let wanted = self.balance_change_count - tracked.balance_changes_before_start + 1;
         if wanted <= self.past_balances.len() as u64 {
             let mut states = self.past_balances.iter().rev().take(wanted as usize);
             let existed = states.any(|balances| **balances == tracked.recorded_balances);

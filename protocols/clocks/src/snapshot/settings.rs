@@ -67,7 +67,7 @@ impl Settings {
     }
 
     /// How long the `late_markers` bug postpones markers.
-    pub fn late_marker_delay(&self) -> Span {
+    pub fn late_markers_bug_delay(&self) -> Span {
         self.latency_max * 2 + Span::millis(20)
     }
 

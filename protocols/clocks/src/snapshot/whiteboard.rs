@@ -6,7 +6,7 @@ use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 
 /// How far back in the trace the whiteboard looks for a snapshot to draw.
-const SNAPSHOT_LOOKBACK_WINDOW: Span = Span::secs(8);
+const MAX_SHOWN_SNAPSHOT_AGE: Span = Span::secs(8);
 
 /// A money transfer between two bank branches. `sender_index` and `receiver_index` are zero-based branch indices.
 struct Transfer {
@@ -17,7 +17,7 @@ struct Transfer {
     received_at: Option<Time>,
     /// Whether the sender had recorded its balance before it sent this transfer (index 0), and whether the receiver had before it
     /// received it (index 1). Index 1 is true for a transfer that has not arrived.
-    had_recorded: [bool; 2],
+    endpoints_after_cut: [bool; 2],
 }
 
 /// The data that the whiteboard draws for one snapshot: what each branch recorded, and the transfers made around that time.
@@ -27,7 +27,7 @@ struct SnapshotCut {
     /// For each branch, by index: when it recorded its balance and that balance, or `None` if it has not recorded it yet.
     recorded_balances: Vec<Option<(Time, u64)>>,
     /// The money that each branch recorded as in flight to it.
-    in_flight: Vec<u64>,
+    in_flight_coins_by_receiver: Vec<u64>,
     /// The coins that the snapshot adds up to, or `None` until it is complete.
     recorded_total_coins: Option<u64>,
     transfers: Vec<Transfer>,
@@ -39,7 +39,7 @@ fn branch_index(branch: ActorId) -> usize {
 
 pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) -> Whiteboard {
     let (settings, focus) = (cluster.settings, past.focus_time());
-    let recent = || past.recent_facts::<Fact>(SNAPSHOT_LOOKBACK_WINDOW);
+    let recent = || past.recent_facts::<Fact>(MAX_SHOWN_SNAPSHOT_AGE);
     let began = |wanted: Option<SnapshotId>| {
         recent().find_map(|(at, _, fact)| match fact {
             Fact::Begins { snapshot } if wanted.is_none_or(|id| id == *snapshot) => Some((at, *snapshot)),
@@ -51,7 +51,8 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
         .find_map(|(.., fact)| if let Fact::Taken { snapshot, .. } = fact { Some(*snapshot) } else { None });
     let shown = began(complete);
     let margin = settings.latency_max * 2 + Span::millis(1);
-    let start = shown.map_or(past.time_window(margin * 6).0, |(at, _)| Time(at.0.saturating_sub(margin.0)));
+    let start =
+        shown.map_or(past.timeline_window(margin * 6).0, |(at, _)| Time(at.0.saturating_sub(margin.0)));
     let earlier = Time(start.0.saturating_sub(Span::secs(2).0));
     let id = shown.map(|(_, id)| id);
     let cut = SnapshotCut::new(past, (earlier, focus + margin), id, settings.nodes.into());
@@ -63,8 +64,9 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
 
 impl SnapshotCut {
     fn new(past: &TraceSoFar<'_>, period: (Time, Time), id: Option<SnapshotId>, branches: usize) -> Self {
-        let (recorded_balances, in_flight) = (vec![None; branches], vec![0; branches]);
-        let mut cut = SnapshotCut { id, recorded_balances, in_flight, ..SnapshotCut::default() };
+        let (recorded_balances, in_flight_coins_by_receiver) = (vec![None; branches], vec![0; branches]);
+        let mut cut =
+            SnapshotCut { id, recorded_balances, in_flight_coins_by_receiver, ..SnapshotCut::default() };
         // The transfers before this index have all arrived.
         let mut settled = 0;
         for (at, actor, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| actor.is_node()) {
@@ -74,12 +76,15 @@ impl SnapshotCut {
                 Fact::Records { snapshot, coins, .. } if Some(snapshot) == id => {
                     cut.recorded_balances[me] = Some((at, coins))
                 }
-                Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => cut.in_flight[me] += coins,
+                Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => {
+                    cut.in_flight_coins_by_receiver[me] += coins
+                }
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
                     cut.recorded_total_coins = Some(accounts + channels)
                 }
                 Fact::Paid { coins, to } => {
-                    let (sender_index, receiver_index, had_recorded) = (me, branch_index(to), [has_recorded, true]);
+                    let (sender_index, receiver_index, endpoints_after_cut) =
+                        (me, branch_index(to), [has_recorded, true]);
                     let (sent_at, received_at) = (at, None);
                     cut.transfers.push(Transfer {
                         sender_index,
@@ -87,14 +92,16 @@ impl SnapshotCut {
                         coins,
                         sent_at,
                         received_at,
-                        had_recorded,
+                        endpoints_after_cut,
                     });
                 }
                 Fact::Got { coins, from } => {
                     let mut open = cut.transfers[settled..].iter_mut().filter(|it| it.received_at.is_none());
                     let key = (branch_index(from), me, coins);
-                    if let Some(transfer) = open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key) {
-                        (transfer.received_at, transfer.had_recorded[1]) = (Some(at), has_recorded);
+                    if let Some(transfer) =
+                        open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key)
+                    {
+                        (transfer.received_at, transfer.endpoints_after_cut[1]) = (Some(at), has_recorded);
                     }
                     settled +=
                         cut.transfers[settled..].iter().take_while(|it| it.received_at.is_some()).count();
@@ -108,10 +115,10 @@ impl SnapshotCut {
     /// Returns the label suffix and the style of a transfer's arrow. They show how the snapshot accounts for the coins: " in
     /// flight", " counted twice", " not counted", or no suffix otherwise.
     fn transfer_label_and_style(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
-        match transfer.had_recorded {
+        match transfer.endpoints_after_cut {
             _ if self.recorded_total_coins.is_none() => ("", Plain),
             [true, false] => (" counted twice", Violation),
-            [false, true] if self.in_flight[transfer.receiver_index] < transfer.coins => {
+            [false, true] if self.in_flight_coins_by_receiver[transfer.receiver_index] < transfer.coins => {
                 (" not counted", Violation)
             }
             [false, true] => (" in flight", InTransition),
@@ -152,7 +159,9 @@ impl SnapshotCut {
     fn recorded_state_panel(&self, expected: u64) -> Panel {
         let mut grid = Grid::with_columns("", ["balance", "in flight"]);
         let cell = |coins: u64, style| DiagramItem::new(&coins.to_string(), style);
-        for ((number, balance), channel) in (1..).zip(&self.recorded_balances).zip(&self.in_flight) {
+        for ((number, balance), channel) in
+            (1..).zip(&self.recorded_balances).zip(&self.in_flight_coins_by_receiver)
+        {
             let branch = ActorId::node(number);
             let style = if *channel > 0 { InTransition } else { Faint };
             let cells = balance.iter().flat_map(|(_, coins)| [cell(*coins, Leader), cell(*channel, style)]);

@@ -1,7 +1,7 @@
 //! The picture of the blockchain: every block that any node holds, as a tree whose top row is the shop's chain.
 
 use super::{Actor, Block, BlockId, Coin, Fact, LedgerProtocol, Miner, Payment, Settings};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use std::ops::RangeInclusive;
@@ -88,7 +88,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     else {
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
-    let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED);
+    let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
     let recent_fork_events =
         facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
@@ -115,7 +115,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
         scene.drawn_blocks.retain(|(block, row)| *row < 2 || chains.iter().any(|it| it.contains(block.id)));
     }
     let mut graph = scene.build_graph(*heights.start());
-    graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridKeepRightmost };
+    graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridClippedOnLeft };
     let title = format!("Block tree (the top row is the chain of the shop, {})", shop_chain.node_id);
     let mut panel = Panel::new(&title, Diagram::Graph(graph));
     scene.add_explanatory_notes(&mut panel, past, fork_height);
@@ -226,7 +226,7 @@ impl<'a> BlockTreeDiagram<'a> {
         if !tips.is_empty() {
             let who =
                 if tips.len() > 3 { pluralize(tips.len() as u64, "node") } else { join_with(&tips, ", ") };
-            let detail = format!("The last block in the chain of {}.", join_and(&tips));
+            let detail = format!("The last block in the chain of {}.", join_as_prose_list(&tips));
             card.lines.push(DiagramItem::new(&format!("tip of {who}"), Leader).tooltip(&detail));
         }
         card
@@ -278,7 +278,7 @@ impl<'a> BlockTreeDiagram<'a> {
             count => (pluralize(count as u64, "payment"), Plain),
         };
         let style = if stolen.is_some() || is_lost { Violation } else { style };
-        lines.push(DiagramItem::new(&text, style).tooltip(&join_and(block.payments.iter())));
+        lines.push(DiagramItem::new(&text, style).tooltip(&join_as_prose_list(block.payments.iter())));
         if stolen.is_some() {
             let text =
                 if is_diverted { "double spend".to_owned() } else { format!("{} delivered", payment.text) };
@@ -305,7 +305,7 @@ impl<'a> BlockTreeDiagram<'a> {
     fn add_explanatory_notes(&self, panel: &mut Panel, past: &TraceSoFar<'_>, fork_height: Option<u64>) {
         match self.describe_double_spend() {
             Some(text) => panel.add_note(&text, Violation),
-            None => whiteboard_helpers::explain_violation(panel, past),
+            None => whiteboard_helpers::add_violation_note(panel, past),
         }
         let latest = self.recent_fork_events.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
         if let (Some((at, node, Fact::Drops { count, height, .. })), []) = (latest, &panel.notes[..]) {
@@ -317,7 +317,7 @@ impl<'a> BlockTreeDiagram<'a> {
         }
         if let Some(height) = fork_height {
             let others = self.chains.iter().filter(|chain| chain.fork_height_with(self.shop_chain).is_some());
-            let others = join_and(others.map(|chain| chain.node_id));
+            let others = join_as_prose_list(others.map(|chain| chain.node_id));
             let text = format!(
                 "Chain split: the shop's chain has diverged from that of {others} since block {height}."
             );

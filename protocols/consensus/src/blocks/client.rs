@@ -1,7 +1,7 @@
 //! The buyer: a client that sends the shop an order with a payment, and waits for the goods.
 
 use super::{Coin, Context, Fact, LedgerProtocol, Message, OrderOutcome, Payment, Settings, Timer};
-use sim::client::UniqueValues;
+use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ const MAX_ITEM_NAME_CHARS: usize = 20;
 /// A client that orders items, such as `tea`, from the shop. Every item name that it generates is unique.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Buyer {
-    item_name_generator: UniqueValues,
+    item_name_generator: UniqueValueGenerator,
 }
 
-type OpenOrder = OpenRequest<Arc<str>>;
+type OpenOrder = OutstandingRequest<Arc<str>>;
 
 impl Requests for Buyer {
     type Protocol = LedgerProtocol;
@@ -57,7 +57,7 @@ impl Requests for Buyer {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let told: Arc<str> = answer.trace_text().into();
         context.report_fact(Fact::Answered { text: open.request, answer: Arc::clone(&told) });
         let (outcome, output) = match answer {

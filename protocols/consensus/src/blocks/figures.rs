@@ -1,7 +1,7 @@
 //! Double spending and selfish mining: measured in runs and compared with published formulas.
 
 use sim::Span;
-use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
+use sim::figure::{Axis, CurveScenario, FigureReproductionMethod, ReferenceCurve, Statistic};
 
 /// How often a double spend succeeds for an attacker with 30 % of the hash rate, according to Rosenfeld (2014). Each pair is
 /// (confirmations that the shop waits for, success rate in percent).
@@ -26,7 +26,7 @@ sim::figures! {
             ReferenceCurve { name: "10 % of the power", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
             ReferenceCurve { name: "30 % of the power", points: ROSENFELD_SUCCESS_RATES },
         ],
-        ours: FigureMethod::Along {
+        ours: FigureReproductionMethod::Along {
             parameter: "depth",
             values: &["1", "2", "3", "4", "5", "6", "10"],
             measure: "stolen",
@@ -56,7 +56,7 @@ sim::figures! {
                 points: &[(10.0, 3.56), (20.0, 12.97), (30.0, 27.31), (35.0, 36.65), (40.0, 48.37)],
             },
         ],
-        ours: FigureMethod::Along {
+        ours: FigureReproductionMethod::Along {
             parameter: "power",
             values: &["10", "20", "30", "35", "40"],
             measure: "first_has",

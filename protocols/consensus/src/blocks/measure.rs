@@ -8,7 +8,7 @@ use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::from_definite_responses(trace, end);
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
     let miners = block_miners_in_shop_chain(trace);
     let mined = count_facts!(trace, Fact::Finds { .. });
     let mined_by_n1 = miners.iter().filter(|miner| **miner == ActorId::node(1)).count();

@@ -95,7 +95,7 @@ impl PaymentLog {
         self.tree.root_of_first_entries(size)
     }
 
-    /// The Merkle root that the first `prefix_len` entries would have if `appended` were added, or `None` if the log would still
+    /// The Merkle root that the first `shared_prefix_len` entries would have if `appended` were added, or `None` if the log would still
     /// be shorter. The log does not change, so a node can verify entries before it accepts them.
     pub fn merkle_root_after_appending(&self, appended: &[Payment], prefix_len: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();

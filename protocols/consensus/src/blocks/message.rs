@@ -124,7 +124,7 @@ fn describe_payments(payments: &[Payment]) -> String {
     match payments {
         [] => "no payments".to_owned(),
         [one] => format!("the payment for {}", one.text),
-        many => format!("the payments for {}", join_and(many.iter().map(|it| &it.text))),
+        many => format!("the payments for {}", join_as_prose_list(many.iter().map(|it| &it.text))),
     }
 }
 

@@ -8,11 +8,12 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("ledger=log", "Signed log"),
     Name::setting("power", "n1's share of the hash rate")
         .with_alias("hash_rate")
-        .with_real_system_setting("Bitcoin paper: q"),
-    Name::setting("block_time", "Block interval").with_real_system_setting("Bitcoin Core: nPowTargetSpacing"),
+        .with_real_world_equivalent("Bitcoin paper: q"),
+    Name::setting("block_time", "Block interval")
+        .with_real_world_equivalent("Bitcoin Core: nPowTargetSpacing"),
     Name::setting("depth", "Confirmations required")
         .with_alias("confirmations")
-        .with_real_system_setting("Bitcoin paper: z in the attack calculation"),
+        .with_real_world_equivalent("Bitcoin paper: z in the attack calculation"),
     Name::switch("retarget", "Difficulty adjustment", "Fixed difficulty", "With difficulty adjustment"),
     Name::switch("rebroadcast", "Payment rebroadcast", "Without rebroadcast", "With rebroadcast"),
     Name::setting("status", "Announcement and polling interval").with_alias("status_interval"),

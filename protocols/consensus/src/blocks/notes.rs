@@ -2,7 +2,9 @@
 
 use super::names::DISPLAY_NAMES;
 use super::{LedgerKind, Settings};
-use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, format_overrides_note};
+use crate::overrides::{
+    format_enabled_bugs, format_on_off, format_overridden_settings_note, format_setting_if_overridden,
+};
 use sim::Parameters;
 use sim::names::DisplayNames;
 
@@ -27,38 +29,44 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         LedgerKind::SignedLog => {
             let log_potholes =
                 [("sign_before_fsync", potholes.sign_too_soon), ("no_witnesses", potholes.nobody_compares)];
-            let cause = format_enabled_potholes(&log_potholes);
+            let cause = format_enabled_bugs(&log_potholes);
             let mut ignored = parameters.non_default_assignments();
             let is_for_chain = |(id, _): (&str, &str)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id);
             ignored.retain(|set| set.split_once('=').is_some_and(is_for_chain));
             let ignored: Vec<String> = ignored
                 .iter()
-                .map(|set| DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(set))
+                .map(|set| DisplayNames::new(DISPLAY_NAMES).format_setting_with_aliases(set))
                 .collect();
             vec![
-                format_overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())]),
+                format_overridden_settings_note(
+                    &cause,
+                    [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())],
+                ),
                 (!ignored.is_empty())
                     .then(|| format!("ledger=log has no blocks, so the run ignores {}.", ignored.join(", "))),
             ]
         }
         LedgerKind::Blockchain => {
-            let cause = format_enabled_potholes(&[
+            let cause = format_enabled_bugs(&[
                 ("count_blocks", potholes.count_blocks),
                 ("forget_reorged_payments", potholes.forget_undone),
                 ("inconsistent_rules", potholes.uneven_rules),
                 ("deliver_too_soon", potholes.deliver_too_soon),
                 ("unfiltered_peers", potholes.neighbours_who_call),
             ]);
-            let retarget =
-                format_if_changed("retarget", format_on_off(set.retarget), format_on_off(used.retarget));
-            let depth = format_if_changed("confirmations", set.depth, used.depth);
+            let retarget = format_setting_if_overridden(
+                "retarget",
+                format_on_off(set.retarget),
+                format_on_off(used.retarget),
+            );
+            let depth = format_setting_if_overridden("confirmations", set.depth, used.depth);
             vec![
-                format_overrides_note(
+                format_overridden_settings_note(
                     &cause,
                     [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())],
                 ),
-                format_overrides_note("count_blocks=on", [retarget]),
-                format_overrides_note("deliver_too_soon=on", [depth]),
+                format_overridden_settings_note("count_blocks=on", [retarget]),
+                format_overridden_settings_note("deliver_too_soon=on", [depth]),
             ]
         }
     };

@@ -64,7 +64,7 @@ fn fill_miner_view(miner: &Miner, view: &mut ActorView) {
 }
 
 fn join_item_names<'a>(payments: impl Iterator<Item = &'a Payment>) -> String {
-    join_or(payments.map(|payment| &payment.text), ", ", "none")
+    join_or_fallback(payments.map(|payment| &payment.text), ", ", "none")
 }
 
 fn fill_shop_view(shop: &Shop, view: &mut ActorView) {
@@ -131,7 +131,7 @@ fn main_chains_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
         let mut branch = 1;
         if shared < first.height() && shared < height {
             let id = chain.block_id_at_height(shared + 1);
-            branch = 2 + whiteboard_helpers::index_or_push(&mut branches, id) as u64;
+            branch = 2 + whiteboard_helpers::find_or_append_index(&mut branches, id) as u64;
         }
         let cells =
             chain.blocks_between(height.saturating_sub(MAX_SHOWN_LEDGER_LENGTH), height).map(|block| {

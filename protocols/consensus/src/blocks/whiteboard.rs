@@ -5,7 +5,7 @@ use super::{
     Actor, LOG_OPERATOR, LedgerKind, LedgerProtocol, Payment, Settings, SignedLogNode, block_tree_diagram,
     view,
 };
-use crate::whiteboard_helpers::{empty_log_grid, explain_violation, last_log_positions};
+use crate::whiteboard_helpers::{add_violation_note, empty_log_grid, last_log_positions};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
@@ -32,7 +32,7 @@ pub(super) fn draw(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>)
     let mut rows = Vec::new();
     for (id, reader, durable) in cluster.nodes_with_disks(Actor::reader) {
         let Some(reader) = reader else {
-            let heading = DiagramItem::new(&cast.kind_name_and_id(id), Down).selecting(id);
+            let heading = DiagramItem::new(&cast.kind_prefixed_id(id), Down).selecting(id);
             rows.push(LogDiagramRow { id, heading, payments: &durable.entries, node_and_log: None });
             continue;
         };
@@ -42,13 +42,13 @@ pub(super) fn draw(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>)
             let (payments, node_and_log) = (PaymentLog::entries(history), Some((reader, history)));
             rows.push(LogDiagramRow { id, heading, payments, node_and_log });
         };
-        add(&cast.kind_name_and_id(id), &reader.history);
+        add(&cast.kind_prefixed_id(id), &reader.history);
         if let Some(other) = &reader.forked_log_shown_to_victims {
             add("its second log", other);
         }
     }
     let mut log = log_entries_panel(cluster.settings, &rows);
-    explain_violation(&mut log, past);
+    add_violation_note(&mut log, past);
     Whiteboard { panels: vec![log, tree_heads_panel(cluster.settings, &rows)] }
 }
 

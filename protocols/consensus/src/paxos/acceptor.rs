@@ -7,7 +7,13 @@ use sim::prelude::*;
 impl PaxosNode {
     /// Handles `proposer`'s prepare request (phase 1b). Unless `ballot` is stale, promises it and reports the values accepted
     /// from `first_slot` on. A repeated request is answered again, because the first response may have been lost.
-    pub(super) fn on_prepare(&mut self, proposer: ActorId, ballot: Ballot, first_slot: Slot, context: &mut Context<'_>) {
+    pub(super) fn on_prepare(
+        &mut self,
+        proposer: ActorId,
+        ballot: Ballot,
+        first_slot: Slot,
+        context: &mut Context<'_>,
+    ) {
         if self.reject_if_ballot_stale("promise", proposer, ballot, context) {
             return;
         }

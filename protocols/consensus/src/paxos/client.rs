@@ -43,7 +43,7 @@ impl Requests for PaxosClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<StoreRequest>,
+        open: &mut OutstandingRequest<StoreRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -63,7 +63,7 @@ impl Requests for PaxosClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
     }
 
@@ -73,7 +73,7 @@ impl Requests for PaxosClient {
         if response == Response::Superseded {
             return;
         }
-        let Some(open) = client.take_request_if_current(sequence, context) else { return };
+        let Some(open) = client.take_request_for_response(sequence, context) else { return };
         let (outcome, output) = client.memory.workload.record_response(&open.request.operation, &response);
         let (text, answer) = (open.request.label(), response.trace_text().into());
         context.report_fact(Fact::Answered { text, answer, node: from });

@@ -3,7 +3,7 @@
 //! In these runs, messages take no time and an fsync takes 10 ms, so a client's latency consists only of disk writes.
 
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureMethod};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::kit::Experiment;
 use sim::prelude::*;
 
@@ -21,7 +21,7 @@ sim::figures! {
         x: Axis::categories("", &["a leader's first proposal", "each later proposal"]),
         y: Axis::linear("sequential synchronous disk writes", ""),
         published: &[bars!(FSYNC_COUNT_CURVE_NAME => 5.0, 1.0)],
-        ours: FigureMethod::Computed { names: &[FSYNC_COUNT_CURVE_NAME], parts: 1, part: fsync_count_points },
+        ours: FigureReproductionMethod::Computed { names: &[FSYNC_COUNT_CURVE_NAME], parts: 1, part: fsync_count_points },
         tolerance: "equal under a stable leader; exactly two fewer for its first value",
     }
 }

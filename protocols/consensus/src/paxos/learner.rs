@@ -18,7 +18,7 @@ impl PaxosNode {
     pub(super) fn on_request(&mut self, command: ClientCommand, context: &mut Context<'_>) {
         let (client, sequence) = (command.client, command.sequence);
         let Some(response) = self.store.cached_response(client, sequence) else {
-            return self.add_pending(Arc::new(command), true, context);
+            return self.add_pending_request(Arc::new(command), true, context);
         };
         context.rule("request", || format!("answers {client}'s request {sequence} from its session table"));
         context.report_fact(Fact::Recognised { client });
@@ -29,18 +29,24 @@ impl PaxosNode {
     pub(super) fn on_forwarded_request(&mut self, command: Arc<ClientCommand>, context: &mut Context<'_>) {
         let applied = self.store.cached_response(command.client, command.sequence).is_some();
         if !applied && !matches!(self.role, ProposerRole::Acceptor) {
-            self.add_pending(command, false, context);
+            self.add_pending_request(command, false, context);
         }
     }
 
     /// Records a pending request and tries to get it chosen. `must_respond` says whether this node must respond to the client.
-    fn add_pending(&mut self, command: Arc<ClientCommand>, must_respond: bool, context: &mut Context<'_>) {
+    fn add_pending_request(
+        &mut self,
+        command: Arc<ClientCommand>,
+        must_respond: bool,
+        context: &mut Context<'_>,
+    ) {
         match self.pending_requests.get_mut(&command.client) {
             Some(known) if known.command.sequence > command.sequence => return,
             Some(known) if known.command.sequence == command.sequence => known.mine |= must_respond,
             _ => {
                 let sent = self.is_proposed(&command);
-                self.pending_requests.insert(command.client, PendingRequest { command, mine: must_respond, sent });
+                self.pending_requests
+                    .insert(command.client, PendingRequest { command, mine: must_respond, sent });
             }
         }
         self.propose_or_forward_pending(context);
@@ -64,7 +70,13 @@ impl PaxosNode {
 
     /// Records a chosen value. `has_counted_majority` says whether this node counted the majority itself. The write is not
     /// synced, because the value can be fetched again.
-    pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, has_counted_majority: bool, context: &mut Context<'_>) {
+    pub(super) fn learn(
+        &mut self,
+        slot: Slot,
+        vote: &Vote,
+        has_counted_majority: bool,
+        context: &mut Context<'_>,
+    ) {
         let Vote { ballot, ref payload, .. } = *vote;
         if self.durable_state.chosen_value(slot) == Some(payload) {
             return;
@@ -72,7 +84,12 @@ impl PaxosNode {
         let write = DiskRecord::Chosen { slot, ballot, payload: payload.clone() };
         self.durable_state.apply(&write);
         context.write(write);
-        context.report_fact(Fact::Chosen { payload: payload.clone(), slot, ballot, counted: has_counted_majority });
+        context.report_fact(Fact::Chosen {
+            payload: payload.clone(),
+            slot,
+            ballot,
+            counted: has_counted_majority,
+        });
         self.apply_chosen_values(context);
     }
 

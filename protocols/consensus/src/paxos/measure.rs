@@ -6,7 +6,7 @@ use sim::kit::ResponseStats;
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::from_definite_responses(trace, end);
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
 
     /// Operations completed per second.
     answered in "1/s" = answers.successes_per_second();

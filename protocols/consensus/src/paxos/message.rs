@@ -94,7 +94,7 @@ fn describe_votes(votes: &SlotVotes) -> String {
     let one = |(slot, vote): &(Slot, AcceptedValue)| {
         format!("“{}” in slot {slot} (ballot {})", vote.payload.short_label(), vote.ballot)
     };
-    if votes.is_empty() { "nothing".to_owned() } else { sim::kit::join_and(votes.iter().map(one)) }
+    if votes.is_empty() { "nothing".to_owned() } else { sim::kit::join_as_prose_list(votes.iter().map(one)) }
 }
 
 crate::deprecated::aliases!(paxos::message);

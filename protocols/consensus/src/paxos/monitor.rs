@@ -17,7 +17,7 @@ pub struct Monitor {
     crashed_nodes: SortedSet<ActorId>,
     /// The node that most recently became leader, and when. The monitor uses it to recognise chosen values that a new leader
     /// learns from the acceptors' promises, which happens at that same instant.
-    latest_election: Option<(ActorId, Time)>,
+    latest_elected_leader: Option<(ActorId, Time)>,
 }
 
 impl sim::Monitor<PaxosStore> for Monitor {
@@ -50,11 +50,11 @@ impl sim::Monitor<PaxosStore> for Monitor {
             Fact::Chosen { payload, slot, counted, .. } => {
                 self.check_learned_value(node, *slot, payload, report);
                 self.check_majorities_agree(*slot, report);
-                let is_new_leader = self.latest_election == Some((node, at));
+                let is_new_leader = self.latest_elected_leader == Some((node, at));
                 report.goal_reached_if(!counted && is_new_leader, SometimesLeaderCatchUp);
             }
             Fact::Leads { .. } => {
-                self.latest_election = Some((node, at));
+                self.latest_elected_leader = Some((node, at));
                 self.current_leaders.insert(node);
                 report.goal_reached_if(self.current_leaders.len() > 1, SometimesConcurrentLeaders);
             }

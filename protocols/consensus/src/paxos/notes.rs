@@ -6,17 +6,20 @@ use sim::Parameters;
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
-    let potholes = format_enabled_potholes(&[
+    let potholes = format_enabled_bugs(&[
         ("accept_without_promise", set.potholes.last_overwrites),
         ("stale_promises", set.potholes.stale_promises),
     ]);
     let changes = [
-        format_span_if_changed("backoff", set.patience, used.patience),
-        format_span_if_changed("think_time", set.think, used.think),
-        format_switch_if_changed("thrifty", set.thrifty, used.thrifty),
-        format_switch_if_changed("eager_announce", set.eager, used.eager),
-        format_span_if_changed("heartbeat", set.heartbeat, used.heartbeat),
+        format_span_if_overridden("backoff", set.patience, used.patience),
+        format_span_if_overridden("think_time", set.think, used.think),
+        format_bool_if_overridden("thrifty", set.thrifty, used.thrifty),
+        format_bool_if_overridden("eager_announce", set.eager, used.eager),
+        format_span_if_overridden("heartbeat", set.heartbeat, used.heartbeat),
     ];
-    let notes = [format_overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()];
+    let notes = [
+        format_overridden_settings_note(&potholes, changes),
+        used.workload_mix().percentages_over_100_warning(),
+    ];
     notes.into_iter().flatten().collect()
 }

@@ -282,7 +282,10 @@ impl PaxosNode {
         }
         let Some(OpenProposal { payload, accepted, .. }) = leading.open.remove(&slot) else { return };
         context.rule("choose", || {
-            format!("has a majority for slot {slot} in ballot {ballot}: {}", join_and(accepted.iter()))
+            format!(
+                "has a majority for slot {slot} in ballot {ballot}: {}",
+                join_as_prose_list(accepted.iter())
+            )
         });
         let vote = AcceptedValue { ballot, payload, chosen: true };
         if context.settings().eager {

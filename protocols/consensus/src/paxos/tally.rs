@@ -23,14 +23,14 @@ pub(super) struct AcceptorVoteTally {
     votes_since_restart: SortedMap<ActorId, ChunkedVec<(Slot, Ballot)>>,
 }
 
-fn node_bit(node: ActorId) -> u32 {
+fn node_bitmask(node: ActorId) -> u32 {
     1u32.checked_shl(u32::from(node.number())).unwrap_or(0)
 }
 
 impl AcceptorVoteTally {
     /// Records that `acceptor` has accepted `payload` for a slot in a ballot.
     pub(super) fn record_vote(&mut self, acceptor: ActorId, slot: Slot, ballot: Ballot, payload: &SlotValue) {
-        let acceptor_bitmask = node_bit(acceptor);
+        let acceptor_bitmask = node_bitmask(acceptor);
         self.proposals_by_slot.pad_to(slot.0);
         let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { return };
         match proposals.iter_mut().find(|known| known.ballot == ballot && known.payload == *payload) {
@@ -43,12 +43,16 @@ impl AcceptorVoteTally {
 
     /// Removes from the tally the votes that `acceptor` lost in a crash because they had not reached its disk.
     /// `ballot_on_disk` returns the ballot of the vote that its disk holds for a slot.
-    pub(super) fn drop_unsynced_votes(&mut self, acceptor: ActorId, ballot_on_disk: impl Fn(Slot) -> Option<Ballot>) {
+    pub(super) fn drop_unsynced_votes(
+        &mut self,
+        acceptor: ActorId,
+        ballot_on_disk: impl Fn(Slot) -> Option<Ballot>,
+    ) {
         let Some(recent) = self.votes_since_restart.remove(&acceptor) else { return };
         for (slot, ballot) in recent.iter().filter(|(slot, ballot)| ballot_on_disk(*slot) < Some(*ballot)) {
             let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { continue };
             for proposal in proposals.iter_mut().filter(|proposal| proposal.ballot == *ballot) {
-                proposal.acceptor_bitmask &= !node_bit(acceptor);
+                proposal.acceptor_bitmask &= !node_bitmask(acceptor);
             }
             self.proposals_by_slot.set(slot.0 - 1, proposals);
         }

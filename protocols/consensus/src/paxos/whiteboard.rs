@@ -2,7 +2,7 @@
 
 use super::log::{AcceptedValue, Ballot, Slot, SlotValue};
 use super::{Actor, Fact, PaxosNode, PaxosStore, ProposerRole, Settings};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_positions};
 use sim::prelude::drawing::*;
 
 /// The maximum number of slots shown for each acceptor.
@@ -20,12 +20,12 @@ struct BallotRound<'a> {
     accepted_by: Vec<ActorId>,
     /// The acceptors whose promise for another ballot the proposer wrongly counted towards this one, each with the ballot that it
     /// really promised.
-    miscounted_promises: Vec<(ActorId, Ballot)>,
+    promises_counted_from_other_ballots: Vec<(ActorId, Ballot)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
     let mut facts: Vec<_> =
-        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
+        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     facts.reverse();
     let on_violation = past.shown_violation().is_some();
     let slot = facts.iter().rev().find_map(|(.., fact)| match fact {
@@ -35,7 +35,7 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     });
     let slot = slot.unwrap_or(Slot(1));
     let mut ballots = ballots_panel(cluster.settings, &recent_rounds(&facts, slot), slot, on_violation);
-    whiteboard_helpers::explain_violation(&mut ballots, past);
+    whiteboard_helpers::add_violation_note(&mut ballots, past);
     Whiteboard { panels: vec![ballots, slots_panel(cluster, on_violation.then_some(slot))] }
 }
 
@@ -68,7 +68,7 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
         let round = &mut rounds[index];
         match fact {
             Fact::Granted { ballot: old, .. } if *old == ballot => {}
-            Fact::Granted { ballot: old, by } => round.miscounted_promises.push((*by, *old)),
+            Fact::Granted { ballot: old, by } => round.promises_counted_from_other_ballots.push((*by, *old)),
             _ if value.is_some() => {
                 round.value = value;
                 round.accepted_by.retain(|other| other != actor);
@@ -84,7 +84,12 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
     rounds
 }
 
-fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, is_showing_violation: bool) -> Panel {
+fn ballots_panel(
+    settings: &Settings,
+    rounds: &[BallotRound<'_>],
+    slot: Slot,
+    is_showing_violation: bool,
+) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", ["result".to_owned()].into_iter().chain(acceptors));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
@@ -92,7 +97,8 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, is
         let proposer = round.ballot.owner(settings.nodes);
         let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
         let heading = DiagramItem::new(&heading, ItemStyle::Plain).selecting(proposer);
-        let conflicts = is_showing_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
+        let conflicts =
+            is_showing_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
         let result = match round.value {
             Some(value) if is_chosen(round) => {
@@ -112,7 +118,9 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, is
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
     };
     panel.add_note(key, ItemStyle::Faint);
-    let miscounted = rounds.iter().find_map(|round| Some((round.ballot, round.miscounted_promises.first()?)));
+    let miscounted = rounds
+        .iter()
+        .find_map(|round| Some((round.ballot, round.promises_counted_from_other_ballots.first()?)));
     if let Some((ballot, (acceptor, old))) = miscounted {
         let text = format!("{acceptor}'s promise for ballot {old} was counted towards ballot {ballot}.");
         panel.add_note(&text, ItemStyle::Violation);
@@ -122,7 +130,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, is
 
 /// Returns the table cell that shows whether `acceptor` promised or accepted in `round`, or `None` if it did neither.
 fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> {
-    let is_stale = round.miscounted_promises.iter().any(|(id, _)| *id == acceptor);
+    let is_stale = round.promises_counted_from_other_ballots.iter().any(|(id, _)| *id == acceptor);
     let (status, style) = match is_stale {
         true => ("old promise", ItemStyle::Violation),
         false => ("accepted", ItemStyle::series_colour_for(round.ballot.0)),

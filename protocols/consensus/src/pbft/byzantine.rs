@@ -52,20 +52,20 @@ pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
 
 /// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that random fault injection uses by default. The remaining
 /// entries attack signatures, and matter only with other signature schemes or a signature pothole.
-const DEFAULT_BEHAVIOUR_COUNT: usize = 10;
+const NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT: usize = 10;
 /// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that an attacker can carry out without a quantum computer.
 const NON_QUANTUM_BEHAVIOUR_COUNT: usize = 12;
 
 /// Returns the names of the Byzantine behaviours that random fault injection picks from: those that PBFT tolerates and that can
 /// have an effect under these settings.
-pub(super) fn chaos_byzantine_behaviours(settings: &Settings) -> &'static [&'static str] {
+pub(super) fn behaviours_for_random_faults(settings: &Settings) -> &'static [&'static str] {
     let potholes = settings.potholes;
     let has_signature_pothole = potholes.scheme_from_message || potholes.count_signatures;
     let is_default = !has_signature_pothole && !potholes.old_scheme_accepted;
     let count = match settings.signers.scheme() {
         SignatureScheme::Ed25519 if has_signature_pothole => NON_QUANTUM_BEHAVIOUR_COUNT,
-        SignatureScheme::Ed25519 => DEFAULT_BEHAVIOUR_COUNT,
-        SignatureScheme::SimulatedEd25519 if is_default => DEFAULT_BEHAVIOUR_COUNT,
+        SignatureScheme::Ed25519 => NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT,
+        SignatureScheme::SimulatedEd25519 if is_default => NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT,
         _ => BYZANTINE_BEHAVIOURS.len(),
     };
     &BYZANTINE_BEHAVIOURS[..count]
@@ -83,7 +83,7 @@ const FABRICATED_VALUE: &str = "lies";
 /// The quorum size, 2f+1, in the largest supported cluster, which tolerates f = 3 faulty replicas.
 const MAX_QUORUM_SIZE: u64 = 7;
 /// How much a Byzantine replica with the `skip` behaviour adds to each sequence number, leaving a gap in the log.
-const SEQUENCE_NUMBERS_TO_SKIP: u64 = 3;
+const SKIP_ATTACK_SEQUENCE_OFFSET: u64 = 3;
 
 /// Picks the Byzantine behaviour to apply to one message when a replica misbehaves at random (`whim`). The result `truth` means
 /// that the message is sent unchanged.
@@ -96,13 +96,18 @@ fn random_byzantine_behaviour(random: u64) -> &'static str {
 
 /// Returns what a replica with the Byzantine `behaviour` sends to `to` instead of `message`, or `None` if it sends the
 /// message unchanged. `random` decides any random choices.
-pub(super) fn tamper_with_message(message: &Message, behaviour: &str, to: ActorId, random: u64) -> Option<Message> {
+pub(super) fn tamper_with_message(
+    message: &Message,
+    behaviour: &str,
+    to: ActorId,
+    random: u64,
+) -> Option<Message> {
     use SignatureScheme::{Ed25519, ForgeableKeyedHash};
     let behaviour = if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour };
     match (behaviour, message) {
         ("equivocate", _) if !is_equivocation_target(to) => None,
-        ("equivocate" | "swap", _) => renumber_message(message, swap_with_adjacent),
-        ("skip", _) => renumber_message(message, |old| SequenceNumber(old.0 + SEQUENCE_NUMBERS_TO_SKIP)),
+        ("equivocate" | "swap", _) => renumber_message(message, swap_sequence_number_pairwise),
+        ("skip", _) => renumber_message(message, |old| SequenceNumber(old.0 + SKIP_ATTACK_SEQUENCE_OFFSET)),
         ("forge", Message::Vote(vote)) if vote.phase != Checkpoint => Some(forge_with_own_key(vote, to)),
         ("relabel", Message::Vote(vote)) if vote.phase != Checkpoint => {
             Some(impersonate_replicas(vote, to, |by, claim| sign_uncached(by, ForgeableKeyedHash, claim)))
@@ -151,7 +156,7 @@ fn is_equivocation_target(to: ActorId) -> bool {
 }
 
 /// Swaps sequence numbers in pairs: 1 with 2, 3 with 4, and so on.
-fn swap_with_adjacent(number: SequenceNumber) -> SequenceNumber {
+fn swap_sequence_number_pairwise(number: SequenceNumber) -> SequenceNumber {
     if number.0 % 2 == 1 { number.next() } else { SequenceNumber(number.0.saturating_sub(1)) }
 }
 
@@ -180,7 +185,7 @@ fn impersonate_replicas(
     to: ActorId,
     sign: impl Fn(ActorId, &SignedStatement) -> Signature,
 ) -> Message {
-    let number = swap_with_adjacent(vote.number);
+    let number = swap_sequence_number_pairwise(vote.number);
     // Estimate f from the node numbers of the sender and the receiver.
     let f = (vote.by.number().max(to.number()).max(2) + 1) / 3;
     let mut votes = Vec::new();
@@ -195,7 +200,7 @@ fn impersonate_replicas(
 /// Forges a message with prepare and commit votes in every replica's name. All are signed with the Byzantine sender's own key,
 /// the only one that it has, so only its own votes are valid.
 fn forge_with_own_key(vote: &Vote, to: ActorId) -> Message {
-    let number = swap_with_adjacent(vote.number);
+    let number = swap_sequence_number_pairwise(vote.number);
     let both = [Prepare, Commit].map(|phase: VotePhase| {
         let statement = Vote::statement_to_sign(phase, vote.view, number, vote.digest);
         (statement, sign_uncached(vote.by, vote.signature.scheme(), &statement))
@@ -230,7 +235,7 @@ fn falsify_reply(reply: &Reply) -> Option<Message> {
 /// proof.
 fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     let moved = |certificate: &Arc<PreparedCertificate>| {
-        let moved = |vote: &Vote| Vote { number: swap_with_adjacent(vote.number), ..vote.clone() };
+        let moved = |vote: &Vote| Vote { number: swap_sequence_number_pairwise(vote.number), ..vote.clone() };
         let prepares = certificate.prepares.iter().map(moved).collect();
         Arc::new(PreparedCertificate { pre_prepare: moved(&certificate.pre_prepare), prepares })
     };
@@ -355,7 +360,8 @@ mod tests {
 
     #[test]
     fn sequence_numbers_are_swapped_in_pairs() {
-        let pairs: Vec<u64> = (1..=6).map(|number| swap_with_adjacent(SequenceNumber(number)).0).collect();
+        let pairs: Vec<u64> =
+            (1..=6).map(|number| swap_sequence_number_pairwise(SequenceNumber(number)).0).collect();
         assert_eq!(pairs, [2, 1, 4, 3, 6, 5]);
     }
 

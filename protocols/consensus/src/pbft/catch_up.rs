@@ -40,9 +40,9 @@ impl Replica {
             if self.progress_at_status_timer_start.replace(self.current_progress())
                 != Some(self.current_progress())
             {
-                self.statuses_since_progress = 0;
+                self.status_count_since_progress = 0;
             }
-            let backoff = (1u64 << self.statuses_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
+            let backoff = (1u64 << self.status_count_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
             let wait = context.settings().status * backoff;
             let wait = if self.just_restarted { context.settings().latency_min } else { wait };
             context.set_timer(Timer::ReportStatus, wait);
@@ -56,7 +56,7 @@ impl Replica {
             return;
         }
         self.just_restarted = false;
-        self.statuses_since_progress += 1;
+        self.status_count_since_progress += 1;
         let status @ ReplicaStatus { changing, stable, executed, .. } = self.current_progress();
         self.broadcast(&Message::Status(status), context);
         if let Some(change) = self.view_change_by_sender.get(&self.id).filter(|_| changing).cloned() {
@@ -112,12 +112,13 @@ impl Replica {
     }
 
     /// Handles relayed messages. Each validly signed vote counts as if its signer had sent it directly.
-    pub(super) fn on_relay(&mut self, from: ActorId, slots: &[ResentSlot], context: &mut Context<'_>) {
+    pub(super) fn on_resent_slots(&mut self, from: ActorId, slots: &[ResentSlot], context: &mut Context<'_>) {
         for ResentSlot { number, pre_prepare, request, votes } in slots.iter().take(MAX_RESENT_SLOTS) {
             if !self.is_within_watermarks(*number, context) {
                 continue;
             }
-            let digest = request.as_ref().and_then(|request| Self::verified_request_digest(from, request, context));
+            let digest =
+                request.as_ref().and_then(|request| Self::verified_request_digest(from, request, context));
             if let Some(vote) = pre_prepare.as_ref().filter(|vote| vote.number == *number) {
                 self.on_pre_prepare(from, vote.clone(), request.as_ref(), context);
             }

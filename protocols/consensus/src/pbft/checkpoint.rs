@@ -13,9 +13,14 @@ use sim::ActorId;
 use std::sync::Arc;
 
 /// The maximum number of CHECKPOINT messages stored per sender. An honest replica never has more outstanding.
-const MAX_VOTES_PER_SENDER: usize = 4;
+const MAX_CHECKPOINT_VOTES_PER_SENDER: usize = 4;
 /// Whether `proof` consists of valid CHECKPOINT messages from 2f+1 replicas for this sequence number and digest.
-fn proves_digest(proof: &[Vote], number: SequenceNumber, digest: Digest, settings: &Settings) -> bool {
+fn is_checkpoint_proof_for_digest(
+    proof: &[Vote],
+    number: SequenceNumber,
+    digest: Digest,
+    settings: &Settings,
+) -> bool {
     let claims = |it: &Vote| (it.phase, it.number, it.digest) == (VotePhase::Checkpoint, number, digest);
     // Every vote must be valid, because the number and digest are later read from the first. No signer may appear twice.
     let signer_count = settings.count_distinct_signers(proof.iter());
@@ -28,7 +33,7 @@ fn proves_digest(proof: &[Vote], number: SequenceNumber, digest: Digest, setting
 /// Whether `proof` shows that the checkpoint at sequence number `number` is stable: 2f+1 replicas have signed the same state
 /// digest for it.
 pub(super) fn is_checkpoint_proof(proof: &[Vote], number: SequenceNumber, settings: &Settings) -> bool {
-    proof.first().is_some_and(|first| proves_digest(proof, number, first.digest, settings))
+    proof.first().is_some_and(|first| is_checkpoint_proof_for_digest(proof, number, first.digest, settings))
 }
 
 impl Replica {
@@ -49,7 +54,7 @@ impl Replica {
         }
         self.checkpoint_votes.entry((vote.number, vote.by)).or_insert_with(|| vote.clone());
         let from_sender = |claims: &&(SequenceNumber, ActorId)| claims.1 == vote.by;
-        if self.checkpoint_votes.keys().filter(from_sender).count() > MAX_VOTES_PER_SENDER {
+        if self.checkpoint_votes.keys().filter(from_sender).count() > MAX_CHECKPOINT_VOTES_PER_SENDER {
             let oldest = self.checkpoint_votes.keys().find(from_sender).copied();
             oldest.map(|oldest| self.checkpoint_votes.remove(&oldest));
         }
@@ -102,15 +107,20 @@ impl Replica {
     /// Asks one other replica for a snapshot of the state at the stable checkpoint. Successive calls ask the replicas in turn.
     pub(super) fn request_state_transfer(&mut self, context: &mut Context<'_>) {
         let others: Vec<ActorId> = context.settings().replica_ids().filter(|to| *to != self.id).collect();
-        let turn = usize::from(self.next_state_transfer_peer) % others.len().max(1);
+        let turn = usize::from(self.state_transfer_peer_cursor) % others.len().max(1);
         let Some(&to) = others.get(turn) else { return };
-        self.next_state_transfer_peer = self.next_state_transfer_peer.wrapping_add(1);
+        self.state_transfer_peer_cursor = self.state_transfer_peer_cursor.wrapping_add(1);
         context.send(to, Message::Fetch(self.stable_checkpoint()));
     }
 
     /// Handles a request for a state transfer: sends `from` the snapshot and proof of this replica's stable checkpoint. Sends
     /// nothing if it lacks that snapshot, or if the checkpoint is before sequence number `number`.
-    pub(super) fn on_fetch(&mut self, from: ActorId, number: SequenceNumber, context: &mut Context<'_>) {
+    pub(super) fn on_state_transfer_request(
+        &mut self,
+        from: ActorId,
+        number: SequenceNumber,
+        context: &mut Context<'_>,
+    ) {
         let (disk, stable) = (&self.durable_state, self.stable_checkpoint());
         let Some(snapshot) = disk.snapshots.get(&stable).filter(|_| stable >= number).cloned() else {
             return;
@@ -134,7 +144,7 @@ impl Replica {
         let snapshot = Snapshot::new(number, snapshot.store.clone());
         let digest = snapshot.digest;
         let unchecked = context.settings().potholes.unproven_state;
-        if !unchecked && !proves_digest(proof, number, digest, context.settings()) {
+        if !unchecked && !is_checkpoint_proof_for_digest(proof, number, digest, context.settings()) {
             context.rule("state-transfer", || {
                 format!("rejects the state at sequence number {number}, because its digest, {digest}, is not backed by \
                      2f+1 replicas")

@@ -13,13 +13,13 @@ pub struct PbftClient {
     /// The current view, as learned from replies.
     pub view: View,
     /// Whether the request is a direct read, which replicas answer without ordering it.
-    is_direct_read: bool,
+    is_unordered_read: bool,
     /// Whether the request goes to all replicas rather than only the primary.
     sends_to_all_replicas: bool,
     /// The latest reply from each replica.
     pub replies: SortedMap<ActorId, ReceivedReply>,
     /// Whether conflicting replies have already been reported for this request.
-    reported_reply_conflict: bool,
+    has_reported_reply_conflict: bool,
     workload: WorkloadGenerator,
 }
 
@@ -29,7 +29,7 @@ pub struct ReceivedReply {
     pub response: Response,
     /// For a direct read (one that skips consensus), the sequence number at which the key was last written. It tells two writes
     /// of the same value apart. It is 0 for other requests.
-    last_write_number: u64,
+    last_write_sequence_number: u64,
     /// The view number that the replica reported in its reply, from which the client works out the current primary.
     view: View,
 }
@@ -38,39 +38,52 @@ impl Default for PbftClient {
     fn default() -> Self {
         Self {
             view: View(1),
-            is_direct_read: false,
+            is_unordered_read: false,
             sends_to_all_replicas: false,
             replies: SortedMap::new(),
-            reported_reply_conflict: false,
+            has_reported_reply_conflict: false,
             workload: WorkloadGenerator::default(),
         }
     }
 }
 
 impl PbftClient {
-    /// Returns the received replies that carry `response` and the given `last_write_number`.
-    fn matching_replies(&self, response: &Response, last_write_number: u64) -> impl Iterator<Item = &ReceivedReply> {
-        self.replies.values().filter(move |one| (&one.response, one.last_write_number) == (response, last_write_number))
+    /// Returns the received replies that carry `response` and the given `last_write_sequence_number`.
+    fn matching_replies(
+        &self,
+        response: &Response,
+        last_write_sequence_number: u64,
+    ) -> impl Iterator<Item = &ReceivedReply> {
+        self.replies.values().filter(move |one| {
+            (&one.response, one.last_write_sequence_number) == (response, last_write_sequence_number)
+        })
     }
 
     /// The largest number of replicas whose replies to the current request agree with each other.
     pub fn max_matching_reply_count(&self) -> usize {
-        let groups =
-            self.replies.values().map(|it| self.matching_replies(&it.response, it.last_write_number));
+        let groups = self
+            .replies
+            .values()
+            .map(|it| self.matching_replies(&it.response, it.last_write_sequence_number));
         groups.map(Iterator::count).max().unwrap_or(0)
     }
 
     /// Completes the client's outstanding request with the result in `reply`. Call it once enough replicas have sent that result;
     /// `matching_reply_count` is how many have.
-    fn accept_result(client: &mut Client<Self>, reply: &Reply, matching_reply_count: u16, context: &mut Context<'_>) {
-        let Some(open) = client.take_request_if_current(reply.timestamp, context) else { return };
+    fn accept_result(
+        client: &mut Client<Self>,
+        reply: &Reply,
+        matching_reply_count: u16,
+        context: &mut Context<'_>,
+    ) {
+        let Some(open) = client.take_request_for_response(reply.timestamp, context) else { return };
         let memory = &mut client.memory;
         let (outcome, output) = memory.workload.record_response(&open.request.operation, &reply.response);
         // At least one of the matching replies is honest, so the lowest of their views is not inflated.
         let views = memory.matching_replies(&reply.response, reply.written).map(|one| one.view);
         memory.view = memory.view.max(views.min().unwrap_or(memory.view));
         let (text, response) = (open.request.label(), reply.response.clone());
-        let timestamp = (!memory.is_direct_read).then_some(open.number);
+        let timestamp = (!memory.is_unordered_read).then_some(open.number);
         context.report_fact(Fact::Answered { text, response, timestamp, replies: matching_reply_count });
         client.complete_request(open.id, outcome, output, reply.by, context);
     }
@@ -92,23 +105,23 @@ impl Requests for PbftClient {
     }
 
     fn begin(&mut self, request: &StoreRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
-        self.is_direct_read = context.settings().uses_direct_reads() && request.operation.is_read();
-        self.sends_to_all_replicas = self.is_direct_read && request.only.is_none();
+        self.is_unordered_read = context.settings().uses_unordered_reads() && request.operation.is_read();
+        self.sends_to_all_replicas = self.is_unordered_read && request.only.is_none();
         self.replies.clear();
-        self.reported_reply_conflict = false;
+        self.has_reported_reply_conflict = false;
         (request.record_invocation(context), request.only.unwrap_or(context.settings().primary(self.view)))
     }
 
     /// A retry goes to all replicas (section 4.1). A direct read is retried as an ordered request (section 5.1).
     fn send(
         &mut self,
-        open: &mut OpenRequest<StoreRequest>,
+        open: &mut OutstandingRequest<StoreRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = open.request.label();
         if is_retry {
-            if std::mem::take(&mut self.is_direct_read) {
+            if std::mem::take(&mut self.is_unordered_read) {
                 self.replies.clear();
             }
             self.sends_to_all_replicas = true;
@@ -117,7 +130,7 @@ impl Requests for PbftClient {
             let node = (!self.sends_to_all_replicas).then_some(open.node);
             context.report_fact(Fact::Asked { text, node });
         }
-        let (client, timestamp, direct) = (context.me(), open.number, self.is_direct_read);
+        let (client, timestamp, direct) = (context.me(), open.number, self.is_unordered_read);
         let operation = open.request.operation.clone();
         let digest = signed_messages::Request::digest_of(client, timestamp, &operation);
         let statement = signed_messages::Request::statement_to_sign(client, timestamp, digest, direct);
@@ -133,7 +146,7 @@ impl Requests for PbftClient {
         open.request.only.is_none().then_some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
     }
 
@@ -144,8 +157,8 @@ impl Requests for PbftClient {
             && settings.is_member(reply.by)
             && settings.signers.accepts_signature(reply.by, &reply.signed_statement(), &reply.signature);
         let needed = settings.required_replies();
-        let Some(open) = client.open_request() else { return };
-        if !signed || (reply.timestamp, reply.direct) != (open.number, client.memory.is_direct_read) {
+        let Some(open) = client.outstanding_request() else { return };
+        if !signed || (reply.timestamp, reply.direct) != (open.number, client.memory.is_unordered_read) {
             return context.rule("client", || {
                 let timestamp = reply.timestamp;
                 format!("ignores a reply to request {timestamp} that is late or has an invalid signature")
@@ -153,11 +166,12 @@ impl Requests for PbftClient {
         }
         let text = open.request.label();
         let memory = &mut client.memory;
-        let (response, last_write_number, view) = (reply.response.clone(), reply.written, reply.view);
-        memory.replies.insert(reply.by, ReceivedReply { response, last_write_number, view });
-        let matching = memory.matching_replies(&reply.response, last_write_number).count();
-        if matching < memory.replies.len() && !memory.reported_reply_conflict {
-            memory.reported_reply_conflict = true;
+        let (response, last_write_sequence_number, view) =
+            (reply.response.clone(), reply.written, reply.view);
+        memory.replies.insert(reply.by, ReceivedReply { response, last_write_sequence_number, view });
+        let matching = memory.matching_replies(&reply.response, last_write_sequence_number).count();
+        if matching < memory.replies.len() && !memory.has_reported_reply_conflict {
+            memory.has_reported_reply_conflict = true;
             context.report_fact(Fact::Differ { text, node: reply.by });
         }
         // A session returns `Superseded` only for a request that the client has already given up on.

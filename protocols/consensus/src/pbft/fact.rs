@@ -2,7 +2,7 @@
 
 use super::{Digest, SequenceNumber, View};
 use crate::store::Response;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub enum ViewChangeReason {
     /// The view that the replica had asked for did not start in time.
     NewViewTimedOut,
     /// f+1 other replicas, at least one of them honest, asked for this view or a later one.
-    JoinedOtherReplicas,
+    RequestedByOtherReplicas,
 }
 
 /// Why a replica rejected a message as invalid.
@@ -89,7 +89,7 @@ pub enum Fact {
     },
     #[says(
         "{me} accepts the pre-prepare that assigns sequence number {number} to {} in view {view}",
-        quote_request(text)
+        format_quoted_request_label(text)
     )]
     #[values(number, text, view)]
     PrePrepared { view: View, number: SequenceNumber, text: Arc<str> },
@@ -139,7 +139,7 @@ pub enum Fact {
     #[says("{me} times out and resends the request “{text}” to all replicas")]
     Retried { text: Arc<str> },
     /// The client accepts a result after `replies` matching replies.
-    #[says("{me} accepts {} in response to “{text}” after {}", quote_result(&response.detail()), match replies {
+    #[says("{me} accepts {} in response to “{text}” after {}", quote_client_result(&response.detail()), match replies {
         1 => "a single reply".to_owned(),
         many => format!("{many} matching replies"),
     })]
@@ -173,7 +173,7 @@ fn describe_view_change(view: View, reason: ViewChangeReason) -> String {
             let previous = view.0.saturating_sub(1);
             format!("times out waiting for view {previous} to start and moves on to view {view}")
         }
-        JoinedOtherReplicas => {
+        RequestedByOtherReplicas => {
             format!("joins the view change to view {view}, because f+1 replicas have asked for a new view")
         }
     }
@@ -185,17 +185,18 @@ fn describe_view_entry(replica: ActorId, view: View, order: &[(SequenceNumber, D
     if order.is_empty() {
         return format!("{replica} enters view {view}, with no requests to carry over");
     }
-    let requests = sim::kit::join_and(order.iter().enumerate().map(|(position, (number, digest, text))| {
-        let request = describe_request(text, *digest);
-        let noun = if position == 0 { "sequence number " } else { "" };
-        format!("{request} at {noun}{number}")
-    }));
+    let requests =
+        sim::kit::join_as_prose_list(order.iter().enumerate().map(|(position, (number, digest, text))| {
+            let request = describe_request(text, *digest);
+            let noun = if position == 0 { "sequence number " } else { "" };
+            format!("{request} at {noun}{number}")
+        }));
     format!("{replica} enters view {view}, carrying over {requests}")
 }
 
 /// Expands a request's short label, as recorded in the trace, and quotes it for display. For example, `milk` becomes `“write
 /// milk”` and `milk→tea` becomes `“swap milk→tea”`.
-pub(super) fn quote_request(text: &str) -> String {
+pub(super) fn format_quoted_request_label(text: &str) -> String {
     match text {
         "read" => "“read”".to_owned(),
         _ if text.contains('→') => format!("“swap {text}”"),
@@ -204,14 +205,14 @@ pub(super) fn quote_request(text: &str) -> String {
 }
 
 /// Names a request for use in a sentence: "a null request", "the request with digest …" if `text` is only the digest, or else the
-/// quoted form from [`quote_request`].
+/// quoted form from [`format_quoted_request_label`].
 pub(super) fn describe_request(text: &str, digest: Digest) -> String {
     if digest == Digest::NULL {
         "a null request".to_owned()
     } else if text == digest.to_string() {
         format!("the request with digest {digest}")
     } else {
-        quote_request(text)
+        format_quoted_request_label(text)
     }
 }
 
@@ -222,11 +223,16 @@ fn describe_execution(replica: ActorId, number: SequenceNumber, result: Option<&
         return format!("{replica} executes a null request at sequence number {number}");
     };
     let action = if *again { format!("skips {client}'s duplicate") } else { format!("executes {client}'s") };
-    format!("{replica} {action} request {} at sequence number {number}", quote_request(text))
+    format!("{replica} {action} request {} at sequence number {number}", format_quoted_request_label(text))
 }
 
 /// Describes an invalid message that `from` sent in the name of `claimed_signer`.
-fn describe_rejection(replica: ActorId, reason: &RejectionReason, from: ActorId, claimed_signer: ActorId) -> String {
+fn describe_rejection(
+    replica: ActorId,
+    reason: &RejectionReason,
+    from: ActorId,
+    claimed_signer: ActorId,
+) -> String {
     let message = match reason {
         RejectionReason::InvalidNewView => "NEW-VIEW message",
         RejectionReason::StateDigestMismatch => "state transfer",

@@ -3,7 +3,7 @@
 //! reproduced.
 
 use super::{Actor, Durable, Fact, Pbft, Replica, SequenceNumber, raft_comparison};
-use sim::figure::{Axis, CurvePoint, FigureMethod, PlottedQuantity, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, PlottedQuantity, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::lab::Running;
 use sim::prelude::*;
@@ -13,7 +13,7 @@ use sim::{RunPosition, World, bars, count_facts};
 sim::plots! {
     /// The view that each replica is in. Each step up is a view change.
     "views": "Views" in "view" {
-        "view" => PlottedQuantity::RoleTermOrView,
+        "view" => PlottedQuantity::TermOrViewNumber,
     }
 
     /// The last sequence number that each replica has executed. A jump means that a lagging replica installed
@@ -27,7 +27,7 @@ const CLUSTER_SIZE_LABELS: &[&str] = &["f = 1", "f = 2", "f = 3"];
 
 const MESSAGE_COUNT_LABELS: &[&str] = &["request", "pre-prepare", "prepare", "commit", "reply", "total"];
 
-const QUORUM_STEP_LABELS: &[&str] = &[
+const QUORUM_SIZE_LABELS: &[&str] = &[
     "replicas",
     "PREPAREs in a certificate",
     "COMMITs needed to execute",
@@ -51,7 +51,7 @@ sim::figures! {
             bars!("f = 2" => 1.0, 6.0, 36.0, 42.0, 7.0, 92.0),
             bars!("f = 3" => 1.0, 9.0, 81.0, 90.0, 10.0, 191.0),
         ],
-        ours: FigureMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: message_count_points },
+        ours: FigureReproductionMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: message_count_points },
         tolerance: "equal",
     }
 
@@ -62,14 +62,14 @@ sim::figures! {
     "quorums": "Quorum sizes" {
         source: "Castro and Liskov, OSDI 1999, sections 3, 4.1 to 4.5.2",
         provenance: DerivedFromPublishedFormula,
-        x: Axis::categories("step", QUORUM_STEP_LABELS),
+        x: Axis::categories("step", QUORUM_SIZE_LABELS),
         y: Axis::linear("quorum size", ""),
         published: &[
             bars!("f = 1" => 4.0, 2.0, 3.0, 2.0, 3.0, 3.0, 2.0),
             bars!("f = 2" => 7.0, 4.0, 5.0, 3.0, 5.0, 5.0, 3.0),
             bars!("f = 3" => 10.0, 6.0, 7.0, 4.0, 7.0, 7.0, 4.0),
         ],
-        ours: FigureMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: quorum_size_points },
+        ours: FigureReproductionMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: quorum_size_points },
         tolerance: "equal",
     }
 
@@ -84,7 +84,7 @@ sim::figures! {
         published: &[
             ReferenceCurve { name: "n7", points: &[(2.0, 1.0), (3.0, 2.0), (4.0, 4.0), (5.0, 8.0), (6.0, 16.0)] },
         ],
-        ours: FigureMethod::Computed { names: &["n7"], parts: 1, part: view_change_wait_points },
+        ours: FigureReproductionMethod::Computed { names: &["n7"], parts: 1, part: view_change_backoff_points },
         tolerance: "within 5 %: the view-change messages take time to reach 2f+1 replicas",
     }
 
@@ -98,7 +98,7 @@ sim::figures! {
         x: Axis::categories("signature scheme", SIGNATURE_SCHEME_NAMES),
         y: Axis::linear("total traffic", "kB"),
         published: &[bars!("one request" => 4.096, 79.488, 107.936, 253.44)],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["one request"],
             parts: SIGNATURE_SCHEME_NAMES.len() as u32,
             part: kilobytes_per_write_points,
@@ -119,14 +119,14 @@ sim::figures! {
         y: Axis::linear("share", "%"),
         published: &[
             bars!(raft_comparison::PBFT_DIVERGENCE_CURVE_NAME => 0.0, 0.0, 0.0, 0.0, 0.0),
-            bars!(raft_comparison::CURVE_NAMES[0] => 0.0, 0.0, 100.0, 100.0),
+            bars!(raft_comparison::COMPARISON_CURVE_NAMES[0] => 0.0, 0.0, 100.0, 100.0),
         ],
-        ours: FigureMethod::Computed { names: &raft_comparison::CURVE_NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
+        ours: FigureReproductionMethod::Computed { names: &raft_comparison::COMPARISON_CURVE_NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
         tolerance: "equal: PBFT never diverges, and Raft always does when its leader sends false entries",
     }
 }
 
-const PUT_COMMAND: &str = "100ms put c1 list=milk";
+const SAMPLE_WRITE_COMMAND: &str = "100ms put c1 list=milk";
 
 const SIGNATURE_SCHEME_NAMES: &[&str] = &["ed25519", "ml-dsa-44", "ml-dsa-65", "slh-dsa-128s"];
 
@@ -138,7 +138,7 @@ fn idle_cluster_experiment(f: u32) -> Experiment {
 }
 
 /// Runs an experiment for `seconds`, and returns the replicas' final state along with the trace.
-fn run_for(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
+fn run_experiment_for_seconds(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
     let mut world = World::new(experiment.into_setup(Span::secs(seconds)));
     let trace = Experiment::record_trace(&mut world);
     (world, trace)
@@ -148,7 +148,8 @@ fn run_for(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
 /// the index of the signature scheme in `SIGNATURE_SCHEME_NAMES`.
 fn kilobytes_per_write_points(scheme_index: u32) -> Vec<CurvePoint> {
     let Some(scheme) = SIGNATURE_SCHEME_NAMES.get(scheme_index as usize) else { return Vec::new() };
-    let experiment = idle_cluster_experiment(1).set(&format!("signatures={scheme}")).command(PUT_COMMAND);
+    let experiment =
+        idle_cluster_experiment(1).set(&format!("signatures={scheme}")).command(SAMPLE_WRITE_COMMAND);
     let mut world = World::<Pbft>::new(experiment.into_setup(Span::millis(400)));
     let mut sent = SortedMap::new();
     // Every message is in flight for at least 10 ms, so sampling every 5 ms sees them all.
@@ -164,7 +165,8 @@ fn kilobytes_per_write_points(scheme_index: u32) -> Vec<CurvePoint> {
 /// Counts the messages that one write causes in a cluster that tolerates f = `cluster_size_index` + 1 faults. Returns a chart point for each
 /// kind of message, and one for the total.
 fn message_count_points(cluster_size_index: u32) -> Vec<CurvePoint> {
-    let trace = idle_cluster_experiment(cluster_size_index + 1).command(PUT_COMMAND).run(Span::secs(2));
+    let trace =
+        idle_cluster_experiment(cluster_size_index + 1).command(SAMPLE_WRITE_COMMAND).run(Span::secs(2));
     let count = |kind| match kind {
         "total" => trace.story.arrows.len() as f64,
         "request" => trace.count_messages(&["put"]),
@@ -180,16 +182,18 @@ fn replica_durable_state(world: &World<Pbft>, node_number: u16) -> Option<&Durab
 }
 
 /// Measures how many replicas or messages each protocol step needs in a cluster that tolerates f = `cluster_size_index` + 1 faults. Returns a
-/// chart point for each step in `QUORUM_STEP_LABELS`.
+/// chart point for each step in `QUORUM_SIZE_LABELS`.
 fn quorum_size_points(cluster_size_index: u32) -> Vec<CurvePoint> {
     let f = cluster_size_index + 1;
     let idle = || idle_cluster_experiment(f);
-    let (first, trace) = run_for(idle().command(PUT_COMMAND), 2);
-    let (stable, _) = run_for(idle().set("checkpoint_every=1").command(PUT_COMMAND), 2);
+    let (first, trace) = run_experiment_for_seconds(idle().command(SAMPLE_WRITE_COMMAND), 2);
+    let (stable, _) =
+        run_experiment_for_seconds(idle().set("checkpoint_every=1").command(SAMPLE_WRITE_COMMAND), 2);
     // f replicas are told to start a view change. The others join only when one more does.
     let suspecting = idle().commands((2..=f + 1).map(|n| format!("{}ms suspect n{n}", 100 + n)));
-    let (quiet, _) = run_for(suspecting.clone(), 2);
-    let (changed, change_trace) = run_for(suspecting.command(&format!("1s suspect n{}", f + 2)), 3);
+    let (quiet, _) = run_experiment_for_seconds(suspecting.clone(), 2);
+    let (changed, change_trace) =
+        run_experiment_for_seconds(suspecting.command(&format!("1s suspect n{}", f + 2)), 3);
     let certificate = replica_durable_state(&first, 2).and_then(|disk| disk.prepared.get(&SequenceNumber(1)));
     let prepares = certificate.map(|certificate| certificate.prepares.len());
     let proof = replica_durable_state(&stable, 2).map(|disk| disk.proof.len());
@@ -225,11 +229,11 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
 /// Computes the points of the timeout backoff figure: for each view, how long replica n7 waits for it to start when every
 /// NEW-VIEW is lost. Times are multiples of the initial view-change timeout T. The figure uses n7 because it is the last to
 /// become primary.
-fn view_change_wait_points(_case_index: u32) -> Vec<CurvePoint> {
+fn view_change_backoff_points(_case_index: u32) -> Vec<CurvePoint> {
     // n1 is silent, and no later primary's NEW-VIEW arrives.
     let trace = idle_cluster_experiment(2)
         .set("patience=1s patience_max=600s status=100ms give_up=600s")
-        .commands(["0s lie n1 silent", "0s drop next 100000 *→* new-view", PUT_COMMAND])
+        .commands(["0s lie n1 silent", "0s drop next 100000 *→* new-view", SAMPLE_WRITE_COMMAND])
         .run(Span::secs(60));
     let changes = trace.facts_of_type().filter_map(|(at, replica, fact)| match fact {
         Fact::Changing { view, .. } if replica == ActorId::node(7) => Some((view.0 as f64, at.seconds())),
@@ -246,7 +250,7 @@ mod tests {
 
     /// Computes a figure's measured points, as the app does.
     fn ours(figure: &Figure) -> Vec<CurvePoint> {
-        let FigureMethod::Computed { parts, part, .. } = figure.ours else {
+        let FigureReproductionMethod::Computed { parts, part, .. } = figure.ours else {
             panic!("{} is not computed", figure.id)
         };
         (0..parts).flat_map(part).collect()

@@ -13,7 +13,7 @@ pub enum Invariant {
     OnePreparedRequestPerSlot,
     /// A new view carries over every request that was executed since the last stable checkpoint (Castro and Liskov, §4.4).
     #[always("a new view keeps what was executed")]
-    NewViewKeepsExecuted,
+    NewViewKeepsExecutedRequests,
     /// All checkpoints at the same sequence number have the same state (Castro and Liskov, §4.3).
     #[always("states after the same number are the same")]
     CheckpointStatesMatch,
@@ -37,7 +37,7 @@ pub enum Invariant {
     #[sometimes("a null request fills a gap")]
     SometimesNullRequestGapFill,
     /// A replica joins a view change because f+1 other replicas have started it (§4.5.2).
-    #[sometimes("a view is joined", when = Fact::Changing { why: ViewChangeReason::JoinedOtherReplicas, .. })]
+    #[sometimes("a view is joined", when = Fact::Changing { why: ViewChangeReason::RequestedByOtherReplicas, .. })]
     SometimesReplicaJoinsViewChange,
     /// A view change times out because the next primary does not start its view (§4.5.2).
     #[sometimes("a view is waited for in vain", when = Fact::Changing { why: ViewChangeReason::NewViewTimedOut, .. })]

@@ -136,7 +136,7 @@ impl SignatureCache {
     }
 
     fn clear_if_full(&mut self, scheme: SignatureScheme) {
-        let each = 300 + scheme.signature_bytes() as usize;
+        let each = 300 + scheme.signature_size_bytes() as usize;
         if (self.created_signatures.len() + self.verifications.len()) * each >= MAX_CACHE_BYTES {
             self.created_signatures.clear();
             self.verifications.clear();
@@ -207,11 +207,16 @@ impl Keyring {
             || (named == SignatureScheme::Ed25519 && self.accepts_ed25519)
             // Actors that still sign with Ed25519 can already verify its successor.
             || (named == SignatureScheme::MlDsa44 && self.scheme == SignatureScheme::Ed25519);
-        accepted && self.verify_signature(by, statement, signature)
+        accepted && self.is_cryptographically_valid(by, statement, signature)
     }
 
     /// Whether `signature` is valid under `signer`'s key for the scheme that it names. Results are cached.
-    fn verify_signature(&self, signer: ActorId, statement: &SignedStatement, signature: &Signature) -> bool {
+    fn is_cryptographically_valid(
+        &self,
+        signer: ActorId,
+        statement: &SignedStatement,
+        signature: &Signature,
+    ) -> bool {
         if let Signature::Tag(_) | Signature::Played(..) = signature {
             return KeyPair::derive(signer, signature.scheme()).verify(statement, signature);
         }
@@ -234,13 +239,18 @@ impl Keyring {
     /// Whether `claimed_signer` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
     /// secret scalar of an Ed25519 key but not the seed for its nonces, so a forged signature is valid but differs from the
     /// owner's.
-    pub fn was_signed_by_owner(&self, claimed_signer: ActorId, signed: &SignedStatement, signature: &Signature) -> bool {
+    pub fn was_really_signed_by(
+        &self,
+        claimed_signer: ActorId,
+        signed: &SignedStatement,
+        signature: &Signature,
+    ) -> bool {
         use SignatureScheme::{Ed25519, ForgeableKeyedHash};
         match signature.scheme() {
             ForgeableKeyedHash => false,
             Ed25519 if self.scheme == Ed25519 => *signature == self.sign(claimed_signer, signed),
             Ed25519 => *signature == sign_uncached(claimed_signer, Ed25519, signed),
-            _ => self.verify_signature(claimed_signer, signed, signature),
+            _ => self.is_cryptographically_valid(claimed_signer, signed, signature),
         }
     }
 }
@@ -269,7 +279,7 @@ mod tests {
             for keys in [&keys, &Keyring::new(scheme), &keys] {
                 assert!(
                     keys.accepts_signature(N1, &statement, &signature)
-                        && keys.was_signed_by_owner(N1, &statement, &signature)
+                        && keys.was_really_signed_by(N1, &statement, &signature)
                 );
                 assert!(!keys.accepts_signature(N2, &statement, &signature), "in the name of another");
                 assert!(!keys.accepts_signature(N1, &statement, &keys.sign(N2, &statement)), "by another");
@@ -294,7 +304,7 @@ mod tests {
         );
     }
 
-    /// Checks which schemes are accepted, and that `was_signed_by_owner` tells a forgery with a derived key from the owner's signature.
+    /// Checks which schemes are accepted, and that `was_really_signed_by` tells a forgery with a derived key from the owner's signature.
     #[test]
     fn other_schemes_are_accepted_only_with_a_pothole() {
         let statement = SignedStatement([3; 8]);
@@ -321,8 +331,8 @@ mod tests {
         let keys = Keyring::new(SignatureScheme::Ed25519);
         assert_eq!(takes(keys.clone()), (true, false), "it is the run's own");
         assert!(
-            !keys.was_signed_by_owner(N1, &statement, &forged)
-                && !keys.was_signed_by_owner(N1, &statement, &keyed)
+            !keys.was_really_signed_by(N1, &statement, &forged)
+                && !keys.was_really_signed_by(N1, &statement, &keyed)
         );
     }
 

@@ -71,7 +71,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
     let heard = settings.give_up >= settings.timeout + step * 6 + queue;
     if heard && settings.patience_max >= step * 10 + settings.status * 2 {
-        let partial_heal = settings.f == 1 && !settings.uses_direct_reads();
+        let partial_heal = settings.f == 1 && !settings.uses_unordered_reads();
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims

@@ -6,13 +6,13 @@ use sim::{Trace, count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::from_definite_responses(trace, end);
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
     let executed = sample_facts!(trace, Fact::Executed { number, .. } => number.0 as f64);
 
     /// The highest view in which a primary took over.
     views = sample_facts!(trace, Fact::Primary { view } => view.0 as f64).max_or_zero();
     /// The longest time from the start of a view change until the next primary takes over.
-    view_change in "s" = view_change_intervals(trace).longest_seconds(end);
+    view_change in "s" = view_change_intervals(trace).longest_interval_seconds(end);
     /// Operations completed per second.
     answered in "1/s" = answers.successes_per_second();
     /// The share of finished operations that received a response.

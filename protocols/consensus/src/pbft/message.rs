@@ -128,7 +128,7 @@ impl Message {
                 (64 * snapshot.store.entry_count(), 0, proof.len(), first(proof))
             }
         };
-        let signature = scheme.unwrap_or_default().signature_bytes();
+        let signature = scheme.unwrap_or_default().signature_size_bytes();
         count(payload)
             .saturating_add(count(headers).saturating_mul(HEADER_BYTES + signature))
             .saturating_add(count(statements).saturating_mul(UNSIGNED_VOTE_BYTES + signature))

@@ -105,7 +105,7 @@ pub enum Timer {
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["primary"],
     quick = ["signatures=tags"],
-    lies_drawn = byzantine::chaos_byzantine_behaviours,
+    lies_drawn = byzantine::behaviours_for_random_faults,
     lies_beyond = byzantine::untolerated_behaviours,
     by_hand = crate::requests::to_user_command,
     bend = byzantine::tamper_with_message,

@@ -7,18 +7,18 @@
 //! the results of each client's latest requests.
 
 use super::Invariant::{self, *};
-use super::fact::{describe_request, quote_request};
+use super::fact::{describe_request, format_quoted_request_label};
 use super::{
     Actor, Digest, ExecutionResult, Fact, Keyring, Pbft, Replica, SequenceNumber, Settings, View, Vote,
 };
 use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
 /// How many prepared requests, and how many state digests, the monitor remembers.
-const MAX_TRACKED_MAP_ENTRIES: usize = 400;
+const MAX_REMEMBERED_DIGESTS: usize = 400;
 
 /// The monitor's state. Cloning is cheap, because clones share their data until one is modified.
 #[derive(Clone, Debug, Default)]
@@ -26,13 +26,13 @@ pub struct Monitor {
     /// The first execution at each sequence number, starting from 1.
     first_execution_by_slot: ChunkedVec<FirstExecution>,
     /// The first request prepared in each view at each sequence number.
-    first_prepared_by_slot: Arc<SortedMap<(View, SequenceNumber), FirstPreparedRequest>>,
+    first_prepared_by_slot: Arc<SortedMap<(View, SequenceNumber), PreparedRequestWithReplica>>,
     /// The first state digest reported at each checkpoint, and the replica that reported it.
     first_checkpoint_digests: Arc<SortedMap<SequenceNumber, (Digest, ActorId)>>,
     /// The result of each recent request, by client and timestamp.
     result_by_request: Arc<SortedMap<(ActorId, u64), Response>>,
     /// Hashes of the key-value pairs that any replica has stored. A direct read must return one of them.
-    stored_value_hashes: Arc<SortedSet<u64>>,
+    valid_read_result_hashes: Arc<SortedSet<u64>>,
     /// The last sequence number that each replica executed, for comparison after it recovers.
     last_executed_by_replica: Arc<SortedMap<ActorId, SequenceNumber>>,
     /// The keys with which the monitor checks who really signed a vote.
@@ -52,7 +52,7 @@ struct FirstExecution {
 }
 
 /// A prepared request's digest and label, and the first replica to prepare it.
-type FirstPreparedRequest = (Digest, Arc<str>, ActorId);
+type PreparedRequestWithReplica = (Digest, Arc<str>, ActorId);
 /// A sequence number in one view.
 type Slot = (View, SequenceNumber);
 
@@ -76,24 +76,24 @@ impl sim::Monitor<Pbft> for Monitor {
         report: &mut MonitorReport,
     ) {
         Invariant::report_coverage(fact, report);
-        self.check_fact(id, fact, report);
+        self.check_reported_protocol_step(id, fact, report);
         if let Some(replica) = state.and_then(Actor::replica) {
             if let Fact::Executed { .. } | Fact::Installed { .. } = fact {
-                self.record_stored_values(replica);
+                self.record_valid_read_results(replica);
             }
-            self.check_quorum_authentic(fact, replica, report);
+            self.check_quorum_signatures_genuine(fact, replica, report);
         }
     }
 
     fn on_start(&mut self, _: Time, _: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         if let Some(replica) = state.and_then(Actor::replica) {
-            self.record_stored_values(replica);
+            self.record_valid_read_results(replica);
         }
     }
 }
 
 impl Monitor {
-    fn check_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
+    fn check_reported_protocol_step(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Executed { number, view, digest, done } => {
                 let request_label = done.as_ref().map_or_else(|| "null".into(), |it| Arc::clone(&it.text));
@@ -101,12 +101,16 @@ impl Monitor {
                     FirstExecution { digest: Some(*digest), request_label, replica: actor, view: *view };
                 self.check_agreement(*number, first, report);
                 if let Some(done) = done {
-                    self.record_result(done);
+                    self.record_execution_result(done);
                 }
                 Arc::make_mut(&mut self.last_executed_by_replica).insert(actor, *number);
             }
             Fact::Prepared { view, number, digest, text } => {
-                self.check_unique_prepare((*view, *number), (*digest, Arc::clone(text), actor), report);
+                self.check_no_conflicting_prepare(
+                    (*view, *number),
+                    (*digest, Arc::clone(text), actor),
+                    report,
+                );
             }
             Fact::Entered { view, from, order } => self.check_new_view(actor, *view, *from, order, report),
             Fact::Checkpointed { number, digest } | Fact::Installed { number, digest, .. } => {
@@ -118,20 +122,22 @@ impl Monitor {
                          but {at}'s has digest {first}"
                     )
                 });
-                keep_highest_keys(states, MAX_TRACKED_MAP_ENTRIES);
+                keep_highest_keys(states, MAX_REMEMBERED_DIGESTS);
             }
             Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
                 let problem = match self.result_by_request.get(&(actor, *timestamp)) {
                     Some(result) if result == response => return,
-                    Some(result) => format!("the correct response was {}", quote_result(&result.detail())),
+                    Some(result) => {
+                        format!("the correct response was {}", quote_client_result(&result.detail()))
+                    }
                     None => "no replica has executed that request".to_owned(),
                 };
-                let accepted = quote_result(&response.detail());
+                let accepted = quote_client_result(&response.detail());
                 let sentence = format!("{actor} accepted {accepted} in response to “{text}”, but {problem}");
                 report.violation(AcceptedResultsWereExecuted, sentence);
             }
             Fact::Answered { text, response: response @ Response::Value(Some(value)), .. }
-                if !self.stored_value_hashes.contains(&hash_read_result(text, value)) =>
+                if !self.valid_read_result_hashes.contains(&hash_read_result(text, value)) =>
             {
                 let sentence = format!(
                     "{actor} accepted “{}” as the result of its request “{text}”, \
@@ -148,18 +154,18 @@ impl Monitor {
         }
     }
 
-    fn record_stored_values(&mut self, replica: &Replica) {
+    fn record_valid_read_results(&mut self, replica: &Replica) {
         for (key, value) in replica.store().values() {
             let hash = hash_read_result(&Operation::Get { key: Arc::clone(key) }.label(), value);
-            if !self.stored_value_hashes.contains(&hash) {
-                Arc::make_mut(&mut self.stored_value_hashes).insert(hash);
+            if !self.valid_read_result_hashes.contains(&hash) {
+                Arc::make_mut(&mut self.valid_read_result_hashes).insert(hash);
             }
         }
     }
 
     /// Checks the votes on which a replica relied when it prepared, committed or made a checkpoint stable. Each must really be
     /// signed by the replica that it names, and no replica may be counted twice.
-    fn check_quorum_authentic(&self, fact: &Fact, replica: &Replica, report: &mut MonitorReport) {
+    fn check_quorum_signatures_genuine(&self, fact: &Fact, replica: &Replica, report: &mut MonitorReport) {
         let (id, disk) = (replica.id(), replica.durable_state());
         let votes: Vec<&Vote> = match fact {
             Fact::Prepared { number, .. } => {
@@ -179,14 +185,19 @@ impl Monitor {
                 let sentence = format!("{id} relied on a {vote}, but it had already counted {signer}'s vote");
                 return report.violation(OneVotePerReplica, sentence);
             }
-            if !self.keyring.was_signed_by_owner(vote.by, &vote.signed_statement(), &vote.signature) {
+            if !self.keyring.was_really_signed_by(vote.by, &vote.signed_statement(), &vote.signature) {
                 let sentence = format!("{id} relied on a {vote}, but {signer} never signed that message");
                 return report.violation(VotesAreAuthentic, sentence);
             }
         }
     }
 
-    fn check_agreement(&mut self, number: SequenceNumber, execution: FirstExecution, report: &mut MonitorReport) {
+    fn check_agreement(
+        &mut self,
+        number: SequenceNumber,
+        execution: FirstExecution,
+        report: &mut MonitorReport,
+    ) {
         let (executions, index) = (&mut self.first_execution_by_slot, number.0 - 1);
         // There can be a gap of numbers that no replica executed, because a pothole can let a made-up state be installed.
         while executions.len() <= index {
@@ -199,7 +210,9 @@ impl Monitor {
         report.violation_if(Some(first) != execution.digest, Agreement, || {
             let (label, earlier) = (&execution.request_label, describe_request(&old.request_label, first));
             let other = if old.request_label == *label { "a different " } else { "" };
-            let request = execution.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
+            let request = execution
+                .digest
+                .map_or_else(|| format_quoted_request_label(label), |it| describe_request(label, it));
             format!(
                 "{} executed {request} at sequence number {number}, \
                  but {} had already executed {other}{earlier} there",
@@ -208,7 +221,7 @@ impl Monitor {
         });
     }
 
-    fn record_result(&mut self, result: &ExecutionResult) {
+    fn record_execution_result(&mut self, result: &ExecutionResult) {
         let results = Arc::make_mut(&mut self.result_by_request);
         if !result.again {
             results.entry((result.client, result.timestamp)).or_insert_with(|| result.response.clone());
@@ -218,7 +231,12 @@ impl Monitor {
     }
 
     /// Section 4.2: if one replica has prepared a request at a view and sequence number, no replica may prepare another there.
-    fn check_unique_prepare(&mut self, slot: Slot, new: FirstPreparedRequest, report: &mut MonitorReport) {
+    fn check_no_conflicting_prepare(
+        &mut self,
+        slot: Slot,
+        new: PreparedRequestWithReplica,
+        report: &mut MonitorReport,
+    ) {
         let prepared = Arc::make_mut(&mut self.first_prepared_by_slot);
         let (first, before, at) = &*prepared.entry(slot).or_insert_with(|| new.clone());
         let ((view, number), &(digest, ref text, actor)) = (slot, &new);
@@ -231,7 +249,7 @@ impl Monitor {
             );
             report.violation(OnePreparedRequestPerSlot, sentence);
         }
-        keep_highest_keys(prepared, MAX_TRACKED_MAP_ENTRIES);
+        keep_highest_keys(prepared, MAX_REMEMBERED_DIGESTS);
     }
 
     /// Section 4.4: a new view must carry over every request executed after the stable checkpoint that it starts from.
@@ -256,13 +274,17 @@ impl Monitor {
                 && committed < view
                 && now.is_none_or(|(_, now, _)| *now != digest)
             {
-                let now = join_or(now.map(|(_, now, text)| describe_request(text, *now)), "", "no request");
+                let now = join_or_fallback(
+                    now.map(|(_, now, text)| describe_request(text, *now)),
+                    "",
+                    "no request",
+                );
                 let sentence = format!(
                     "{replica} executed {} at sequence number {number}, but {actor} entered view {view} with {now} \
                      at that number",
                     describe_request(&request_label, digest)
                 );
-                return report.violation(NewViewKeepsExecuted, sentence);
+                return report.violation(NewViewKeepsExecutedRequests, sentence);
             }
         }
     }

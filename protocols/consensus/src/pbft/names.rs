@@ -4,14 +4,14 @@ use crate::names::with_store_names;
 use sim::names::Name;
 
 pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
-    Name::setting("f", "Faults tolerated (f)").with_real_system_setting("PBFT paper: f"),
+    Name::setting("f", "Faults tolerated (f)").with_real_world_equivalent("PBFT paper: f"),
     Name::setting("patience", "View-change timeout")
         .with_alias("view_change_timeout")
-        .with_real_system_setting("PBFT paper: T"),
+        .with_real_world_equivalent("PBFT paper: T"),
     Name::setting("patience_max", "Maximum view-change timeout").with_alias("view_change_timeout_max"),
     Name::setting("status", "Status message interval").with_alias("status_interval"),
     Name::setting("checkpoint_every", "Checkpoint interval"),
-    Name::setting("window", "Watermark window").with_real_system_setting("PBFT paper: k in H = h + k"),
+    Name::setting("window", "Watermark window").with_real_world_equivalent("PBFT paper: k in H = h + k"),
     Name::setting("signatures", "Signature scheme"),
     Name::choice("signatures=ed25519", "Ed25519"),
     Name::choice("signatures=tags", "Fast simulated signatures"),

@@ -25,7 +25,7 @@ impl Replica {
         }
         let Request { client, timestamp, direct, .. } = *request;
         if direct {
-            return self.serve_direct_read(&request, context);
+            return self.serve_unordered_read(&request, context);
         }
         if let Some(response) = self.store.cached_response(client, timestamp) {
             if response == Response::Superseded {
@@ -53,7 +53,11 @@ impl Replica {
 
     /// Returns the request's digest if its client's signature is valid. Otherwise reports that `sender`, which sent or forwarded the
     /// request, sent an invalid message, and returns `None`.
-    pub(super) fn verified_request_digest(sender: ActorId, request: &Request, context: &mut Context<'_>) -> Option<Digest> {
+    pub(super) fn verified_request_digest(
+        sender: ActorId,
+        request: &Request,
+        context: &mut Context<'_>,
+    ) -> Option<Digest> {
         let Request { client, timestamp, direct, signature, .. } = request;
         let digest = request.digest();
         let statement = Request::statement_to_sign(*client, *timestamp, digest, *direct);
@@ -84,11 +88,11 @@ impl Replica {
         if self.store.cached_response(request.client, request.timestamp).is_some() {
             return;
         }
-        let place = self.next_queue_position;
+        let place = self.next_request_arrival_number;
         let new = || PendingRequest { place, request: Arc::clone(request) };
         let known = self.pending_requests.entry(request.client).or_insert_with(new);
         if known.place == place {
-            self.next_queue_position += 1;
+            self.next_request_arrival_number += 1;
         } else if known.request.timestamp < request.timestamp {
             known.request = Arc::clone(request);
         }
@@ -96,7 +100,7 @@ impl Replica {
 
     /// Answers a read without ordering it, from the executed and therefore committed state (section 5.1). A replica that
     /// recovered to an older state than it had exposed does not answer until it has caught up.
-    fn serve_direct_read(&mut self, request: &Request, context: &mut Context<'_>) {
+    fn serve_unordered_read(&mut self, request: &Request, context: &mut Context<'_>) {
         let (executed, reached) = (self.last_executed, self.durable_state.reached);
         if executed < reached {
             return context.rule("direct-read", || {
@@ -115,7 +119,13 @@ impl Replica {
 
     /// Signs a reply to `request` and sends it to the client. For a direct (unordered) read, `last_write` is the sequence
     /// number of the last write to the key; otherwise it is `None`.
-    fn reply(&mut self, request: &Request, response: Response, last_write: Option<u64>, context: &mut Context<'_>) {
+    fn reply(
+        &mut self,
+        request: &Request,
+        response: Response,
+        last_write: Option<u64>,
+        context: &mut Context<'_>,
+    ) {
         let Request { client, timestamp, .. } = *request;
         // The signature is a placeholder until the reply is complete.
         let (view, by, signature) = (self.view(), self.id, Signature::Tag(0));
@@ -123,7 +133,7 @@ impl Replica {
         let mut reply = Reply { view, client, timestamp, response, direct, written, by, signature };
         reply.signature = keys::sign(&reply.signed_statement(), context);
         let message = Message::Reply(Arc::new(reply));
-        if context.settings().uses_direct_reads() {
+        if context.settings().uses_unordered_reads() {
             self.send_when_durable(client, message, context);
         } else {
             context.send(client, message);
@@ -181,7 +191,7 @@ impl Replica {
         context: &mut Context<'_>,
     ) {
         let (view, number) = (self.view(), vote.number);
-        if !self.has_entered(vote.view) {
+        if !self.has_entered_view(vote.view) {
             let Some(request) = request else { return };
             return self.buffer_early_pre_prepare(from, (vote, Arc::clone(request)), context);
         }
@@ -269,7 +279,7 @@ impl Replica {
             return;
         }
         match vote.phase {
-            Prepare | Commit | Checkpoint => self.count_vote(vote, context),
+            Prepare | Commit | Checkpoint => self.process_verified_vote(vote, context),
             PrePrepare => Self::report_invalid_message(MalformedCertificate, from, vote.by, context),
         }
     }
@@ -351,7 +361,7 @@ impl Replica {
             let committed = self.votes_by_slot.get(&number).and_then(|slot| slot.committed);
             let Some((view, digest)) = committed.filter(|it| self.has_request(it.1)) else { return };
             self.last_executed = number;
-            if context.settings().uses_direct_reads() {
+            if context.settings().uses_unordered_reads() {
                 self.persist(DiskRecord::Executed(number), context);
             }
             let request = self.durable_state.request_with_digest(digest).cloned();
@@ -365,7 +375,8 @@ impl Replica {
             {
                 self.reply(&request, response, None, context);
             }
-            if context.settings().potholes.any_progress_calms && self.timed_request_position.take().is_some()
+            if context.settings().potholes.any_progress_calms
+                && self.timed_request_arrival_number.take().is_some()
             {
                 context.rule("timer", || {
                     "restarts its view-change timer, whichever request it was waiting for".to_owned()
@@ -386,8 +397,8 @@ impl Replica {
         let response = seen.unwrap_or_else(|| {
             let operation = request.operation.clone();
             let response = self.store.apply(&ClientCommand { client, sequence: timestamp, operation });
-            if context.settings().uses_direct_reads() && response == Response::Done {
-                self.store.record_write_number(request.operation.key(), self.last_executed.0);
+            if context.settings().uses_unordered_reads() && response == Response::Done {
+                self.store.record_write_sequence_number(request.operation.key(), self.last_executed.0);
             }
             response
         });
@@ -400,7 +411,7 @@ impl Replica {
     /// Resets the view-change timeout after progress (section 4.5.2). Only a request's first execution counts as progress, or a
     /// Byzantine primary could keep reordering the same request forever.
     pub(super) fn reset_view_change_backoff(&mut self, context: &Context<'_>) {
-        self.executed_since_view_change = true;
+        self.has_executed_since_view_change = true;
         self.view_change_timeout = context.settings().patience;
     }
 
@@ -412,10 +423,10 @@ impl Replica {
         }
         let first = self.pending_requests.values().map(|waiting| waiting.place).min();
         if first.is_none() || matches!(self.role, Role::Primary(_)) {
-            self.timed_request_position = None;
+            self.timed_request_arrival_number = None;
             context.cancel_timer(Timer::ViewChange);
-        } else if first != self.timed_request_position || !context.is_timer_set(Timer::ViewChange) {
-            self.timed_request_position = first;
+        } else if first != self.timed_request_arrival_number || !context.is_timer_set(Timer::ViewChange) {
+            self.timed_request_arrival_number = first;
             context.set_timer(Timer::ViewChange, self.view_change_timeout);
         }
     }

@@ -32,7 +32,7 @@ pub(super) const BYZANTINE_BEHAVIOUR_LABELS: [&str; BYZANTINE_LEADER_BEHAVIOURS.
 /// The name of the data series for the share of runs in which PBFT replicas diverge. Its reference values, all zero, follow from
 /// the paper's safety proof.
 pub(super) const PBFT_DIVERGENCE_CURVE_NAME: &str = "PBFT differs";
-pub(super) const CURVE_NAMES: [&str; 4] =
+pub(super) const COMPARISON_CURVE_NAMES: [&str; 4] =
     ["Raft differs", "Raft answers", PBFT_DIVERGENCE_CURVE_NAME, "PBFT answers"];
 /// The number of cases in the comparison: one for each combination of protocol (Raft or PBFT) and leader behaviour.
 pub(super) const COMPARISON_CASE_COUNT: u32 = 2 * BYZANTINE_LEADER_BEHAVIOURS.len() as u32;
@@ -43,7 +43,8 @@ const RUNS_PER_LAB_AND_BEHAVIOUR: u32 = 12;
 const BYZANTINE_START_TIME: Time = Time::millis(2_000);
 
 /// The client and network settings of both the Raft and the PBFT runs in the comparison.
-const SHARED_RAFT_PBFT_SETTINGS: &str = "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
+const SHARED_EXPERIMENT_SETTINGS_TEXT: &str =
+    "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
 
 /// How the comparison runs Raft: the lab, its own extra setting, and the role name by which a command selects the leader.
 const RAFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes=5", "leader");
@@ -54,14 +55,16 @@ const PBFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=
 /// answered after `BYZANTINE_START_TIME`. `case_index / 2` selects the leader's behaviour; an even `case_index` runs Raft and an odd one
 /// PBFT.
 pub(super) fn raft_pbft_comparison_points(case_index: u32) -> Vec<CurvePoint> {
-    let (behaviour_index, is_pbft) = (case_index as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), case_index % 2 == 1);
+    let (behaviour_index, is_pbft) =
+        (case_index as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), case_index % 2 == 1);
     let ((lab, own_setting, _), same) = if is_pbft {
         (PBFT_COMPARISON_SETUP, Invariant::Agreement.name())
     } else {
         (RAFT_COMPARISON_SETUP, RaftInvariant::StateMachineSafety.name())
     };
     let command = byzantine_leader_command(is_pbft, behaviour_index);
-    let experiment = Experiment::new(lab).set(SHARED_RAFT_PBFT_SETTINGS).set(own_setting).commands(command);
+    let experiment =
+        Experiment::new(lab).set(SHARED_EXPERIMENT_SETTINGS_TEXT).set(own_setting).commands(command);
     let (mut differ, mut answered, mut ended) = (0u32, 0u32, 0u32);
     for seed in 0..RUNS_PER_LAB_AND_BEHAVIOUR {
         let trace = experiment.clone().seed(seed.into()).run(Span::secs(8));
@@ -112,7 +115,7 @@ mod tests {
     fn the_settings_and_commands_are_valid() {
         for (is_pbft, (lab, own, _)) in [(false, RAFT_COMPARISON_SETUP), (true, PBFT_COMPARISON_SETUP)] {
             let mut parameters = Parameters::defaults(lab.parameters());
-            for assignment in SHARED_RAFT_PBFT_SETTINGS.split_whitespace().chain([own]) {
+            for assignment in SHARED_EXPERIMENT_SETTINGS_TEXT.split_whitespace().chain([own]) {
                 parameters.assign(assignment).unwrap();
             }
             for text in (0..BYZANTINE_LEADER_BEHAVIOURS.len())

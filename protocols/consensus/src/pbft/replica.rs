@@ -76,28 +76,28 @@ pub struct Replica {
     /// Requests that have been received but not executed, at most one per client.
     pub(super) pending_requests: SortedMap<ActorId, PendingRequest>,
     /// The position in the queue of pending requests that the next new request will get. Positions record the order of arrival.
-    pub(super) next_queue_position: u64,
+    pub(super) next_request_arrival_number: u64,
     /// Identifies the pending request that the view-change timer is waiting for, by its position in the queue of pending
     /// requests.
-    pub(super) timed_request_position: Option<u64>,
+    pub(super) timed_request_arrival_number: Option<u64>,
     /// The latest VIEW-CHANGE from each replica.
     pub(super) view_change_by_sender: SortedMap<ActorId, Arc<ViewChange>>,
     /// The current view-change timeout. It starts at the configured value (the paper's T) and doubles after each view in which no
     /// request was executed.
     pub(super) view_change_timeout: Span,
     /// Whether a request has been executed since the replica last started a view change.
-    pub(super) executed_since_view_change: bool,
+    pub(super) has_executed_since_view_change: bool,
     /// A round-robin counter that picks the replica to ask for a state transfer.
-    pub(super) next_state_transfer_peer: u16,
+    pub(super) state_transfer_peer_cursor: u16,
     /// The replica's progress when it last set the status timer. If it has advanced by the time the timer fires, the replica does
     /// not ask for retransmissions.
     pub(super) progress_at_status_timer_start: Option<ReplicaStatus>,
     /// How many status messages the replica has sent since it last made progress.
-    pub(super) statuses_since_progress: u32,
+    pub(super) status_count_since_progress: u32,
     /// Whether the replica has just restarted, and so does not know what it missed.
     pub(super) just_restarted: bool,
     /// Whether this node is left out of the replica group, because the `three_f` pothole uses only 3f of the 3f+1 nodes.
-    is_excluded_from_group: bool,
+    is_outside_replica_group: bool,
     pending_syncs: VecDeque<PendingSync>,
     /// Whether anything has been written since the last fsync was requested.
     has_unsynced_writes: bool,
@@ -116,17 +116,17 @@ impl Replica {
             checkpoint_votes: SortedMap::new(),
             early_pre_prepares: SortedMap::new(),
             pending_requests: SortedMap::new(),
-            next_queue_position: 0,
-            timed_request_position: None,
+            next_request_arrival_number: 0,
+            timed_request_arrival_number: None,
             view_change_by_sender: SortedMap::new(),
             view_change_timeout: context.settings().patience,
-            executed_since_view_change: true,
-            next_state_transfer_peer: 0,
+            has_executed_since_view_change: true,
+            state_transfer_peer_cursor: 0,
             progress_at_status_timer_start: None,
-            statuses_since_progress: 0,
+            status_count_since_progress: 0,
             just_restarted: recovery.starts > 0,
             durable_state: disk.clone(),
-            is_excluded_from_group: !context.settings().is_member(context.me()),
+            is_outside_replica_group: !context.settings().is_member(context.me()),
             pending_syncs: VecDeque::new(),
             has_unsynced_writes: false,
         };
@@ -135,7 +135,7 @@ impl Replica {
             context.report_fact(Fact::Recovered { number: replica.last_executed, torn: recovery.torn });
         }
         replica.restore_own_votes(context);
-        replica.assume_role_for_view(context);
+        replica.become_primary_or_backup(context);
         replica.arm_status_timer(context);
         replica
     }
@@ -169,8 +169,8 @@ impl Replica {
         context.simulate_processing_time(context.settings().work);
         // The user may have raised the timeout during the run.
         self.view_change_timeout = self.view_change_timeout.max(context.settings().patience);
-        self.is_excluded_from_group = !context.settings().is_member(self.id);
-        if self.is_excluded_from_group {
+        self.is_outside_replica_group = !context.settings().is_member(self.id);
+        if self.is_outside_replica_group {
             if let Event::Verb { verb, .. } = &event {
                 context.note_decision(|| format!("ignores the command “{verb}”, because it is left out of the cluster, which has only 3f replicas"));
             }
@@ -196,9 +196,9 @@ impl Replica {
             Message::ViewChange(change) => self.on_view_change(from, change, context),
             Message::NewView(new) => self.on_new_view(from, &new, context),
             Message::Status(status) => self.on_status(from, status, context),
-            Message::Relay(slots) => self.on_relay(from, &slots, context),
+            Message::Relay(slots) => self.on_resent_slots(from, &slots, context),
             Message::Proof(proof) => self.on_checkpoint_proof(from, proof, context),
-            Message::Fetch(number) => self.on_fetch(from, number, context),
+            Message::Fetch(number) => self.on_state_transfer_request(from, number, context),
             Message::State { proof, snapshot } => self.on_state_transfer(from, &proof, &snapshot, context),
             Message::Reply(_) => {}
         }
@@ -207,7 +207,7 @@ impl Replica {
     // --- roles ---
 
     /// Becomes primary or backup, as the current view dictates, unless a view change is in progress.
-    pub(super) fn assume_role_for_view(&mut self, context: &mut Context<'_>) {
+    pub(super) fn become_primary_or_backup(&mut self, context: &mut Context<'_>) {
         let view = self.view();
         let led = matches!(self.role, Role::Primary(_));
         if self.durable_state.changing {
@@ -245,10 +245,17 @@ impl Replica {
     }
 
     /// Reports that `from` has sent an invalid message in the name of `claimed_signer`.
-    pub(super) fn report_invalid_message(reason: RejectionReason, from: ActorId, claimed_signer: ActorId, context: &mut Context<'_>) {
+    pub(super) fn report_invalid_message(
+        reason: RejectionReason,
+        from: ActorId,
+        claimed_signer: ActorId,
+        context: &mut Context<'_>,
+    ) {
         if reason == RejectionReason::InvalidSignature {
             context.rule("verify", || {
-                format!("discards a message from {from}, because it lacks a valid signature of {claimed_signer}")
+                format!(
+                    "discards a message from {from}, because it lacks a valid signature of {claimed_signer}"
+                )
             });
         }
         context.report_fact(Fact::Refused { what: reason, from, named: claimed_signer });
@@ -287,12 +294,12 @@ impl Replica {
         self.broadcast(&Message::Vote(vote.clone()), context);
         match self.pending_syncs.back_mut() {
             Some(sync) => sync.own_votes.push(vote),
-            None => self.count_vote(vote, context),
+            None => self.process_verified_vote(vote, context),
         }
     }
 
     /// Counts a verified PREPARE, COMMIT or CHECKPOINT, and acts on any quorum that it completes.
-    pub(super) fn count_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
+    pub(super) fn process_verified_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
         if vote.phase == VotePhase::Checkpoint {
             self.on_checkpoint_vote(vote, context);
         } else if vote.number > self.stable_checkpoint() {
@@ -342,7 +349,7 @@ impl Replica {
     fn on_synced(&mut self, id: SyncId, context: &mut Context<'_>) {
         while let Some(sync) = self.pending_syncs.pop_front_if(|sync| sync.id <= id) {
             for vote in sync.own_votes {
-                self.count_vote(vote, context);
+                self.process_verified_vote(vote, context);
             }
         }
     }
@@ -364,8 +371,8 @@ impl Replica {
 
     /// Whether this node is left out of the replica group. That happens only with the `three_f` pothole, a deliberate bug that
     /// uses 3f replicas instead of 3f+1.
-    pub fn is_excluded_from_group(&self) -> bool {
-        self.is_excluded_from_group
+    pub fn is_outside_replica_group(&self) -> bool {
+        self.is_outside_replica_group
     }
 
     /// The persistent state, including writes that are not yet durable.
@@ -413,7 +420,7 @@ impl Replica {
         self.votes_by_slot.get(&number)?.committed.map(|(_, digest)| digest)
     }
     /// Whether the replica has entered `view` or moved beyond it.
-    pub(super) fn has_entered(&self, view: View) -> bool {
+    pub(super) fn has_entered_view(&self, view: View) -> bool {
         view < self.view() || (view == self.view() && !self.durable_state.changing)
     }
 

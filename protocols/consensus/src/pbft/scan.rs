@@ -13,15 +13,19 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Pbft>) -> Violations {
     let replicas: Vec<ReplicaWithId<'_>> = cluster.running(Actor::replica).collect();
     let mut violations = Vec::new();
     for (&one, &other) in unordered_pairs(&replicas) {
-        check_executions(one, other, &mut violations);
-        check_certificates(one, other, &mut violations);
-        check_checkpoints(one, other, &mut violations);
+        check_executed_requests_match(one, other, &mut violations);
+        check_prepared_requests_match(one, other, &mut violations);
+        check_checkpoint_digests_match(one, other, &mut violations);
     }
     violations
 }
 
 /// Section 4.5.1: two replicas must have executed the same request at each sequence number that both still hold.
-fn check_executions((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
+fn check_executed_requests_match(
+    (a, replica_a): ReplicaWithId<'_>,
+    (b, replica_b): ReplicaWithId<'_>,
+    violations: &mut Violations,
+) {
     let upto = replica_a.last_executed().min(replica_b.last_executed());
     for number in replica_a.votes_by_slot().keys().filter(|number| **number <= upto) {
         if let (Some(x), Some(y)) = (replica_a.committed_digest(*number), replica_b.committed_digest(*number))
@@ -35,7 +39,11 @@ fn check_executions((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWi
 }
 
 /// Section 4.2: certificates for the same view and sequence number must name the same request.
-fn check_certificates((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
+fn check_prepared_requests_match(
+    (a, replica_a): ReplicaWithId<'_>,
+    (b, replica_b): ReplicaWithId<'_>,
+    violations: &mut Violations,
+) {
     for (number, certificate) in replica_a.durable_state().prepared.iter() {
         let x = &certificate.pre_prepare;
         let y = replica_b.durable_state().prepared.get(number).map(|other| &other.pre_prepare);
@@ -48,7 +56,11 @@ fn check_certificates((a, replica_a): ReplicaWithId<'_>, (b, replica_b): Replica
 }
 
 /// Section 4.3: checkpoints at the same sequence number must have the same digest.
-fn check_checkpoints((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
+fn check_checkpoint_digests_match(
+    (a, replica_a): ReplicaWithId<'_>,
+    (b, replica_b): ReplicaWithId<'_>,
+    violations: &mut Violations,
+) {
     for (number, snapshot) in &replica_a.durable_state().snapshots {
         let other = replica_b.durable_state().snapshots.get(number);
         if other.is_some_and(|other| other.digest != snapshot.digest) {

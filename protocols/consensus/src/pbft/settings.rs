@@ -100,7 +100,7 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted
     )]
@@ -112,7 +112,7 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted
     )]
@@ -124,7 +124,7 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
@@ -135,7 +135,7 @@ pub struct Potholes {
         "No commit phase",
         "linearizable",
         Invariant::Agreement,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted
     )]
@@ -146,7 +146,7 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted
     )]
@@ -169,7 +169,7 @@ pub struct Potholes {
         "linearizable",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted
     )]
@@ -193,7 +193,7 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
@@ -207,7 +207,7 @@ pub struct Potholes {
         "progress",
         Invariant::Agreement,
         Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecuted,
+        Invariant::NewViewKeepsExecutedRequests,
         Invariant::CheckpointStatesMatch,
         Invariant::AcceptedResultsWereExecuted,
         Invariant::VotesAreAuthentic
@@ -249,7 +249,7 @@ impl Settings {
             kilobytes => kilobytes * 1_000,
         };
         // A status message may be answered with a NEW-VIEW, so the interval must allow for transmitting one.
-        let (change, all) = settings.view_change_transmission_times();
+        let (change, all) = settings.max_view_change_transmission_times();
         settings.patience = settings.patience + change * 2;
         settings.patience_max = settings.patience_max + all * 3;
         settings.status = settings.status + all;
@@ -269,19 +269,19 @@ impl Settings {
     }
 
     /// Whether replicas answer reads without ordering them.
-    pub fn uses_direct_reads(&self) -> bool {
+    pub fn uses_unordered_reads(&self) -> bool {
         self.reads == ReadMode::Direct
     }
 
     /// The size of a signed vote, in bytes.
     fn vote_size_bytes(&self) -> u64 {
-        u64::from(UNSIGNED_VOTE_BYTES + self.signatures.signature_bytes())
+        u64::from(UNSIGNED_VOTE_BYTES + self.signatures.signature_size_bytes())
     }
 
     /// Returns two transmission times on one link: for the largest possible VIEW-CHANGE, and for that message plus the largest
     /// possible NEW-VIEW. The former holds a checkpoint proof and a certificate for each sequence number between the watermarks.
     /// The latter holds 2f+1 VIEW-CHANGE messages and the new view's pre-prepares.
-    fn view_change_transmission_times(&self) -> (Span, Span) {
+    fn max_view_change_transmission_times(&self) -> (Span, Span) {
         let quorum = u64::from(self.quorum_size());
         let change = quorum * (1 + self.window);
         let all = change * (1 + quorum) + self.window;
@@ -352,7 +352,7 @@ impl Settings {
     pub fn required_replies(&self) -> u16 {
         if self.potholes.first_reply {
             1
-        } else if self.uses_direct_reads() && !self.potholes.weak_reads {
+        } else if self.uses_unordered_reads() && !self.potholes.weak_reads {
             self.quorum_size()
         } else {
             self.weak_quorum_size()
@@ -425,7 +425,7 @@ mod tests {
     fn direct_reads_need_a_quorum_for_writes_too() {
         assert_eq!(settings(&["reads=direct"]).required_replies(), 3);
         let weak = settings(&["weak_reads=on"]);
-        assert_eq!((weak.uses_direct_reads(), weak.required_replies()), (true, 2));
+        assert_eq!((weak.uses_unordered_reads(), weak.required_replies()), (true, 2));
     }
 
     #[test]

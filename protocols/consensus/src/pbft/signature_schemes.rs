@@ -44,7 +44,7 @@ pub enum SignatureScheme {
 
 impl SignatureScheme {
     /// The size of a signature, in bytes.
-    pub const fn signature_bytes(self) -> u32 {
+    pub const fn signature_size_bytes(self) -> u32 {
         match self {
             Self::Ed25519 | Self::SimulatedEd25519 | Self::ForgeableKeyedHash => 64,
             Self::MlDsa44 => 2_420,
@@ -59,33 +59,33 @@ impl SignatureScheme {
 pub enum Signature {
     Ed25519([u64; 8]),
     Tag(u64),
-    MlDsa44(LargeSignature),
+    MlDsa44(SignatureBytesWithDigest),
     /// A keyed hash that simulates a signature of this scheme. The array holds the salt and the hash.
     Played(SignatureScheme, [u64; 2]),
 }
 
 /// The bytes of a large signature, stored with their digest. Hashing and comparisons use the digest instead of the bytes.
 #[derive(Clone, Debug)]
-pub struct LargeSignature {
+pub struct SignatureBytesWithDigest {
     bytes: Arc<[u8]>,
     digest: Digest,
 }
 
-impl LargeSignature {
+impl SignatureBytesWithDigest {
     fn new(bytes: &[u8]) -> Self {
         Self { bytes: bytes.into(), digest: DigestBuilder::digest_bytes(bytes) }
     }
 }
 
-impl PartialEq for LargeSignature {
+impl PartialEq for SignatureBytesWithDigest {
     fn eq(&self, other: &Self) -> bool {
         self.digest == other.digest
     }
 }
 
-impl Eq for LargeSignature {}
+impl Eq for SignatureBytesWithDigest {}
 
-impl Serialize for LargeSignature {
+impl Serialize for SignatureBytesWithDigest {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.digest.serialize(serializer)
     }
@@ -174,7 +174,7 @@ impl KeyPair {
                 randomness[..8].copy_from_slice(&salt.to_le_bytes());
                 // The two zero bytes mean no pre-hashing and an empty context (FIPS 204, algorithm 2).
                 let signature = key.expanded_key().sign_internal(&[&[0, 0], &bytes], &randomness.into());
-                Signature::MlDsa44(LargeSignature::new(&signature.encode()))
+                Signature::MlDsa44(SignatureBytesWithDigest::new(&signature.encode()))
             }
             KeyPair::Simulated(owner, scheme) => simulated_signature(*owner, *scheme, statement, salt),
         }
@@ -247,17 +247,17 @@ mod tests {
     fn a_signature_by_ml_dsa_has_2420_bytes_and_every_one_counts() {
         let (key, statement) = (KeyPair::derive(N1, SignatureScheme::MlDsa44), SignedStatement([7; 8]));
         let Signature::MlDsa44(good) = key.sign(&statement, 0) else { panic!("not the scheme asked for") };
-        assert_eq!(good.bytes.len(), SignatureScheme::MlDsa44.signature_bytes() as usize);
+        assert_eq!(good.bytes.len(), SignatureScheme::MlDsa44.signature_size_bytes() as usize);
         for at in (0..good.bytes.len()).step_by(211).chain([good.bytes.len() - 1]) {
             let mut tampered = good.bytes.to_vec();
             tampered[at] ^= 1;
             assert!(
-                !key.verify(&statement, &Signature::MlDsa44(LargeSignature::new(&tampered))),
+                !key.verify(&statement, &Signature::MlDsa44(SignatureBytesWithDigest::new(&tampered))),
                 "byte {at}"
             );
         }
         assert!(
-            !key.verify(&statement, &Signature::MlDsa44(LargeSignature::new(&good.bytes[1..]))),
+            !key.verify(&statement, &Signature::MlDsa44(SignatureBytesWithDigest::new(&good.bytes[1..]))),
             "too short"
         );
     }

@@ -44,7 +44,7 @@ mod kind {
     pub const REPLY_DOMAIN_TAG: u64 = 17;
     pub const VIEW_CHANGE_DOMAIN_TAG: u64 = 18;
     pub const NEW_VIEW_DOMAIN_TAG: u64 = 19;
-    pub const RESPONSE_DOMAIN_TAG: u64 = 20;
+    pub const REPLY_PAYLOAD_DOMAIN_TAG: u64 = 20;
     pub const STATE_DOMAIN_TAG: u64 = 21;
 }
 
@@ -179,7 +179,16 @@ impl Request {
         is_unordered_read: bool,
     ) -> SignedStatement {
         let ([a, b, c, d], client) = (digest.0, u64::from(client.raw()));
-        SignedStatement([kind::REQUEST_DOMAIN_TAG, client, timestamp, a, b, c, d, u64::from(is_unordered_read)])
+        SignedStatement([
+            kind::REQUEST_DOMAIN_TAG,
+            client,
+            timestamp,
+            a,
+            b,
+            c,
+            d,
+            u64::from(is_unordered_read),
+        ])
     }
 }
 
@@ -208,7 +217,7 @@ fn is_zero(number: &u64) -> bool {
 impl Reply {
     /// The statement that the signature covers.
     pub fn signed_statement(&self) -> SignedStatement {
-        let mut hasher = DigestBuilder::new(kind::RESPONSE_DOMAIN_TAG);
+        let mut hasher = DigestBuilder::new(kind::REPLY_PAYLOAD_DOMAIN_TAG);
         hasher.update_u64(u64::from(self.direct));
         hash_response(&self.response, &mut hasher);
         if self.direct {
@@ -257,7 +266,7 @@ impl Snapshot {
             hasher.update_u64s(&[u64::from(client.raw()), session.sequence]);
             hash_response(&session.response, &mut hasher);
         }
-        for (key, number) in store.last_write_numbers() {
+        for (key, number) in store.last_write_sequence_numbers() {
             hasher.update_text(key);
             hasher.update_u64(*number);
         }
@@ -392,7 +401,7 @@ impl fmt::Display for NewView {
 
 /// The items as a list in prose, or `fallback` if there are no items.
 fn join_or_fallback(items: impl Iterator<Item = String>, fallback: &str) -> String {
-    let list = sim::kit::join_and(items);
+    let list = sim::kit::join_as_prose_list(items);
     if list.is_empty() { fallback.to_owned() } else { list }
 }
 

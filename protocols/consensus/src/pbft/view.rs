@@ -65,7 +65,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
 }
 
 fn join_or_none(items: impl Iterator<Item = impl ToString>) -> String {
-    join_or(items, ", ", "none")
+    join_or_fallback(items, ", ", "none")
 }
 
 /// Shows the persistent state of a replica that is down.
@@ -78,7 +78,7 @@ fn describe_crashed_replica(durable: &Durable, view: &mut ActorView) {
 fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
     view.role = Some(ShownRole::new(RoleCategory::Client, "client", 0));
     view.headline = "Client".to_owned();
-    match (client.open_request(), client.next_queued_request()) {
+    match (client.outstanding_request(), client.next_queued_request()) {
         (Some(open), _) => {
             let label = open.request.operation.label();
             let replies = client.memory.replies.iter();
@@ -196,19 +196,19 @@ fn replica_log_row(
 
 /// The sequence number whose votes are shown: the lowest that has votes but that not every replica has executed, or else the
 /// highest.
-fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<SequenceNumber> {
+fn sequence_number_to_display(replicas: &[(ActorId, &Replica)]) -> Option<SequenceNumber> {
     let last = replicas.iter().filter_map(|(_, it)| it.votes_by_slot().keys().next_back()).max()?;
     let behind = replicas.iter().map(|(_, it)| it.last_executed()).min()?;
     let heard = replicas.iter().flat_map(|(_, it)| it.votes_by_slot().range(behind.next()..));
     Some(heard.map(|(number, _)| *number).min().unwrap_or(*last))
 }
 
-/// Builds the rows of the vote table for the sequence number that `sequence_number_in_focus` picks. Each running replica has a
+/// Builds the rows of the vote table for the sequence number that `sequence_number_to_display` picks. Each running replica has a
 /// row, which shows the latest vote that it holds from each sender.
 fn vote_rows(cluster: &Cluster<'_, Pbft>, labels: &RequestLabels) -> Vec<TableRow> {
     let replicas: Vec<_> =
         cluster.running(Actor::replica).filter(|(id, _)| cluster.settings.is_member(*id)).collect();
-    let Some(number) = sequence_number_in_focus(&replicas) else { return Vec::new() };
+    let Some(number) = sequence_number_to_display(&replicas) else { return Vec::new() };
     let heard = |replica: &Replica, of: ActorId| {
         let slot = replica.votes_by_slot().get(&number);
         let commit = slot.and_then(|slot| slot.commits.get(&of)).map(|vote| (vote.view, vote.digest));

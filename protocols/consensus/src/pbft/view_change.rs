@@ -66,7 +66,7 @@ impl Replica {
     /// Stops taking part in earlier views and broadcasts a VIEW-CHANGE for `view`. The timeout doubles if nothing was executed
     /// since the previous view change (section 4.5.2).
     fn start_view_change(&mut self, view: View, reason: ViewChangeReason, context: &mut Context<'_>) {
-        if !std::mem::take(&mut self.executed_since_view_change) {
+        if !std::mem::take(&mut self.has_executed_since_view_change) {
             self.view_change_timeout = (self.view_change_timeout * 2).min(context.settings().patience_max);
         }
         self.persist(DiskRecord::Change(view), context);
@@ -100,7 +100,7 @@ impl Replica {
         if by == self.id || self.view_change_by_sender.get(&by).is_some_and(|known| known.view >= view) {
             return;
         }
-        if self.has_entered(view) {
+        if self.has_entered_view(view) {
             context.rule("join", || {
                 let current = self.view();
                 format!("ignores {by}'s VIEW-CHANGE for view {view}, because it is already in view {current}")
@@ -131,7 +131,7 @@ impl Replica {
                      and f+1 is {weak}"
                 )
             });
-            return self.start_view_change(smallest, JoinedOtherReplicas, context);
+            return self.start_view_change(smallest, RequestedByOtherReplicas, context);
         }
         if !self.durable_state.changing {
             return;
@@ -143,7 +143,7 @@ impl Replica {
         let here: Arc<[_]> = self.view_changes().filter(|change| change.view == view).cloned().collect();
         if primary == self.id && here.len() >= quorum {
             context.rule("new-view", || {
-                let senders = join_and(here.iter().map(|change| change.by));
+                let senders = join_as_prose_list(here.iter().map(|change| change.by));
                 format!("starts view {view} with VIEW-CHANGE messages from {senders}")
             });
             self.start_view_as_primary(here, context);
@@ -166,7 +166,7 @@ impl Replica {
     /// Validates a NEW-VIEW, enters the view and sends a PREPARE for each of its pre-prepares.
     pub(super) fn on_new_view(&mut self, from: ActorId, new_view: &Arc<NewView>, context: &mut Context<'_>) {
         let (view, by, settings) = (new_view.view, new_view.by, context.settings());
-        if self.has_entered(view) {
+        if self.has_entered_view(view) {
             return;
         }
         let is_signed =
@@ -203,7 +203,7 @@ impl Replica {
         let named = |vote: &Vote| (vote.number, vote.digest, self.durable_state.request_label(vote.digest));
         let order = new_view.proposals.iter().map(named).collect();
         context.report_fact(Fact::Entered { view: new_view.view, from, order });
-        self.assume_role_for_view(context);
+        self.become_primary_or_backup(context);
         let newest = new_view.changes.iter().max_by_key(|change| change.stable);
         if let Some(change) = newest.filter(|change| change.stable > self.stable_checkpoint())
             && is_checkpoint_proof(&change.proof, change.stable, context.settings())

@@ -2,11 +2,11 @@
 //! at each replica.
 
 use super::{Digest, Fact, Pbft, SequenceNumber, Settings, View};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_positions};
 use sim::command::{ActorSelector, Command, parse_timed_command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
-use sim::timeline_data::{MessageOutcome, TimelineState};
+use sim::timeline_data::{MessageOutcome, TimelineActorState};
 use sim::trace::EventKind;
 
 /// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
@@ -51,7 +51,8 @@ impl SlotProgress<'_> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let facts: Vec<_> = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED).collect();
+    let facts: Vec<_> =
+        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     let mut phases = phases_panel(cluster.settings, past, &facts);
     let queued: u64 = cluster.backlog.iter().map(|(.., bytes)| bytes).sum();
     if cluster.settings.link > 0 && queued > cluster.settings.link {
@@ -85,15 +86,15 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
 /// Builds the heading of a replica's row in the request grid, with its role and view at the time being drawn.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
-        Some((.., TimelineState::Role(Role { rank, version, .. }))) => match rank {
+        Some((.., TimelineActorState::Role(Role { rank, version, .. }))) => match rank {
             RoleCategory::Leader => ("primary", format!("view {version}"), ItemStyle::Leader),
             RoleCategory::Candidate => {
                 ("replica", format!("changing to view {version}"), ItemStyle::InTransition)
             }
             _ => ("backup", format!("view {version}"), ItemStyle::Plain),
         },
-        Some((.., TimelineState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
-        Some((.., TimelineState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
+        Some((.., TimelineActorState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
+        Some((.., TimelineActorState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
         _ => ("replica", "starting".to_owned(), ItemStyle::Plain),
     };
     let text = match is_byzantine(past, id) {
@@ -163,7 +164,7 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let faults = sim::kit::pluralize(f.into(), "Byzantine fault");
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
     panel.add_note(&text, ItemStyle::Faint);
-    whiteboard_helpers::explain_violation(&mut panel, past);
+    whiteboard_helpers::add_violation_note(&mut panel, past);
     panel
 }
 
@@ -173,7 +174,7 @@ fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<
     let step = settings.latency_max + settings.sync_max + Span::millis(1);
     let latest = facts.iter().find_map(|(at, actor, fact)| match fact {
         Fact::PrePrepared { view, number, text } if *actor == settings.primary(*view) => {
-            let title = format!("Request {} at sequence number {number}", super::fact::quote_request(text));
+            let title = format!("Request {} at sequence number {number}", super::fact::format_quoted_request_label(text));
             Some((title, (Time(at.0.saturating_sub(step.0)), *at + step * 4), Some((*at, *number))))
         }
         Fact::Changing { view, .. } => {
@@ -184,7 +185,7 @@ fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<
         _ => None,
     });
     let (title, period, request) =
-        latest.unwrap_or_else(|| ("No recent request".to_owned(), past.time_window(step * 5), None));
+        latest.unwrap_or_else(|| ("No recent request".to_owned(), past.timeline_window(step * 5), None));
     Panel::new(&title, Diagram::Lanes(message_lanes(settings, past, period, request)))
 }
 
@@ -204,7 +205,7 @@ fn message_lanes(
     for (message, kind) in past.messages(period) {
         let phase =
             if message.from.is_client() { Some(0) } else { PHASE_NAMES.iter().position(|id| *id == kind) };
-        let cause = send_decision_time(past, message.sent_by);
+        let cause = time_of_send_decision(past, message.sent_by);
         let belongs = |phase: &usize| match request {
             Some((at, _)) if *phase == 0 => {
                 message.ended <= at && at.since(message.ended) <= settings.work * 8
@@ -215,7 +216,7 @@ fn message_lanes(
             None => *phase > 4,
         };
         let Some(phase) = phase.filter(belongs) else { continue };
-        let mut lane = |actor| whiteboard_helpers::index_or_push(&mut actors, actor);
+        let mut lane = |actor| whiteboard_helpers::find_or_append_index(&mut actors, actor);
         let (style, ended) = match message.end {
             MessageOutcome::Delivered => (ItemStyle::series_colour_for(phase as u64), message.ended),
             MessageOutcome::InFlight => (ItemStyle::Pending, past.now()),
@@ -242,7 +243,7 @@ fn message_lanes(
 
 /// The time at which a replica decided to send the messages that it sent during `event`. If the event is the completion of an
 /// fsync that held them back, this is when the fsync was requested; otherwise it is the time of the event.
-fn send_decision_time(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> {
+fn time_of_send_decision(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> {
     let record = |event: EventId| past.trace().events.get(event.0 as usize);
     let event = record(event)?;
     Some(if matches!(event.kind, EventKind::DiskSynced) { record(event.trigger)?.at } else { event.at })

@@ -4,11 +4,11 @@
 //! own term (Ongaro's 2015 fix). Otherwise two successive leaders could each change the same old configuration, and the
 //! majorities of the two new configurations might not overlap.
 
-use super::fact::describe_refusal;
+use super::fact::describe_admin_command_refusal;
 use super::message::AdminCommand;
 use super::node::{JoiningServer, LeadershipTransfer, Role};
 use super::{
-    Configuration, Context, EntryPayload, Fact, FollowerReason, LogIndex, MessageBody, RaftNode, Timer,
+    BecameFollowerReason, Configuration, Context, EntryPayload, Fact, LogIndex, MessageBody, RaftNode, Timer,
 };
 use sim::prelude::*;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ type AdminResult = Result<(), String>;
 
 /// The ID of the rule that explains `command` on Raft's rule card, the protocol summary shown to the user: "transfer" or
 /// "membership".
-fn rule_card_id_for(command: AdminCommand) -> &'static str {
+fn explaining_rule_id(command: AdminCommand) -> &'static str {
     if matches!(command, AdminCommand::TransferLeadership) { "transfer" } else { "membership" }
 }
 
@@ -30,24 +30,36 @@ impl RaftNode {
     pub(super) fn on_user_command(&mut self, verb: &str, args: &[Arc<str>], context: &mut Context<'_>) {
         let Some(node) = args.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
         let Some(command) = AdminCommand::from_name(verb) else { return };
-        if let Err(reason) = self.run_command(command, node, context) {
+        if let Err(reason) = self.execute_admin_command(command, node, context) {
             let reason: Arc<str> = format!("{verb} {node}: {reason}").into();
-            context.rule(rule_card_id_for(command), || describe_refusal(&reason));
+            context.rule(explaining_rule_id(command), || describe_admin_command_refusal(&reason));
             context.report_fact(Fact::Declined { reason });
         }
     }
 
     /// Handles an operator command that was sent to every node. Only the leader executes it.
-    pub(super) fn on_admin_command(&mut self, command: AdminCommand, node: ActorId, context: &mut Context<'_>) {
+    pub(super) fn on_admin_command(
+        &mut self,
+        command: AdminCommand,
+        node: ActorId,
+        context: &mut Context<'_>,
+    ) {
         if self.is_leader()
-            && let Err(reason) = self.run_command(command, node, context)
+            && let Err(reason) = self.execute_admin_command(command, node, context)
         {
             let name = command.name();
-            context.rule(rule_card_id_for(command), || describe_refusal(&format!("{name} {node}: {reason}")));
+            context.rule(explaining_rule_id(command), || {
+                describe_admin_command_refusal(&format!("{name} {node}: {reason}"))
+            });
         }
     }
 
-    fn run_command(&mut self, command: AdminCommand, node: ActorId, context: &mut Context<'_>) -> AdminResult {
+    fn execute_admin_command(
+        &mut self,
+        command: AdminCommand,
+        node: ActorId,
+        context: &mut Context<'_>,
+    ) -> AdminResult {
         match command {
             AdminCommand::AddServer => self.start_adding_server(node, context),
             AdminCommand::RemoveServer => self.remove_server(node, context),
@@ -109,7 +121,7 @@ impl RaftNode {
         context.rule("membership", || {
             let is_proven = self.durable_state.log.term_at(self.commit_index) == Some(self.term());
             let state = if is_proven { "having" } else { "without having" };
-            let (voters, term) = (join_and(members.voters()), self.term());
+            let (voters, term) = (join_as_prose_list(members.voters()), self.term());
             format!("changes the membership to {voters}, {state} committed an entry in term {term}")
         });
         self.propose(EntryPayload::Members(members), context);
@@ -186,7 +198,7 @@ impl RaftNode {
             leader.progress.retain(|node, _| !gone.contains(node));
         }
         if !now.is_voter(self.id) {
-            self.become_follower(self.term(), FollowerReason::RemovedFromCluster, context);
+            self.become_follower(self.term(), BecameFollowerReason::RemovedFromCluster, context);
         }
     }
 

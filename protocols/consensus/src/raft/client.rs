@@ -20,7 +20,9 @@ impl RaftClient {
     /// Handles a `NotLeader` response. The client follows the hint `leader` if it can, and otherwise retries after a heartbeat
     /// interval.
     fn on_redirect(client: &mut Client<Self>, leader: Option<ActorId>, context: &mut Context<'_>) {
-        let Some(open @ &OpenRequest { node: from, .. }) = client.open_request() else { return };
+        let Some(open @ &OutstandingRequest { node: from, .. }) = client.outstanding_request() else {
+            return;
+        };
         let leader = leader.filter(|leader| *leader != from);
         context.report_fact(Fact::Redirected { node: from, text: open.request.label(), leader });
         let leader = leader.filter(|_| open.request.only.is_none());
@@ -54,13 +56,13 @@ impl Requests for RaftClient {
         let id = request.record_invocation(context);
         let known = request.only.or(self.leader);
         let node = known.unwrap_or_else(|| random_node(context.settings().nodes, context.new_rng()));
-        (id, self.leader_search.start_at(node))
+        (id, self.leader_search.restart_from_node(node))
     }
 
     /// A request that is pinned to one node sets no retry timeout.
     fn send(
         &mut self,
-        open: &mut OpenRequest<StoreRequest>,
+        open: &mut OutstandingRequest<StoreRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -79,11 +81,12 @@ impl Requests for RaftClient {
             context.report_fact(Fact::Asked { text, node });
         }
         let operation = open.request.operation.clone();
-        context.send(node, Message::without_term(MessageBody::Request { sequence: open.number, operation }));
+        context
+            .send(node, Message::new_without_term(MessageBody::Request { sequence: open.number, operation }));
         anyone.then_some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
         self.leader = None;
     }
@@ -92,7 +95,10 @@ impl Requests for RaftClient {
         let MessageBody::Reply { sequence, answer } = message.body else { return };
         let response = match answer {
             ClientResponse::NotLeader { leader } => {
-                if client.open_request_if_current(sequence, context).is_some_and(|open| open.node == from) {
+                if client
+                    .outstanding_request_for_response(sequence, context)
+                    .is_some_and(|open| open.node == from)
+                {
                     Self::on_redirect(client, leader, context);
                 }
                 return;
@@ -101,7 +107,7 @@ impl Requests for RaftClient {
             ClientResponse::Response(Response::Superseded) => return,
             ClientResponse::Response(response) => response,
         };
-        let Some(open) = client.take_request_if_current(sequence, context) else { return };
+        let Some(open) = client.take_request_for_response(sequence, context) else { return };
         let (outcome, output) = client.memory.workload.record_response(&open.request.operation, &response);
         if open.request.only.is_none() {
             client.memory.leader = Some(from);
@@ -136,7 +142,7 @@ pub(super) fn request_membership_change(context: &mut Context<'_>) {
     // Favour additions, because a larger cluster can be partitioned in more ways.
     let verb = if draw.random_ratio(3, 4) { AdminCommand::AddServer } else { AdminCommand::RemoveServer };
     for to in (1..=nodes).map(ActorId::node) {
-        context.send(to, Message::without_term(MessageBody::Order { verb, node }));
+        context.send(to, Message::new_without_term(MessageBody::Order { verb, node }));
     }
     schedule_membership_change(context);
 }

@@ -23,7 +23,7 @@ impl Configuration {
         Self { voters: sorted.into_iter().collect() }
     }
 
-    pub fn with_first_nodes(count: u16) -> Self {
+    pub fn with_voter_count(count: u16) -> Self {
         Self::new((1..=count).map(ActorId::node))
     }
 
@@ -74,11 +74,11 @@ mod tests {
     fn the_quorum_value_is_the_median() {
         let values = [5u64, 9, 1, 7, 3];
         let of = |who: ActorId| values[usize::from(who.number()) - 1];
-        assert_eq!(Configuration::with_first_nodes(5).majority_value(of), Some(5));
-        assert_eq!(Configuration::with_first_nodes(4).majority_value(of), Some(5));
-        assert_eq!(Configuration::with_first_nodes(3).majority_value(of), Some(5));
-        assert_eq!(Configuration::with_first_nodes(2).majority_value(of), Some(5));
-        assert_eq!(Configuration::with_first_nodes(1).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_voter_count(5).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_voter_count(4).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_voter_count(3).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_voter_count(2).majority_value(of), Some(5));
+        assert_eq!(Configuration::with_voter_count(1).majority_value(of), Some(5));
         assert_eq!(Configuration::default().majority_value(of), None);
     }
 
@@ -86,14 +86,14 @@ mod tests {
     fn majorities_before_and_after_one_change_share_a_server() {
         for size in 1..=8u16 {
             let (old, new) = (
-                Configuration::with_first_nodes(size),
-                Configuration::with_first_nodes(size).with_voter(ActorId::node(size + 1)),
+                Configuration::with_voter_count(size),
+                Configuration::with_voter_count(size).with_voter(ActorId::node(size + 1)),
             );
             assert!(old.majority_size() + new.majority_size() > usize::from(size) + 1);
         }
         assert!(
-            !Configuration::with_first_nodes(3).has_majority(&[ActorId::node(1), ActorId::node(9)].into())
+            !Configuration::with_voter_count(3).has_majority(&[ActorId::node(1), ActorId::node(9)].into())
         );
-        assert_eq!(Configuration::with_first_nodes(3).without_voter(ActorId::node(2)).to_string(), "n1 n3");
+        assert_eq!(Configuration::with_voter_count(3).without_voter(ActorId::node(2)).to_string(), "n1 n3");
     }
 }

@@ -109,7 +109,7 @@ mod tests {
     fn a_truncated_configuration_rolls_back() {
         let entry = |payload| Entry { term: Term(1), payload };
         let mut disk = Durable::default();
-        let (five, six) = (Configuration::with_first_nodes(5), Configuration::with_first_nodes(6));
+        let (five, six) = (Configuration::with_voter_count(5), Configuration::with_voter_count(6));
         let entries =
             [EntryPayload::NoOp, EntryPayload::Members(five.clone()), EntryPayload::Members(six.clone())]
                 .map(entry);
@@ -128,7 +128,7 @@ mod tests {
     #[test]
     fn trailing_entries_are_kept_without_affecting_the_configuration() {
         let entry = |payload| Entry { term: Term(1), payload };
-        let (five, four) = (Configuration::with_first_nodes(5), Configuration::with_first_nodes(4));
+        let (five, four) = (Configuration::with_voter_count(5), Configuration::with_voter_count(4));
         let changes = [
             EntryPayload::NoOp,
             EntryPayload::Members(four.clone()),

@@ -231,7 +231,7 @@ impl RaftNode {
             });
         } else if won {
             context.rule("win", || {
-                let (term, voters) = (self.term(), join_and(votes.granted.iter()));
+                let (term, voters) = (self.term(), join_as_prose_list(votes.granted.iter()));
                 format!("wins the election for term {term} with {count} of {of} votes, from {voters}")
             });
             self.become_leader(context);

@@ -3,14 +3,14 @@
 use super::names::DISPLAY_NAMES;
 use super::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use std::sync::Arc;
 
 /// Why a node became a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum FollowerReason {
+pub enum BecameFollowerReason {
     NodeStarted,
     /// A message from the given node carried a higher term.
     NewerTerm(ActorId),
@@ -43,7 +43,7 @@ pub enum Fact {
     #[values(term)]
     #[role(Role::new(RoleCategory::Follower, "follower", term.0))]
     #[matters(*led)]
-    Follower { term: Term, why: FollowerReason, led: bool },
+    Follower { term: Term, why: BecameFollowerReason, led: bool },
     #[says("{me} times out waiting for a leader and starts a pre-vote for term {}", term.next())]
     #[role(Role::new(RoleCategory::Candidate, "pre-candidate", term.0))]
     #[named("precandidate")]
@@ -111,7 +111,7 @@ pub enum Fact {
     #[values(last.index, leader)]
     #[matters]
     Installed { last: EntryId, leader: ActorId },
-    #[says("{me} switches to the configuration at index {index}, which consists of {}", sim::kit::join_and(members.voters()))]
+    #[says("{me} switches to the configuration at index {index}, which consists of {}", sim::kit::join_as_prose_list(members.voters()))]
     #[values(index, members)]
     Members { members: Configuration, index: LogIndex },
     /// The configuration that adds the node is committed.
@@ -124,7 +124,7 @@ pub enum Fact {
     Removed { node: ActorId },
     #[says("{me} brings {node}'s log up to date before making it a voter")]
     CatchingUp { node: ActorId },
-    #[says("{me} {}", describe_refusal(reason))]
+    #[says("{me} {}", describe_admin_command_refusal(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} starts to transfer leadership to {to}")]
@@ -161,7 +161,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// The client was told that `node` is not the leader. `leader` is the node that it suggested instead, if any.
@@ -183,7 +183,7 @@ pub enum Fact {
 
 /// Converts the reason for refusing an operator command from the wording recorded in the trace to the wording shown to the user,
 /// such as "cannot add n5, because …".
-pub(super) fn describe_refusal(reason: &str) -> String {
+pub(super) fn describe_admin_command_refusal(reason: &str) -> String {
     DisplayNames::new(DISPLAY_NAMES).current_wording(reason).into_owned()
 }
 
@@ -191,7 +191,7 @@ pub(super) fn describe_refusal(reason: &str) -> String {
 /// `REQUEST: VALUE`.
 fn describe_read_response(client: ActorId, text: &str) -> String {
     let (request, value) = text.split_once(": ").unwrap_or(("read", text));
-    format!("responds to {client}'s request “{request}” with {}", quote_result(value))
+    format!("responds to {client}'s request “{request}” with {}", quote_client_result(value))
 }
 
 fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
@@ -202,19 +202,30 @@ fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
     }
 }
 
-fn describe_commit(index: LogIndex, is_decided_as_leader: bool, older_and_current_term: Option<(Term, Term)>) -> String {
+fn describe_commit(
+    index: LogIndex,
+    is_decided_as_leader: bool,
+    older_and_current_term: Option<(Term, Term)>,
+) -> String {
     match older_and_current_term {
         Some((theirs, mine)) => format!(
             "commits entry {index} of term {theirs} in term {mine} just by counting replicas, although a later \
              leader could still overwrite it"
         ),
-        None if is_decided_as_leader => format!("commits its log up to index {index}, because a majority has stored it"),
+        None if is_decided_as_leader => {
+            format!("commits its log up to index {index}, because a majority has stored it")
+        }
         None => format!("learns that the log is committed up to index {index}"),
     }
 }
 
-fn describe_became_follower(me: ActorId, term: Term, reason: FollowerReason, was_leader: bool) -> String {
-    use FollowerReason::*;
+fn describe_became_follower(
+    me: ActorId,
+    term: Term,
+    reason: BecameFollowerReason,
+    was_leader: bool,
+) -> String {
+    use BecameFollowerReason::*;
     let stepped = if was_leader { "steps down" } else { "becomes a follower" };
     match reason {
         NodeStarted => format!("{me} starts as a follower in term {term}"),

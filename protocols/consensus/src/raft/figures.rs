@@ -18,13 +18,13 @@
 //! ended after 10 to 530 s, whereas here they never end.
 
 use sim::Span;
-use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurveScenario, FigureReproductionMethod, ReferenceCurve};
 
 const FIGURE_CITATION: &str = "Ongaro and Ousterhout, “In Search of an Understandable Consensus Algorithm”, extended version 2014, \
                       figure 16; the data points are from the same figure in Ongaro 2014, §9.3";
 
 const LEADERLESS_TIME_AXIS: Axis = Axis::logarithmic("time without a leader", "ms");
-const CUMULATIVE_SHARE_AXIS: Axis = Axis::linear("cumulative share of crashes", "");
+const CUMULATIVE_CRASH_FRACTION_AXIS: Axis = Axis::linear("cumulative share of crashes", "");
 
 /// A published curve over 1000 trials, given by its minimum, its 5th, 25th, 50th, 75th, 95th and 99th percentiles, and its
 /// maximum.
@@ -99,7 +99,7 @@ sim::figures! {
         source: FIGURE_CITATION,
         provenance: Published,
         x: LEADERLESS_TIME_AXIS,
-        y: CUMULATIVE_SHARE_AXIS,
+        y: CUMULATIVE_CRASH_FRACTION_AXIS,
         published: &[
             // The paper has only 100 trials for this range. Its maximum, 528 s, is left out, because a 99th percentile
             // interpolated from it would be shown as published.
@@ -120,7 +120,7 @@ sim::figures! {
             published!("150–200 ms": 87.0 104.0 125.0 147.0 167.0 296.0 352.0 512.0),
             published!("150–300 ms": 93.0 115.0 144.0 171.0 208.0 265.0 415.0 603.0),
         ],
-        ours: FigureMethod::Distribution {
+        ours: FigureReproductionMethod::Distribution {
             measure: "failover",
             settings: &[
                 timeouts!("150–150 ms": "150ms" to "150ms", heartbeat "75ms", crash before "775ms"),
@@ -144,7 +144,7 @@ sim::figures! {
         source: FIGURE_CITATION,
         provenance: Published,
         x: LEADERLESS_TIME_AXIS,
-        y: CUMULATIVE_SHARE_AXIS,
+        y: CUMULATIVE_CRASH_FRACTION_AXIS,
         published: &[
             published!("12–24 ms": 15.0 19.0 24.0 30.0 42.0 67.0 87.0 152.0),
             published!("25–50 ms": 24.0 29.0 35.0 43.0 53.0 83.0 119.0 276.0),
@@ -152,7 +152,7 @@ sim::figures! {
             published!("100–200 ms": 66.0 78.0 100.0 120.0 145.0 183.0 277.0 335.0),
             published!("150–300 ms": 93.0 115.0 144.0 171.0 208.0 265.0 415.0 603.0),
         ],
-        ours: FigureMethod::Distribution {
+        ours: FigureReproductionMethod::Distribution {
             measure: "failover",
             settings: &[
                 timeouts!("12–24 ms": "12ms" to "24ms", heartbeat "6ms", crash before "706ms"),

@@ -26,7 +26,7 @@ impl RaftNode {
         }
         let upto = previous.index.plus(entries.len() as u64);
         let skipped = usize::try_from(covered).unwrap_or(usize::MAX).min(entries.len());
-        if !self.merge_entries(previous.index.max(base), &entries[skipped..], context) {
+        if !self.try_merge_entries(previous.index.max(base), &entries[skipped..], context) {
             return;
         }
         if !idle {
@@ -57,7 +57,7 @@ impl RaftNode {
 
     /// Merges `entries` into the log after index `after`. The log is truncated only from the first conflicting entry. Returns
     /// false if that would delete a committed entry.
-    fn merge_entries(&mut self, after: LogIndex, entries: &[Entry], context: &mut Context<'_>) -> bool {
+    fn try_merge_entries(&mut self, after: LogIndex, entries: &[Entry], context: &mut Context<'_>) -> bool {
         let log = &self.durable_state.log;
         let differs = |(offset, entry): &(u64, &Entry)| log.term_at(after.plus(*offset)) != Some(entry.term);
         let prefix_truncates = context.settings().potholes.prefix_truncates;
@@ -66,7 +66,7 @@ impl RaftNode {
         // Only that pothole deletes an entry that matches the leader's.
         let matches_leader = entries.first().is_some_and(|entry| prefix_truncates && !differs(&(1, entry)));
         let (from, new) = (after.plus(offset), &entries[usize::try_from(offset - 1).unwrap_or_default()..]);
-        if from <= self.last_entry_id().index && !self.truncate_log(from, matches_leader, context) {
+        if from <= self.last_entry_id().index && !self.try_truncate_log(from, matches_leader, context) {
             return false;
         }
         self.append_to_log(new.into(), context);
@@ -76,7 +76,7 @@ impl RaftNode {
     /// Deletes the entry at `index` and all later ones. Returns false, deleting nothing, if that entry is committed, which
     /// happens only with a pothole (a deliberate bug) or a Byzantine node. `matches_leader` affects only the report: it says that
     /// the entry did not conflict with the leader's.
-    fn truncate_log(&mut self, index: LogIndex, matches_leader: bool, context: &mut Context<'_>) -> bool {
+    fn try_truncate_log(&mut self, index: LogIndex, matches_leader: bool, context: &mut Context<'_>) -> bool {
         let committed = self.commit_index;
         // An implementation that truncates without checking for a conflict would not check the commit index either.
         let blind = context.settings().potholes.prefix_truncates;
@@ -117,7 +117,7 @@ impl RaftNode {
     fn reject_append(&mut self, from: ActorId, previous: EntryId, round: u64, context: &mut Context<'_>) {
         let (log, index) = (&self.durable_state.log, previous.index);
         let (term, last) = (log.term_at(index), self.last_entry_id().index);
-        let first = if term.is_some() { log.first_index_of_term(index) } else { last.next() };
+        let first = if term.is_some() { log.first_index_with_same_term(index) } else { last.next() };
         context.rule("append", || {
             let reason = match term {
                 Some(term) => format!("its entry {index} has term {term} instead of term {}", previous.term),

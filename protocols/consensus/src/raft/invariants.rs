@@ -1,6 +1,6 @@
 //! The lab's invariants (figure 3, and what a client relies on), and the coverage goals that a sweep must reach.
 
-use super::{Fact, FollowerReason};
+use super::{BecameFollowerReason, Fact};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
@@ -51,7 +51,7 @@ pub enum Invariant {
     #[sometimes("a retry is recognised", when = Fact::Deduplicated { late: false, .. })]
     SometimesDuplicateRequest,
     /// A stale leader learns of a newer term and steps down.
-    #[sometimes("a stale leader is told", when = Fact::Follower { why: FollowerReason::NewerTerm(_), led: true, .. })]
+    #[sometimes("a stale leader is told", when = Fact::Follower { why: BecameFollowerReason::NewerTerm(_), led: true, .. })]
     SometimesStaleLeaderStepDown,
     /// A node restarts without log entries that it had written but not yet synced.
     #[sometimes("an unsynced write is lost")]

@@ -4,7 +4,7 @@ use super::node::ReplicationMode::{self, Pipelining, Probe};
 use super::node::{ClockReadings, FollowerProgress, Role, WaitingClient};
 use super::phrases::describe_entry;
 use super::{
-    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, FollowerReason, LogIndex,
+    BecameFollowerReason, ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex,
     Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
 };
 use crate::store::{ClientCommand, Operation, Response};
@@ -18,7 +18,7 @@ const MAX_BATCHES_IN_FLIGHT: u64 = 8;
 impl WaitingClient {
     pub(super) fn reply(self, answer: ClientResponse, context: &mut Context<'_>) {
         let reply = MessageBody::Reply { sequence: self.sequence, answer };
-        context.send(self.client, Message::without_term(reply));
+        context.send(self.client, Message::new_without_term(reply));
     }
 }
 
@@ -167,7 +167,7 @@ impl RaftNode {
                 Probe { .. } | Pipelining => self.send_append(peer, started, context),
             }
         }
-        self.confirm_heartbeat_round(context);
+        self.process_acknowledged_heartbeat_round(context);
         round
     }
 
@@ -194,7 +194,7 @@ impl RaftNode {
             context.rule("check-quorum", || {
                 format!("steps down, because it has not heard from a majority for {timeout}")
             });
-            self.become_follower(self.term(), FollowerReason::NoQuorum, context);
+            self.become_follower(self.term(), BecameFollowerReason::NoQuorum, context);
         }
         steps_down
     }
@@ -243,7 +243,7 @@ impl RaftNode {
             ReplicationMode::Snapshot { .. } if grown => progress.flow = Probe { waiting: false },
             _ => {}
         }
-        self.confirm_heartbeat_round(context);
+        self.process_acknowledged_heartbeat_round(context);
         self.advance_commit(context);
         if context.settings().eager {
             self.replicate_to(by, context);
@@ -285,12 +285,12 @@ impl RaftNode {
             });
             self.replicate_to(from, context);
         }
-        self.confirm_heartbeat_round(context);
+        self.process_acknowledged_heartbeat_round(context);
     }
 
     /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
     /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
-    fn confirm_heartbeat_round(&mut self, context: &mut Context<'_>) {
+    fn process_acknowledged_heartbeat_round(&mut self, context: &mut Context<'_>) {
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };
@@ -312,7 +312,11 @@ impl RaftNode {
 
     /// The highest value, such as a match index, that a majority of the voters has reached. `leader_value` is the leader's value, and `follower_value`
     /// extracts a follower's from its replication state. Returns `None` if this node is not the leader or there are no voters.
-    fn majority_value<T: Ord + Copy + Default>(&self, leader_value: T, follower_value: fn(&FollowerProgress) -> T) -> Option<T> {
+    fn majority_value<T: Ord + Copy + Default>(
+        &self,
+        leader_value: T,
+        follower_value: fn(&FollowerProgress) -> T,
+    ) -> Option<T> {
         let Role::Leader(leader) = &self.role else { return None };
         self.configuration().majority_value(|node| match leader.progress.get(&node) {
             Some(progress) => follower_value(progress),
@@ -351,11 +355,22 @@ impl RaftNode {
 
     /// Advances the commit index to `index`, applies the newly committed entries, and responds to the clients waiting for them.
     /// `is_decided_as_leader` is true if this node committed them as the leader, by counting the nodes that store them.
-    pub(super) fn commit_to(&mut self, index: LogIndex, is_decided_as_leader: bool, context: &mut Context<'_>) {
+    pub(super) fn commit_to(
+        &mut self,
+        index: LogIndex,
+        is_decided_as_leader: bool,
+        context: &mut Context<'_>,
+    ) {
         let before = std::mem::replace(&mut self.commit_index, index);
         let (mine, theirs) = (self.term(), self.durable_state.log.term_at(index));
-        let older = theirs.filter(|theirs| is_decided_as_leader && *theirs < mine).map(|theirs| (theirs, mine));
-        context.report_fact(Fact::Committed { from: before.next(), index, counted: is_decided_as_leader, older });
+        let older =
+            theirs.filter(|theirs| is_decided_as_leader && *theirs < mine).map(|theirs| (theirs, mine));
+        context.report_fact(Fact::Committed {
+            from: before.next(),
+            index,
+            counted: is_decided_as_leader,
+            older,
+        });
         self.apply_committed(context);
         self.on_config_committed(before, context);
         self.serve_ready_reads(context);

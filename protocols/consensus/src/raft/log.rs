@@ -182,7 +182,7 @@ impl Log {
     }
 
     /// The first index, among the entries not compacted, that has the same term as the entry at `index`.
-    pub fn first_index_of_term(&self, index: LogIndex) -> LogIndex {
+    pub fn first_index_with_same_term(&self, index: LogIndex) -> LogIndex {
         let Some(term) = self.term_at(index) else { return index };
         let mut first = index;
         while first.previous() > self.last_compacted.index && self.term_at(first.previous()) == Some(term) {
@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn terms_are_found_from_either_end() {
         let mut log = log(&[1, 1, 4, 4, 5, 5, 6, 6, 6]);
-        assert_eq!(log.first_index_of_term(LogIndex(4)), LogIndex(3));
+        assert_eq!(log.first_index_with_same_term(LogIndex(4)), LogIndex(3));
         assert_eq!(log.last_index_of_term(Term(4), LogIndex(9)), Some(LogIndex(4)));
         assert_eq!(log.last_index_of_term(Term(3), LogIndex(9)), None);
         log.truncate(LogIndex(4));

@@ -3,13 +3,13 @@
 use super::Fact;
 use sim::kit::ResponseStats;
 use sim::prelude::*;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 use sim::trace::FactRecord;
 use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|
-    let answers = ResponseStats::from_definite_responses(trace, end);
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
     let committed = sample_facts!(trace, Fact::Committed { index, .. } => index.0 as f64);
 
     /// The total time during which no node considered itself the leader.
@@ -50,7 +50,7 @@ fn leader_term_at_crash(trace: &Trace, crash: &FactRecord) -> Option<u64> {
     let bands = &trace.story.lane(crash.actor)?.bands;
     let before = bands[..bands.partition_point(|band| band.event < crash.event)].last()?;
     match before.state {
-        TimelineState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
+        TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
         _ => None,
     }
 }

@@ -130,7 +130,7 @@ fn describe_append(previous: EntryId, entries: &[Entry]) -> String {
 
 impl Message {
     /// Wraps a message from or to a client, which carries no term.
-    pub fn without_term(body: MessageBody) -> Self {
+    pub fn new_without_term(body: MessageBody) -> Self {
         Self { term: Term(0), body }
     }
 }

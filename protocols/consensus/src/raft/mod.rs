@@ -67,7 +67,7 @@ mod whiteboard;
 use client::RaftClient;
 use configuration::Configuration;
 use durable::{DiskRecord, Durable, Snapshot};
-use fact::{Fact, FollowerReason};
+use fact::{BecameFollowerReason, Fact};
 use invariants::Invariant;
 use log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use message::{ClientResponse, Message, MessageBody};

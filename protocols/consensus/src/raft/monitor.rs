@@ -18,10 +18,10 @@ struct ObservedLogEntry {
     /// Log Matching is violated, for example by a Byzantine leader.
     entry: Entry,
     /// The term of the preceding log entry.
-    previous_term: Term,
+    preceding_entry_term: Term,
     /// A bit set of the nodes that hold the entry in their log or snapshot, indexed by node number.
     holding_nodes_bitmask: u32,
-    is_acknowledged: bool,
+    is_acknowledged_to_client: bool,
     /// The term of the node that first knew the entry to be committed.
     committed_in_term: Option<Term>,
 }
@@ -32,10 +32,10 @@ impl ObservedLogEntry {
     }
 
     /// Records that `node` does not hold the entry. Returns true if it held the last copy of an acknowledged entry.
-    fn drop_copy(&mut self, node: ActorId) -> bool {
+    fn remove_holder_detecting_loss(&mut self, node: ActorId) -> bool {
         let held = self.is_held_by(node);
         self.holding_nodes_bitmask &= !node_bit(node);
-        held && self.is_acknowledged && self.holding_nodes_bitmask == 0
+        held && self.is_acknowledged_to_client && self.holding_nodes_bitmask == 0
     }
 
     /// Names this version, which is at `index`: "entry 2 of term 1".
@@ -65,7 +65,7 @@ pub struct Monitor {
     /// The highest index committed by a leader of each term.
     commit_index_by_term: Arc<SortedMap<Term, LogIndex>>,
     /// The highest index that a leader of each term has acknowledged to a client.
-    acknowledged_index_by_term: Arc<SortedMap<Term, LogIndex>>,
+    client_acked_index_by_term: Arc<SortedMap<Term, LogIndex>>,
     /// For each client, the retry that a leader last answered from its session table.
     deduplicated_retries: SortedMap<ActorId, DeduplicatedRetry>,
 }
@@ -128,7 +128,7 @@ impl Monitor {
         &mut self.nodes[at]
     }
     /// The version of the entry at `index` that `node` holds.
-    fn version_held_by(&self, node: ActorId, index: LogIndex) -> Option<&ObservedLogEntry> {
+    fn entry_held_by(&self, node: ActorId, index: LogIndex) -> Option<&ObservedLogEntry> {
         self.entries_by_index.get(index.0 - 1)?.iter().find(|version| version.is_held_by(node))
     }
 
@@ -146,7 +146,7 @@ impl Monitor {
             (Granted { term, voter }, _) => self.check_vote(*voter, *term, actor, report),
             (Appended { from, last, .. }, Some(log)) => {
                 for index in from.through(last.index) {
-                    self.record_held_entry(actor, index, log, report);
+                    self.record_entry_in_log(actor, index, log, report);
                 }
                 self.tracked_node_mut(actor).last_entry = *last;
             }
@@ -161,13 +161,13 @@ impl Monitor {
                 }
             }
             (Installed { last, .. }, Some(log)) => self.on_snapshot_installed(actor, *last, log, report),
-            (Acknowledged { entry, .. }, _) => self.on_acknowledged(actor, *entry, report),
+            (Acknowledged { entry, .. }, _) => self.on_acknowledged_to_client(actor, *entry, report),
             (Deduplicated { late: false, client }, _) => self.on_retry_deduplicated(actor, *client),
             (Answered { text, answer, node }, _) => {
                 if let Some(retry) = self.deduplicated_retries.remove(&actor)
                     && (retry.leader, &*retry.request_label, "ok") == (*node, &**text, &**answer)
                 {
-                    self.on_acknowledged(retry.leader, retry.entry, report);
+                    self.on_acknowledged_to_client(retry.leader, retry.entry, report);
                 }
             }
             (GaveUp { .. }, _) => {
@@ -182,7 +182,7 @@ impl Monitor {
     fn on_retry_deduplicated(&mut self, node: ActorId, client: ActorId) {
         let TrackedNode { is_leader: true, commit_index, .. } = *self.tracked_node_mut(node) else { return };
         let retry = (1..=commit_index.0).rev().find_map(|index| {
-            let version = self.version_held_by(node, LogIndex(index))?;
+            let version = self.entry_held_by(node, LogIndex(index))?;
             let EntryPayload::Command(command) = &version.entry.payload else { return None };
             let entry = EntryId { term: version.entry.term, index: LogIndex(index) };
             let command = Some(command).filter(|command| command.client == client)?;
@@ -195,7 +195,13 @@ impl Monitor {
 
     // --- elections ---
 
-    fn on_became_candidate(&mut self, node: ActorId, term: Term, is_transfer: bool, report: &mut MonitorReport) {
+    fn on_became_candidate(
+        &mut self,
+        node: ActorId,
+        term: Term,
+        is_transfer: bool,
+        report: &mut MonitorReport,
+    ) {
         let record = self.tracked_node_mut(node);
         let before = std::mem::replace(&mut record.term, term);
         record.is_transfer_election = is_transfer;
@@ -252,18 +258,20 @@ impl Monitor {
     // --- logs ---
 
     /// Records that a node holds the entry that its `log` has at index `index`, if any, and checks Log Matching.
-    fn record_held_entry(&mut self, node: ActorId, index: LogIndex, log: &Log, report: &mut MonitorReport) {
+    fn record_entry_in_log(&mut self, node: ActorId, index: LogIndex, log: &Log, report: &mut MonitorReport) {
         let Some(entry) = log.get(index) else { return };
-        let previous_term = log.term_at(index.previous()).unwrap_or_default();
+        let preceding_entry_term = log.term_at(index.previous()).unwrap_or_default();
         let offset = index.0 - 1;
         self.entries_by_index.pad_to(index.0);
         let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
         let mut same_term = versions.iter().filter(|version| version.entry.term == entry.term);
-        if let Some(other) = same_term.find(|it| it.entry != *entry || it.previous_term != previous_term) {
-            let (id, other_term) = (other.describe(index), other.previous_term);
+        if let Some(other) =
+            same_term.find(|it| it.entry != *entry || it.preceding_entry_term != preceding_entry_term)
+        {
+            let (id, other_term) = (other.describe(index), other.preceding_entry_term);
             let sentence = if other.entry == *entry {
                 format!(
-                    "{id} follows an entry of term {previous_term} in {node}'s log, \
+                    "{id} follows an entry of term {preceding_entry_term} in {node}'s log, \
                      but an entry of term {other_term} in another log"
                 )
             } else {
@@ -276,9 +284,9 @@ impl Monitor {
             Some(version) => version.holding_nodes_bitmask |= node_bit(node),
             None => versions.push(ObservedLogEntry {
                 entry: entry.clone(),
-                previous_term,
+                preceding_entry_term,
                 holding_nodes_bitmask: node_bit(node),
-                is_acknowledged: false,
+                is_acknowledged_to_client: false,
                 committed_in_term: None,
             }),
         }
@@ -286,11 +294,17 @@ impl Monitor {
     }
 
     /// Records that a node has lost its entries from `from` to `to`. An acknowledged entry must remain on some node.
-    fn drop_entries(&mut self, node: ActorId, from: LogIndex, to: LogIndex, report: &mut MonitorReport) {
+    fn record_lost_entries(
+        &mut self,
+        node: ActorId,
+        from: LogIndex,
+        to: LogIndex,
+        report: &mut MonitorReport,
+    ) {
         for index in from.through(to) {
             let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { break };
             for version in &mut versions {
-                if version.drop_copy(node) {
+                if version.remove_holder_detecting_loss(node) {
                     let (id, text) = (version.describe(index), version.entry.payload.short_label());
                     let sentence =
                         format!("{id} ({text}) was acknowledged, but {node} has lost the last copy of it");
@@ -301,11 +315,17 @@ impl Monitor {
         }
     }
 
-    fn on_truncated(&mut self, node: ActorId, from: EntryId, last_removed: EntryId, report: &mut MonitorReport) {
+    fn on_truncated(
+        &mut self,
+        node: ActorId,
+        from: EntryId,
+        last_removed: EntryId,
+        report: &mut MonitorReport,
+    ) {
         report.violation_if(self.tracked_node_mut(node).is_leader, LeaderAppendOnly, || {
             format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
         });
-        self.drop_entries(node, from.index, last_removed.index, report);
+        self.record_lost_entries(node, from.index, last_removed.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
 
@@ -321,14 +341,20 @@ impl Monitor {
 
     /// Brings the monitor's record of the entries that `node` holds after `base_index` into line with `log`, its actual log. Sets
     /// the recorded commit index to `base_index`.
-    fn resync_with_log(&mut self, node: ActorId, base_index: LogIndex, log: &Log, report: &mut MonitorReport) {
+    fn resync_with_log(
+        &mut self,
+        node: ActorId,
+        base_index: LogIndex,
+        log: &Log,
+        report: &mut MonitorReport,
+    ) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
         for index in base_index.next().through(last) {
-            if self.version_held_by(node, index).map(|version| &version.entry) != log.get(index) {
-                self.drop_entries(node, index, index, report);
+            if self.entry_held_by(node, index).map(|version| &version.entry) != log.get(index) {
+                self.record_lost_entries(node, index, index, report);
             }
-            self.record_held_entry(node, index, log, report);
+            self.record_entry_in_log(node, index, log, report);
         }
         let record = self.tracked_node_mut(node);
         (record.commit_index, record.last_entry) = (base_index, log.last_entry_id());
@@ -344,7 +370,7 @@ impl Monitor {
                 version.holding_nodes_bitmask |= node_bit(node);
                 self.entries_by_index.set(at.0 - 1, versions);
                 if !had {
-                    self.drop_conflicting_entries(node, at, report);
+                    self.record_conflicting_entries_lost(node, at, report);
                 }
             }
         }
@@ -353,10 +379,15 @@ impl Monitor {
 
     /// Records that `node`, which now holds the committed entry at `index`, no longer holds any uncommitted entry there. Reports
     /// a violation if it had the last copy of an acknowledged entry.
-    fn drop_conflicting_entries(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
+    fn record_conflicting_entries_lost(
+        &mut self,
+        node: ActorId,
+        index: LogIndex,
+        report: &mut MonitorReport,
+    ) {
         let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
-            if version.drop_copy(node) {
+            if version.remove_holder_detecting_loss(node) {
                 let id = version.describe(index);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
                 report.violation(AcknowledgedWriteSurvives, sentence);
@@ -367,21 +398,21 @@ impl Monitor {
 
     /// Records that a leader has acknowledged one of its entries to a client. A leader of a later term that has already
     /// committed an entry must hold it.
-    fn on_acknowledged(&mut self, node: ActorId, entry: EntryId, report: &mut MonitorReport) {
+    fn on_acknowledged_to_client(&mut self, node: ActorId, entry: EntryId, report: &mut MonitorReport) {
         let offset = entry.index.0.saturating_sub(1);
         let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
         let of_term = |version: &ObservedLogEntry| version.entry.term == entry.term;
         let own = versions.iter().position(|version| of_term(version) && version.is_held_by(node));
         if let Some(at) = own.or_else(|| versions.iter().position(of_term)) {
-            versions[at].is_acknowledged = true;
+            versions[at].is_acknowledged_to_client = true;
             self.entries_by_index.set(offset, versions);
         }
         let term = self.tracked_node_mut(node).term;
-        let acknowledged = Arc::make_mut(&mut self.acknowledged_index_by_term);
+        let acknowledged = Arc::make_mut(&mut self.client_acked_index_by_term);
         let highest = acknowledged.entry(term).or_default();
         *highest = (*highest).max(entry.index);
         acknowledged.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
-        for (leader, later) in self.leaders_after(term) {
+        for (leader, later) in self.leaders_of_later_terms(term) {
             if self.commit_index_by_term.contains_key(&later) {
                 self.check_leader_has_write(leader, later, entry.index, report);
             }
@@ -391,7 +422,8 @@ impl Monitor {
     /// Checks that `node`, the leader of `term`, holds the acknowledged entry at `index`.
     fn check_leader_has_write(&self, node: ActorId, term: Term, index: LogIndex, report: &mut MonitorReport) {
         let versions = self.entries_by_index.get(index.0.saturating_sub(1));
-        let is_lost = |version: &&ObservedLogEntry| version.is_acknowledged && !version.is_held_by(node);
+        let is_lost =
+            |version: &&ObservedLogEntry| version.is_acknowledged_to_client && !version.is_held_by(node);
         if let Some(version) = versions.and_then(|versions| versions.iter().find(is_lost)) {
             let (id, text) = (version.describe(index), version.entry.payload.short_label());
             let sentence = format!(
@@ -406,20 +438,20 @@ impl Monitor {
     fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         if !self.commit_index_by_term.contains_key(&term) {
-            for (_, acknowledged) in self.acknowledged_index_by_term.range(..term) {
+            for (_, acknowledged) in self.client_acked_index_by_term.range(..term) {
                 self.check_leader_has_write(node, term, *acknowledged, report);
             }
         }
         let highest = Arc::make_mut(&mut self.commit_index_by_term).entry(term).or_default();
         *highest = (*highest).max(index);
         // The current leaders of later terms must have the newly committed entries too.
-        for (leader, later) in self.leaders_after(term) {
+        for (leader, later) in self.leaders_of_later_terms(term) {
             self.check_leader_completeness(leader, later, report);
         }
     }
 
     /// The nodes that are currently leaders of a term above `term`, with their terms.
-    fn leaders_after(&self, term: Term) -> SmallVec<[(ActorId, Term); 2]> {
+    fn leaders_of_later_terms(&self, term: Term) -> SmallVec<[(ActorId, Term); 2]> {
         let nodes = (0u16..).zip(&self.nodes);
         let later = nodes.filter(|(_, record)| record.is_leader && record.term > term);
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()
@@ -427,7 +459,13 @@ impl Monitor {
 
     /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `by_replica_count` is true if the node
     /// committed it as leader, by counting replicas.
-    fn record_commit(&mut self, node: ActorId, index: LogIndex, by_replica_count: bool, report: &mut MonitorReport) {
+    fn record_commit(
+        &mut self,
+        node: ActorId,
+        index: LogIndex,
+        by_replica_count: bool,
+        report: &mut MonitorReport,
+    ) {
         let term = self.tracked_node_mut(node).term;
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let Some(mine) = versions.iter().position(|version| version.is_held_by(node)) else { return };
@@ -553,7 +591,7 @@ mod tests {
         let mut other = Log::default();
         other.append(&[Entry {
             term: Term(1),
-            payload: EntryPayload::Members(Configuration::with_first_nodes(3)),
+            payload: EntryPayload::Members(Configuration::with_voter_count(3)),
         }]);
         for (who, log) in [(N1, &members), (N2, &other)] {
             monitor.check_fact(who, &appended(1, 1, 1), Some(log), &mut report);

@@ -6,22 +6,22 @@ use sim::names::Name;
 pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("spares", "Spare nodes"),
     Name::setting("election_min", "Minimum election timeout")
-        .with_real_system_setting("etcd: --election-timeout"),
+        .with_real_world_equivalent("etcd: --election-timeout"),
     Name::setting("election_max", "Maximum election timeout")
-        .with_real_system_setting("TiKV: raftstore.raft-max-election-timeout-ticks"),
-    Name::setting("heartbeat", "Heartbeat interval").with_real_system_setting("etcd: --heartbeat-interval"),
+        .with_real_world_equivalent("TiKV: raftstore.raft-max-election-timeout-ticks"),
+    Name::setting("heartbeat", "Heartbeat interval").with_real_world_equivalent("etcd: --heartbeat-interval"),
     Name::setting("batch", "Entries per AppendEntries")
-        .with_real_system_setting("HashiCorp Raft: MaxAppendEntries"),
+        .with_real_world_equivalent("HashiCorp Raft: MaxAppendEntries"),
     Name::switch("eager", "Eager replication", "Replication with heartbeats", "Eager replication")
         .with_alias("eager_replication"),
     Name::switch("blocking_fsync", "Blocking fsync", "Non-blocking fsync", "Blocking fsync"),
     Name::setting("snapshot_every", "Entries between snapshots")
-        .with_real_system_setting("etcd: --snapshot-count"),
+        .with_real_world_equivalent("etcd: --snapshot-count"),
     Name::setting("trailing", "Entries kept after a snapshot")
         .with_alias("trailing_logs")
-        .with_real_system_setting("HashiCorp Raft: TrailingLogs"),
+        .with_real_world_equivalent("HashiCorp Raft: TrailingLogs"),
     Name::switch("prevote", "Pre-vote", "Without pre-vote", "With pre-vote")
-        .with_real_system_setting("etcd: --pre-vote"),
+        .with_real_world_equivalent("etcd: --pre-vote"),
     Name::switch(
         "parallel_votes",
         "Request votes during fsync",
@@ -29,10 +29,10 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
         "Votes requested during fsync"
     ),
     Name::switch("check_quorum", "Quorum check", "Without the quorum check", "With the quorum check")
-        .with_real_system_setting("etcd/raft: CheckQuorum"),
+        .with_real_world_equivalent("etcd/raft: CheckQuorum"),
     Name::switch("sticky", "Leader stickiness", "Without leader stickiness", "With leader stickiness")
         .with_alias("leader_stickiness"),
-    Name::setting("reads", "Read mode").with_real_system_setting("etcd/raft: ReadOnlyOption"),
+    Name::setting("reads", "Read mode").with_real_world_equivalent("etcd/raft: ReadOnlyOption"),
     Name::choice("reads=index", "ReadIndex"),
     Name::choice("reads=lease", "Leader lease"),
     Name::setting("drift_limit", "Maximum clock drift"),

@@ -2,8 +2,8 @@
 
 use super::reads::PendingRead;
 use super::{
-    Configuration, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Event, Fact, FollowerReason,
-    LogIndex, Message, MessageBody, Term, Timer,
+    BecameFollowerReason, Configuration, Context, DiskRecord, Durable, Entry, EntryId, EntryPayload, Event,
+    Fact, LogIndex, Message, MessageBody, Term, Timer,
 };
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
@@ -178,7 +178,7 @@ impl RaftNode {
     pub fn start(disk: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (id, settings) = (context.me(), context.settings());
         // A spare needs the initial configuration too, because any snapshot that it takes must record the voters.
-        let initial_configuration = Configuration::with_first_nodes(settings.nodes);
+        let initial_configuration = Configuration::with_voter_count(settings.nodes);
         // With leases, assume that a leader was heard just before the crash, because its lease may still be valid.
         let promised = settings.reads == super::settings::ReadMode::LeaderLease && recovery.starts > 0;
         let last_heard_leader_at = promised.then(|| context.monotonic_time());
@@ -201,7 +201,7 @@ impl RaftNode {
         if recovery.starts > 0 {
             context.report_fact(Fact::Recovered { last: raft.last_entry_id(), torn: recovery.torn });
         }
-        let why = FollowerReason::NodeStarted;
+        let why = BecameFollowerReason::NodeStarted;
         context.report_fact(Fact::Follower { term: raft.term(), why, led: false });
         raft.reset_election_timer(context);
         raft
@@ -249,7 +249,7 @@ impl RaftNode {
                 context.rule("term", || {
                     format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}")
                 });
-                self.become_follower(theirs, FollowerReason::NewerTerm(from), context);
+                self.become_follower(theirs, BecameFollowerReason::NewerTerm(from), context);
             }
             Equal => {}
         }
@@ -258,12 +258,12 @@ impl RaftNode {
             VoteReply { granted } => self.on_vote_reply(from, granted, context),
             PreVoteReply { about, granted } => self.on_pre_vote_reply(from, about, granted, context),
             Append { previous, entries, committed, round } => {
-                if self.accept_leader(from, context) {
+                if self.try_follow_leader(from, context) {
                     self.on_append(from, previous, &entries, committed, round, context);
                 }
             }
             Snapshot { snapshot, round } => {
-                if self.accept_leader(from, context) {
+                if self.try_follow_leader(from, context) {
                     self.on_install_snapshot(from, snapshot, round, context);
                 }
             }
@@ -300,14 +300,14 @@ impl RaftNode {
 
     /// Recognises `from` as the leader of this term and resets the election timer. Returns false if this node is itself the
     /// leader.
-    fn accept_leader(&mut self, from: ActorId, context: &mut Context<'_>) -> bool {
+    fn try_follow_leader(&mut self, from: ActorId, context: &mut Context<'_>) -> bool {
         let term = self.term();
         if self.is_leader() {
             let reason = || format!("{from} also claims to be the leader of term {term}");
             return context.assert_or_abort(false, reason);
         }
         if let Role::PreCandidate(_) | Role::Candidate(_) = self.role {
-            self.become_follower(term, FollowerReason::HeardLeader(from), context);
+            self.become_follower(term, BecameFollowerReason::HeardLeader(from), context);
         }
         if self.known_leader() != Some(from) {
             self.role = Role::Follower { leader: Some(from) };
@@ -321,7 +321,12 @@ impl RaftNode {
     // --- roles ---
 
     /// Becomes a follower in `term`, which is the current term or a newer one (§5.1).
-    pub(super) fn become_follower(&mut self, term: Term, reason: FollowerReason, context: &mut Context<'_>) {
+    pub(super) fn become_follower(
+        &mut self,
+        term: Term,
+        reason: BecameFollowerReason,
+        context: &mut Context<'_>,
+    ) {
         let led = matches!(self.role, Role::Leader(_));
         if term > self.term() {
             self.persist(DiskRecord::Term(term), context);
@@ -375,9 +380,9 @@ impl RaftNode {
     /// Writes to disk and applies the same write to the in-memory copy.
     pub(super) fn persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
         match &write {
-            DiskRecord::Truncate(from) => self.lower_durable_index(from.previous()),
+            DiskRecord::Truncate(from) => self.clamp_durable_index(from.previous()),
             DiskRecord::Snapshot(snapshot) if !self.durable_state.log.contains(snapshot.last) => {
-                self.lower_durable_index(LogIndex(0));
+                self.clamp_durable_index(LogIndex(0));
             }
             _ => {}
         }
@@ -391,7 +396,7 @@ impl RaftNode {
     }
 
     /// Stops counting entries after `last_retained` as durable or about to be durable, because they are being replaced.
-    fn lower_durable_index(&mut self, last_retained: LogIndex) {
+    fn clamp_durable_index(&mut self, last_retained: LogIndex) {
         self.durable_index = self.durable_index.min(last_retained);
         for sync in &mut self.pending_syncs {
             sync.durable_up_to = sync.durable_up_to.min(last_retained);

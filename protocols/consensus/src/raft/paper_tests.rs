@@ -211,7 +211,7 @@ fn new_server_snapshot_has_configuration() {
     }
     assert_eq!(bench.node(node_id(4)).commit_index(), LogIndex(2));
     let snapshot = bench.node(node_id(4)).durable_state().snapshot.clone().unwrap();
-    assert_eq!((snapshot.last.index, &snapshot.members), (LogIndex(2), &Configuration::with_first_nodes(3)));
+    assert_eq!((snapshot.last.index, &snapshot.members), (LogIndex(2), &Configuration::with_voter_count(3)));
 }
 
 #[test]
@@ -424,7 +424,7 @@ fn stale_term_append_is_refused() {
 
 fn snapshot_message(last: EntryId) -> MessageBody {
     let snapshot =
-        Snapshot { last, members: Configuration::with_first_nodes(3), store: KeyValueStore::default() };
+        Snapshot { last, members: Configuration::with_voter_count(3), store: KeyValueStore::default() };
     MessageBody::Snapshot { snapshot: Arc::new(snapshot), round: 0 }
 }
 

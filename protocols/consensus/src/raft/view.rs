@@ -36,9 +36,9 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     view.headline = format!("{headline} term {term}");
     view.subline = status_subtitle(raft, view.reaches);
     view.add_field("term", "current term", term, "follower");
-    view.add_field("voted", "voted for", join_or(raft.durable_state().vote, "", "nobody"), "voted");
+    view.add_field("voted", "voted for", join_or_fallback(raft.durable_state().vote, "", "nobody"), "voted");
     if !raft.is_leader() {
-        view.add_field("leader", "leader", join_or(raft.known_leader(), "", "nobody"), "follows");
+        view.add_field("leader", "leader", join_or_fallback(raft.known_leader(), "", "nobody"), "follows");
     }
     view.add_field("committed", "commit index", raft.commit_index(), "committed");
     view.add_field("applied", "last applied", raft.last_applied(), "applied");

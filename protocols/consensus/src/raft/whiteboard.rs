@@ -2,16 +2,16 @@
 
 use super::node::Role;
 use super::{Actor, EntryId, EntryPayload, Fact, Log, LogIndex, RaftNode, RaftStore};
-use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED, last_log_positions};
+use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_positions};
 use sim::prelude::drawing::*;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 
 /// The maximum number of log entries shown for each server.
 const MAX_SHOWN_ENTRIES: u64 = 12;
 /// The maximum number of role changes shown for each server.
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
 /// The whiteboard warns that leadership is unstable if at least this many leaders were elected in the time range that it shows.
-const UNSTABLE_ELECTION_THRESHOLD: usize = 4;
+const MIN_ELECTIONS_FOR_INSTABILITY_WARNING: usize = 4;
 type TimeRange = (Time, Time);
 
 /// A server's log, read from its disk if the server is down.
@@ -71,7 +71,7 @@ fn logs_panel(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: Option<&
         grid.column_markers.push(((committed + 1 - columns.start()) as usize, marker));
     }
     let mut panel = Panel::new("Replicated log", Diagram::Grid(grid));
-    whiteboard_helpers::explain_violation(&mut panel, past);
+    whiteboard_helpers::add_violation_note(&mut panel, past);
     if panel.notes.is_empty() {
         let key = "Colours show terms. Dashed: the server does not know that the entry is committed.";
         panel.add_note(key, ItemStyle::Faint);
@@ -126,7 +126,7 @@ fn lost_entries(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: &RaftN
     let is_lost =
         |id: EntryId| id.term < leader.term() && id.index > log.last_compacted().index && !log.contains(id);
     let mut lost = Vec::new();
-    for (.., fact) in past.facts((Time::ZERO, violation.at)).rev().take(MAX_FACTS_SCANNED) {
+    for (.., fact) in past.facts((Time::ZERO, violation.at)).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM) {
         if let Fact::Acknowledged { entry, text, .. } = fact
             && is_lost(*entry)
         {
@@ -151,7 +151,7 @@ fn entry_text(payload: &EntryPayload) -> String {
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
     let elapsed = past.focus_time().since(Time::ZERO);
     let length = (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5));
-    let (from, to) = past.time_window(length.max(Span::secs(2)));
+    let (from, to) = past.timeline_window(length.max(Span::secs(2)));
     let proof = if past.shown_violation().is_some() { past.counterexample_operations() } else { Vec::new() };
     (proof.iter().map(|request| request.invoked).fold(from, Time::min), to)
 }
@@ -162,8 +162,8 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     let mut leaders: Vec<(u64, ActorId)> = Vec::new();
     let mut elections = 0;
     for server in servers {
-        for (from, _, state) in recent_roles(past, server.id, period) {
-            if let TimelineState::Role(role) = state
+        for (from, _, state) in recent_role_intervals(past, server.id, period) {
+            if let TimelineActorState::Role(role) = state
                 && role.rank == RoleCategory::Leader
             {
                 leaders.push((role.version, server.id));
@@ -179,7 +179,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     if let Some((term, one, other)) = rivals {
         let text = format!("{one} and {other} were both elected leader in term {term}.");
         panel.add_note(&text, ItemStyle::Violation);
-    } else if elections >= UNSTABLE_ELECTION_THRESHOLD && past.violation().is_none() {
+    } else if elections >= MIN_ELECTIONS_FOR_INSTABILITY_WARNING && past.violation().is_none() {
         let length = period.1.since(period.0).rounded();
         let text = format!("Leadership is unstable: {elections} leaders were elected in {length}.");
         panel.add_note(&text, ItemStyle::Violation);
@@ -187,11 +187,11 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     panel
 }
 
-fn recent_roles(
+fn recent_role_intervals(
     past: &TraceSoFar<'_>,
     server: ActorId,
     period: TimeRange,
-) -> Vec<(Time, Time, TimelineState)> {
+) -> Vec<(Time, Time, TimelineActorState)> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
@@ -214,23 +214,23 @@ fn server_lane(
 ) -> Lane {
     let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
     let mut lane = Lane::new(heading.selecting(server));
-    for (from, to, state) in recent_roles(past, server, period) {
+    for (from, to, state) in recent_role_intervals(past, server, period) {
         let item = match state {
-            TimelineState::Role(role) if role.rank == RoleCategory::Leader => {
+            TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => {
                 let term = role.version;
                 let style = other_leader_of_term(leaders, term, server)
                     .map_or(ItemStyle::series_colour_for(term), |_| ItemStyle::Violation);
                 DiagramItem::new(&format!("leader of term {term}"), style)
             }
-            TimelineState::Role(role) => {
+            TimelineActorState::Role(role) => {
                 let is_long = to.min(period.1).since(from.max(period.0)) * 3 > period.1.since(period.0);
                 let style =
                     if role.rank == RoleCategory::Candidate { ItemStyle::Pending } else { ItemStyle::Faint };
                 let detail = format!("{server} is a {} in term {}.", role.label, role.version);
                 DiagramItem::new(if is_long { role.label } else { "" }, style).tooltip(&detail)
             }
-            TimelineState::Down if to > from => DiagramItem::new("down", ItemStyle::Down),
-            TimelineState::Paused => DiagramItem::new("paused", ItemStyle::Down),
+            TimelineActorState::Down if to > from => DiagramItem::new("down", ItemStyle::Down),
+            TimelineActorState::Paused => DiagramItem::new("paused", ItemStyle::Down),
             _ => continue,
         };
         lane.add_bar(from, to, item);
@@ -242,7 +242,7 @@ fn server_lane(
 /// still regards it as the leader.
 fn describe_stalled_leader(cluster: &Cluster<'_, RaftStore>, leader: &RaftNode) -> Option<String> {
     let Role::Leader(state) = leader.role() else { return None };
-    let (now, _) = cluster.monotonic_and_wall_time(leader.id)?;
+    let (now, _) = cluster.clock_readings(leader.id)?;
     let silence = now.since(state.majority_last_heard_at(leader.id, leader.configuration())?);
     let followers =
         cluster.running(Actor::server).filter(|(_, raft)| raft.known_leader() == Some(leader.id)).count();

@@ -42,19 +42,19 @@ impl Parse for GuaranteesAttribute {
 pub struct ProtocolItemGenerator<'a> {
     options: &'a ProtocolOptions,
     /// The names of the items written by hand in the lab's `impl Protocol` block. The macro does not generate these.
-    handwritten_items: &'a [String],
+    handwritten_item_names: &'a [String],
     generated_items: Vec<TokenStream>,
 }
 
 impl<'a> ProtocolItemGenerator<'a> {
-    pub fn new(options: &'a ProtocolOptions, handwritten_items: &'a [String]) -> Self {
-        Self { options, handwritten_items, generated_items: Vec::new() }
+    pub fn new(options: &'a ProtocolOptions, handwritten_item_names: &'a [String]) -> Self {
+        Self { options, handwritten_item_names, generated_items: Vec::new() }
     }
 
     pub fn generate(mut self, guarantees: Option<&GuaranteesAttribute>) -> Vec<TokenStream> {
         self.add_associated_types();
         self.add_lab_info();
-        self.add_constants();
+        self.add_associated_constants();
         self.add_cluster_setup_methods();
         self.add_fault_model(guarantees);
         self.add_event_handlers();
@@ -64,7 +64,7 @@ impl<'a> ProtocolItemGenerator<'a> {
     }
 
     fn is_handwritten(&self, name: &str) -> bool {
-        self.handwritten_items.iter().any(|handwritten_items| handwritten_items == name)
+        self.handwritten_item_names.iter().any(|handwritten_item_names| handwritten_item_names == name)
     }
 
     fn option_value_or(&self, name: &str, default: TokenStream) -> TokenStream {
@@ -73,7 +73,7 @@ impl<'a> ProtocolItemGenerator<'a> {
 
     /// Generates the associated item `keyword name rest`, such as `type Timer = Timer;`, unless the lab's `impl` block already
     /// has an item called `name`.
-    fn add_unless_handwritten(&mut self, keyword: TokenStream, name: &str, rest: TokenStream) {
+    fn add_item_unless_handwritten(&mut self, keyword: TokenStream, name: &str, rest: TokenStream) {
         if !self.is_handwritten(name) {
             let name = format_ident!("{name}");
             self.generated_items.push(quote!(#keyword #name #rest));
@@ -81,7 +81,7 @@ impl<'a> ProtocolItemGenerator<'a> {
     }
 
     fn add_method(&mut self, name: &str, signature: TokenStream, body: TokenStream) {
-        self.add_unless_handwritten(
+        self.add_item_unless_handwritten(
             quote!(#[allow(unused_variables)] fn),
             name,
             quote!(#signature { #body }),
@@ -108,7 +108,7 @@ impl<'a> ProtocolItemGenerator<'a> {
             ("Monitor", self.option_value_or("monitor", quote!(::sim::kit::NoMonitor))),
         ];
         for (name, ty) in types {
-            self.add_unless_handwritten(quote!(type), name, quote!(= #ty;));
+            self.add_item_unless_handwritten(quote!(type), name, quote!(= #ty;));
         }
     }
 
@@ -164,12 +164,12 @@ impl<'a> ProtocolItemGenerator<'a> {
             #(#fields)*
             info
         });
-        self.add_unless_handwritten(quote!(const), "INFO", quote!(: ::sim::LabInfo = #info;));
+        self.add_item_unless_handwritten(quote!(const), "INFO", quote!(: ::sim::LabInfo = #info;));
     }
 
-    fn add_constants(&mut self) {
+    fn add_associated_constants(&mut self) {
         if let Some(names) = self.options.get("names") {
-            self.add_unless_handwritten(
+            self.add_item_unless_handwritten(
                 quote!(const),
                 "NAMES",
                 quote!(: &'static [::sim::names::Name] = #names;),
@@ -177,14 +177,18 @@ impl<'a> ProtocolItemGenerator<'a> {
         }
         if let Some(module) = self.options.get("figures") {
             let rest = quote!(: &'static [::sim::figure::CurveProvenance] = #module::CURVE_SOURCES;);
-            self.add_unless_handwritten(quote!(const), "CURVE_SOURCES", rest);
+            self.add_item_unless_handwritten(quote!(const), "CURVE_SOURCES", rest);
         }
         if let Some(path) = self.options.get("card") {
-            self.add_unless_handwritten(quote!(const), "CARD", quote!(: &'static str = ::sim::card!(#path);));
+            self.add_item_unless_handwritten(
+                quote!(const),
+                "CARD",
+                quote!(: &'static str = ::sim::card!(#path);),
+            );
         }
         if let Some(draw) = self.options.get("whiteboard") {
             let rest = quote!(: Option<::sim::protocol::DrawWhiteboardFn<Self>> = Some(#draw););
-            self.add_unless_handwritten(quote!(const), "WHITEBOARD", rest);
+            self.add_item_unless_handwritten(quote!(const), "WHITEBOARD", rest);
         }
     }
 
@@ -251,7 +255,9 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
         let claims = match (guarantees, self.options.get("claims")) {
             (Some(GuaranteesAttribute { guarantee_ids, .. }), _) => {
-                quote!(vec![#(::sim::lab::GuaranteeClaim::always(#guarantee_ids, &Self::faults(parameters))),*])
+                quote!(
+                    vec![#(::sim::lab::GuaranteeClaim::always(#guarantee_ids, &Self::faults(parameters))),*]
+                )
             }
             (None, Some(claims)) => quote!(#claims(&Self::settings(parameters))),
             (None, None) => quote!(Vec::new()),

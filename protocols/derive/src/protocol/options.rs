@@ -9,7 +9,7 @@ use syn::{Error, Expr, Ident, LitStr, Token, parenthesized};
 
 /// The default value of each `#[sim::protocol(..)]` option that has one. It is the path of the corresponding item in a lab with
 /// the standard module layout.
-const DEFAULT_PATH_BY_OPTION: &[(&str, &str)] = &[
+const DEFAULT_ITEM_PATH_BY_OPTION: &[(&str, &str)] = &[
     ("about", "lab::ABOUT"),
     ("arrangement", "lab::canvas_layout"),
     ("by_hand", "client::to_user_command"),
@@ -45,7 +45,7 @@ pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "quiet", "roles"];
 
 /// The `#[sim::protocol(..)]` options that have no default value, other than those in [`LAB_METADATA_OPTIONS`] and
 /// [`LIST_VALUED_OPTIONS`].
-const OTHER_OPTIONS_REQUIRING_VALUE: &[&str] = &[
+const MISC_OPTIONS_WITHOUT_DEFAULT: &[&str] = &[
     "bend",
     "clients",
     "code_words",
@@ -93,16 +93,16 @@ impl Parse for ProtocolOptions {
             }
         }
         for name in &omitted {
-            if layout.is_none() || standard_layout_path_for(name).is_none() {
+            if layout.is_none() || default_item_path_for_option(name).is_none() {
                 let message = format!(
                     "`without` removes parts of `standard_layout`: {}",
-                    standard_layout_option_names().join(", ")
+                    option_names_with_defaults().join(", ")
                 );
                 return Err(Error::new(name.span(), message));
             }
         }
         if let Some(span) = layout {
-            for (name, path) in DEFAULT_PATH_BY_OPTION {
+            for (name, path) in DEFAULT_ITEM_PATH_BY_OPTION {
                 if !values.contains_key(*name) && !omitted.iter().any(|omitted| omitted == name) {
                     values.insert((*name).to_owned(), tokenize_with_span(path, span)?);
                 }
@@ -116,10 +116,10 @@ impl Parse for ProtocolOptions {
 /// error if the option has no default.
 fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<TokenStream> {
     let mut known = [
-        &standard_layout_option_names(),
+        &option_names_with_defaults(),
         LAB_METADATA_OPTIONS,
         LIST_VALUED_OPTIONS,
-        OTHER_OPTIONS_REQUIRING_VALUE,
+        MISC_OPTIONS_WITHOUT_DEFAULT,
     ]
     .concat();
     if !known.iter().any(|known| name == known) {
@@ -132,18 +132,18 @@ fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<Token
     if input.parse::<Option<Token![=]>>()?.is_some() {
         return Ok(input.parse::<Expr>()?.into_token_stream());
     }
-    match standard_layout_path_for(name) {
+    match default_item_path_for_option(name) {
         Some(path) => tokenize_with_span(path, name.span()),
         None => Err(Error::new(name.span(), format!("this option needs a value: `{name} = ...`"))),
     }
 }
 
-fn standard_layout_option_names() -> Vec<&'static str> {
-    DEFAULT_PATH_BY_OPTION.iter().map(|(name, _)| *name).collect()
+fn option_names_with_defaults() -> Vec<&'static str> {
+    DEFAULT_ITEM_PATH_BY_OPTION.iter().map(|(name, _)| *name).collect()
 }
 
-fn standard_layout_path_for(name: &Ident) -> Option<&'static str> {
-    DEFAULT_PATH_BY_OPTION.iter().find(|(part, _)| name == part).map(|(_, path)| *path)
+fn default_item_path_for_option(name: &Ident) -> Option<&'static str> {
+    DEFAULT_ITEM_PATH_BY_OPTION.iter().find(|(part, _)| name == part).map(|(_, path)| *path)
 }
 
 /// Tokenises `code` so that an error in it, such as a missing module, points at the option that asked for it.

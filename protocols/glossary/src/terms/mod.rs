@@ -18,7 +18,7 @@ mod trust;
 use crate::Term;
 
 /// Glossary entries for real-world systems. Searching for a system's name finds the lab that models its ideas.
-pub const REAL_WORLD_SYSTEM_NAMES: &[Term] = systems::TERMS;
+pub const REAL_WORLD_SYSTEM_TERMS: &[Term] = systems::TERMS;
 
 pub(crate) const TERMS_BY_TOPIC: &[&[Term]] = &[
     basics::TERMS,

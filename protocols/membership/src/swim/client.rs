@@ -1,7 +1,7 @@
 //! The client, which sends jobs to members. It picks a member from the list of live members in the last response.
 
 use super::{Context, Fact, Message, Settings, Swim, Timer};
-use sim::client::{parse_node, random_among};
+use sim::client::{parse_node, random_actor_among};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -27,11 +27,11 @@ impl JobClient {
         let others: Vec<_> = self.live_members.iter().copied().filter(|id| Some(*id) != except).collect();
         // An isolated member lists only itself. It may have crashed since, and the others may be back.
         let others = if others.is_empty() { context.settings().member_ids().collect() } else { others };
-        random_among(&others, context.new_rng())
+        random_actor_among(&others, context.new_rng())
     }
 }
 
-type PendingJob = OpenRequest<JobRequest>;
+type PendingJob = OutstandingRequest<JobRequest>;
 
 impl Requests for JobClient {
     type Protocol = Swim;
@@ -79,7 +79,7 @@ impl Requests for JobClient {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Done { number, alive } = message else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         client.memory.live_members = alive;
         context.report_fact(Fact::Answered { node: from });
         client.complete_request(open.id, OperationOutcome::Ok, None, from, context);

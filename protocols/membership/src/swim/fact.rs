@@ -2,7 +2,7 @@
 
 use sim::prelude::*;
 
-pub(super) fn member_role(incarnation: u64) -> Role {
+pub(super) fn role_at_incarnation(incarnation: u64) -> Role {
     Role::new(RoleCategory::Follower, "member", incarnation)
 }
 
@@ -10,7 +10,7 @@ pub(super) fn member_role(incarnation: u64) -> Role {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} starts with incarnation {number}")]
-    #[role(member_role(*number))]
+    #[role(role_at_incarnation(*number))]
     #[minor]
     Begins { number: u64 },
     /// This member starts a protocol period. `alive` counts the members that it does not consider dead, including itself, and
@@ -63,7 +63,7 @@ pub enum Fact {
     #[says(
         "{me} refutes {by}'s report that {me} is suspected or dead, and announces its new incarnation number, {number}"
     )]
-    #[role(member_role(*number))]
+    #[role(role_at_incarnation(*number))]
     Refutes { number: u64, by: ActorId },
     #[says("{me} accepts a job from {client}")]
     #[minor]

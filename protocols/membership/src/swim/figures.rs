@@ -2,7 +2,7 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const FAILED_PROBES_CURVE_NAME: &str = "unanswered pings";
@@ -19,14 +19,14 @@ sim::figures! {
         published: &[
             ReferenceCurve { name: FAILED_PROBES_CURVE_NAME, points: &[(0.0, 19.0), (1.0, 6.534), (2.0, 2.247), (3.0, 0.773)] },
         ],
-        ours: FigureMethod::Computed { names: &[FAILED_PROBES_CURVE_NAME], parts: 4, part: failed_probe_points },
+        ours: FigureReproductionMethod::Computed { names: &[FAILED_PROBES_CURVE_NAME], parts: 4, part: measure_probe_failure_rate },
         tolerance: "within 20 %",
     }
 }
 
 /// Simulates eight members on a network with 10 % message loss, and returns a single point: `indirect_probes` as x and the
 /// percentage of failed probes as y. Suspicions never expire in this run.
-fn failed_probe_points(indirect_probes: u32) -> Vec<CurvePoint> {
+fn measure_probe_failure_rate(indirect_probes: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off suspicion=1000 suspicion_min=1000 helpers={indirect_probes}"))
         .command("0s link all loss 10%")
@@ -41,7 +41,9 @@ mod tests {
     #[test]
     fn pings_fail_as_often_as_probability_says() {
         for (helpers, (_, expected)) in (0..4).zip(FIGURES[0].published[0].points) {
-            let [(_, _, counted)] = failed_probe_points(helpers)[..] else { panic!("one point a part") };
+            let [(_, _, counted)] = measure_probe_failure_rate(helpers)[..] else {
+                panic!("one point a part")
+            };
             assert!(
                 (counted - expected).abs() < expected / 5.0,
                 "{helpers} others: {counted}, not {expected}"

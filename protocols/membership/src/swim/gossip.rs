@@ -1,7 +1,7 @@
 //! Gossip: which updates are piggybacked on messages, and how a member applies those that it receives.
 
 use super::MemberStatus::{Alive, Dead, Suspect};
-use super::member_status::MembershipUpdateEffect::{EntryChanged, Ignored, SuspicionConfirmed};
+use super::member_status::MembershipUpdateEffect::{EntryChanged, Ignored, SuspectedByAnotherMember};
 use super::message::Gossip;
 use super::{Context, Fact, FailureDetector, Member, MembershipUpdate};
 use sim::ActorId;
@@ -26,7 +26,7 @@ impl Member {
         let mut members: Vec<ActorId> = self.gossip_sends_left_by_member.keys().copied().collect();
         self.gossip_sends_left_by_member.values_mut().for_each(|left| *left -= 1);
         self.gossip_sends_left_by_member.retain(|_, left| *left > 0);
-        if !members.contains(&to) && self.status_of(to).0 != Alive {
+        if !members.contains(&to) && self.believed_status_with_incarnation(to).0 != Alive {
             members.push(to);
         }
         members.into_iter().map(|member| self.membership_update_for(member)).collect()
@@ -72,7 +72,7 @@ impl Member {
             context.rule("gossip", || {
                 format!("accepts the stale update “{update}”, although it knows that {known}")
             });
-            belief.force_alive(update);
+            belief.mark_alive_ignoring_incarnation(update);
             return context.report_fact(Fact::Returns { about: member, number });
         }
         let change = belief.apply_update(update, period);
@@ -85,7 +85,7 @@ impl Member {
             Ignored => context.rule("gossip", || {
                 format!("ignores the stale update “{update}”, because it knows that {known}")
             }),
-            SuspicionConfirmed => context.rule("gossip", || {
+            SuspectedByAnotherMember => context.rule("gossip", || {
                 format!("shortens the suspicion timeout for {member}, because {by} suspects it too")
             }),
             EntryChanged => match (before, word) {

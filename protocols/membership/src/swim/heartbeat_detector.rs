@@ -10,7 +10,7 @@ const MAX_INTERVAL_SAMPLES: usize = 32;
 
 /// For φ from 1 to 12, the point that a normal distribution exceeds with probability 10^−φ, in thousandths of a standard
 /// deviation above the mean.
-const PHI_THRESHOLDS_MILLI_SIGMA: [u64; 12] =
+const Z_SCORE_THOUSANDTHS_BY_PHI: [u64; 12] =
     [1_282, 2_326, 3_090, 3_719, 4_265, 4_753, 5_199, 5_612, 5_998, 6_361, 6_706, 7_034];
 
 /// The arrival history of one member's heartbeats, on the receiver's clock.
@@ -61,16 +61,16 @@ impl HeartbeatHistory {
         if settings.detector != FailureDetector::PhiAccrual {
             return silence > settings.silence;
         }
-        let (mean, deviation) = self.interval_mean_and_deviation(settings);
+        let (mean, deviation) = self.interval_mean_stddev_nanos(settings);
         let mean = mean + settings.period.0 * settings.acceptable_pause;
         let longer = |beyond: &&u64| silence > Span(mean + deviation * **beyond / 1_000);
-        self.phi = PHI_THRESHOLDS_MILLI_SIGMA.iter().take_while(longer).count() as u64;
+        self.phi = Z_SCORE_THOUSANDTHS_BY_PHI.iter().take_while(longer).count() as u64;
         self.phi >= settings.phi
     }
 
     /// The mean and standard deviation of the recent intervals between heartbeats, in nanoseconds. The deviation is at least a
     /// tenth of a protocol period.
-    fn interval_mean_and_deviation(&self, settings: &Settings) -> (u64, u64) {
+    fn interval_mean_stddev_nanos(&self, settings: &Settings) -> (u64, u64) {
         let count = self.intervals_nanos.len() as u64;
         let mean = self.intervals_nanos.iter().sum::<u64>().checked_div(count).unwrap_or(settings.period.0);
         // In microseconds, so that the squares of minutes fit.

@@ -7,7 +7,7 @@ pub enum Invariant {
     /// A member suspects another member or declares it dead only if it was itself running for the whole time that it
     /// waited.
     #[always("evidence")]
-    NoAccusationAfterOwnPause,
+    NoSuspicionFromOwnPause,
     /// Once a member is declared dead, no update with an older incarnation revives it; in SWIM, only a higher incarnation
     /// does.
     #[always("no-way-back")]

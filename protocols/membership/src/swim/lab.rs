@@ -34,13 +34,13 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 /// The faults that all of this lab's guarantees tolerate, from which random fault injection chooses. A ping that is answered from
 /// memory says nothing about the disk, so plain SWIM does not tolerate disk faults.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
-    let skips_disks = settings.detector == FailureDetector::Swim && !acks_require_working_disk(settings);
+    let skips_disks = settings.detector == FailureDetector::Swim && !promises_disk_checked_acks(settings);
     if skips_disks { ToleratedFaults::standard().without_disk_faults() } else { ToleratedFaults::standard() }
 }
 
 /// Whether these settings promise that a member acknowledges a ping only if its disk works. The `ack_without_work` pothole makes
 /// that promise and then breaks it.
-fn acks_require_working_disk(settings: &Settings) -> bool {
+fn promises_disk_checked_acks(settings: &Settings) -> bool {
     settings.check_disk || settings.potholes.ack_without_work
 }
 
@@ -51,14 +51,14 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let standard = &ToleratedFaults::standard();
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), standard);
-    let mut claims = vec![always(NoAccusationAfterOwnPause), always(NoRevivalByStaleGossip)];
+    let mut claims = vec![always(NoSuspicionFromOwnPause), always(NoRevivalByStaleGossip)];
     if settings.detector == FailureDetector::Swim {
         claims.push(always(CrashesEventuallyDetected));
-        if acks_require_working_disk(settings) || settings.timeouts_cover_rtt() {
+        if promises_disk_checked_acks(settings) || settings.has_timeouts_above_round_trip() {
             claims.push(GuaranteeClaim::always(AckImpliesNoStuckJobs.name(), &fault_model(settings)));
         }
     }
-    if settings.timeouts_cover_rtt() {
+    if settings.has_timeouts_above_round_trip() {
         claims.push(always(HealthyMembersRejoin));
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, standard));
     }

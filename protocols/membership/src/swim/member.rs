@@ -97,13 +97,13 @@ impl Member {
     }
 
     /// The status and incarnation number that this member has for `member`, which may be itself.
-    pub(super) fn status_of(&self, member: ActorId) -> (MemberStatus, u64) {
+    pub(super) fn believed_status_with_incarnation(&self, member: ActorId) -> (MemberStatus, u64) {
         let belief = self.membership.get(&member);
         belief.map_or((MemberStatus::Alive, self.incarnation), |belief| (belief.word, belief.number))
     }
 
     pub(super) fn considers_dead(&self, member: ActorId) -> bool {
-        self.status_of(member).0 == MemberStatus::Dead
+        self.believed_status_with_incarnation(member).0 == MemberStatus::Dead
     }
 
     /// The other members that are not considered dead, in ascending order.
@@ -112,7 +112,7 @@ impl Member {
     }
 
     /// The probe target whose ack is outstanding, if any.
-    pub fn awaited_probe_target(&self) -> Option<ActorId> {
+    pub fn unacknowledged_probe_target(&self) -> Option<ActorId> {
         self.current_probe.filter(|attempt| !attempt.is_acknowledged).map(|attempt| attempt.target)
     }
 

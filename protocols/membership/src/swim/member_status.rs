@@ -34,7 +34,7 @@ pub enum MembershipUpdateEffect {
     /// The update was stale or already known.
     Ignored,
     /// One more member suspects the same incarnation, which can shorten the suspicion timeout.
-    SuspicionConfirmed,
+    SuspectedByAnotherMember,
     /// The status or the incarnation number changed.
     EntryChanged,
 }
@@ -79,13 +79,13 @@ impl MembershipEntry {
         let same = (number, word) == (self.number, self.word);
         if same && self.word == MemberStatus::Suspect && self.suspected_by.insert(update.by) {
             self.reported_by = update.by;
-            return MembershipUpdateEffect::SuspicionConfirmed;
+            return MembershipUpdateEffect::SuspectedByAnotherMember;
         }
         MembershipUpdateEffect::Ignored
     }
 
     /// Accepts an “alive” message whatever its incarnation number. Only the pothole `old_news_revives` does this.
-    pub(super) fn force_alive(&mut self, update: MembershipUpdate) {
+    pub(super) fn mark_alive_ignoring_incarnation(&mut self, update: MembershipUpdate) {
         (self.word, self.number, self.reported_by) = (MemberStatus::Alive, update.number, update.by);
     }
 
@@ -158,7 +158,7 @@ mod tests {
         assert!(!belief.has_suspicion_expired(14, &settings) && belief.has_suspicion_expired(15, &settings));
         assert_eq!(
             belief.apply_update(news(MemberStatus::Suspect, 1, N3), 6),
-            MembershipUpdateEffect::SuspicionConfirmed
+            MembershipUpdateEffect::SuspectedByAnotherMember
         );
         assert!(belief.has_suspicion_expired(12, &settings));
         assert_eq!(

@@ -18,11 +18,11 @@ pub struct ProbeId {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(40)]
 pub enum Message {
-    #[says("{}", label_with_worst_status("ping", news))]
+    #[says("{}", label_with_most_severe_update("ping", news))]
     #[detail("ping for {}'s probe{}", probe.by, describe_gossip(news))]
     #[asks]
     Ping { probe: ProbeId, news: Arc<[MembershipUpdate]> },
-    #[says("{}", label_with_worst_status("ack", news))]
+    #[says("{}", label_with_most_severe_update("ack", news))]
     #[detail("ack for {}'s probe{}", probe.by, describe_gossip(news))]
     Ack { probe: ProbeId, news: Arc<[MembershipUpdate]> },
     /// SWIM's ping-req: asks the receiver to ping `about` on the sender's behalf.
@@ -55,14 +55,17 @@ pub enum Message {
     Work { number: u64 },
     /// A job's result, with the members that the sender considers alive, from which the client picks next time.
     #[says("done")]
-    #[detail("request {number} is done; the sender considers {} alive", sim::kit::join_and(alive.iter()))]
+    #[detail("request {number} is done; the sender considers {} alive", sim::kit::join_as_prose_list(alive.iter()))]
     Done { number: u64, alive: Arc<[ActorId]> },
 }
 
 /// A message's short label: its kind, followed by the most severe piggybacked update if any is not “alive”.
-fn label_with_worst_status(message_kind: &str, updates: &[MembershipUpdate]) -> String {
+fn label_with_most_severe_update(message_kind: &str, updates: &[MembershipUpdate]) -> String {
     let worst = updates.iter().filter(|it| it.word > MemberStatus::Alive).max_by_key(|it| it.word);
-    worst.map_or_else(|| message_kind.to_owned(), |update| format!("{message_kind}: {} {}", update.about, update.word))
+    worst.map_or_else(
+        || message_kind.to_owned(),
+        |update| format!("{message_kind}: {} {}", update.about, update.word),
+    )
 }
 
 fn describe_gossip(news: &[MembershipUpdate]) -> String {

@@ -15,7 +15,7 @@ struct TrackedPeerStatus {
     max_dead_incarnation: u64,
     /// The number of protocol periods that the observing member has started since the peer last crashed or restarted, or since it
     /// last accepted an update about the peer.
-    periods_since_change: u64,
+    periods_since_peer_status_change: u64,
 }
 
 /// The monitor's record of one member.
@@ -23,16 +23,16 @@ struct TrackedPeerStatus {
 struct MonitoredMember {
     is_up: bool,
     /// When this member's current protocol period began: first on its own monotonic clock, then in simulation time.
-    period_started_at: Option<(Time, Time)>,
+    period_start_on_both_clocks: Option<(Time, Time)>,
     peer_statuses: SortedMap<ActorId, TrackedPeerStatus>,
     /// The client jobs that this member has accepted but not finished. Maps the client and request number to the job's arrival
     /// time.
-    unfinished_jobs: SortedMap<(ActorId, u64), Time>,
+    unfinished_client_jobs: SortedMap<(ActorId, u64), Time>,
     /// When a disk error first made this member drop client jobs. Reset to `None` whenever a fault is injected.
-    first_job_dropped_at: Option<Time>,
-    /// A member whose ping this member acknowledged although the ping was sent after `first_job_dropped_at`. Another dropped job
+    dropping_client_jobs_since: Option<Time>,
+    /// A member whose ping this member acknowledged although the ping was sent after `dropping_client_jobs_since`. Another dropped job
     /// then proves that the ack hid a failing disk.
-    pinger_acked_since_drop: Option<ActorId>,
+    pinger_acked_despite_disk_error: Option<ActorId>,
 }
 
 #[derive(Clone, Debug)]
@@ -53,9 +53,11 @@ impl sim::Monitor<Swim> for Monitor {
         Invariant::report_coverage(fact, report);
         match *fact {
             Looks { .. } => return self.on_period_start(at, id, report),
-            Suspects { about, .. } => self.check_not_paused(id, format_args!("suspected {about}"), report),
+            Suspects { about, .. } => {
+                self.check_no_accusation_after_pause(id, format_args!("suspected {about}"), report)
+            }
             Buries { about, .. } => {
-                self.check_not_paused(id, format_args!("declared {about} dead"), report);
+                self.check_no_accusation_after_pause(id, format_args!("declared {about} dead"), report);
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
                 report.goal_reached(if is_up {
                     SometimesWronglyDeclaredDead
@@ -63,7 +65,7 @@ impl sim::Monitor<Swim> for Monitor {
                     SometimesCrashDetection
                 });
             }
-            Reaches { about, .. } => self.check_no_stuck_jobs(at, id, about, report),
+            Reaches { about, .. } => self.check_no_stuck_client_jobs(at, id, about, report),
             _ => {}
         }
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&id) else { return };
@@ -71,19 +73,20 @@ impl sim::Monitor<Swim> for Monitor {
             // A period during which the member was paused does not count.
             Slept { .. } => {
                 for belief in record.peer_statuses.values_mut() {
-                    belief.periods_since_change = belief.periods_since_change.saturating_sub(1);
+                    belief.periods_since_peer_status_change =
+                        belief.periods_since_peer_status_change.saturating_sub(1);
                 }
             }
             Buries { about, number } | HearsDead { about, number } | HearsAgain { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
-                (belief.is_considered_dead, belief.periods_since_change) = (true, 0);
+                (belief.is_considered_dead, belief.periods_since_peer_status_change) = (true, 0);
                 belief.max_dead_incarnation = belief.max_dead_incarnation.max(number);
             }
             HearsSuspect { about, number } | Returns { about, number } | Renews { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
                 let (is_alive, died) = (!matches!(fact, HearsSuspect { .. }), belief.max_dead_incarnation);
                 report.goal_reached_if(is_alive && belief.is_considered_dead, SometimesDeadMemberRevival);
-                (belief.is_considered_dead, belief.periods_since_change) = (false, 0);
+                (belief.is_considered_dead, belief.periods_since_peer_status_change) = (false, 0);
                 let needs_higher = !is_alive || self.settings.detector == FailureDetector::Swim;
                 let is_stale = number < died || (needs_higher && number == died);
                 report.violation_if(is_stale, NoRevivalByStaleGossip, || {
@@ -94,12 +97,14 @@ format!(
 )
 });
             }
-            Takes { client, number } => _ = record.unfinished_jobs.entry((client, number)).or_insert(at),
-            Works { client, number } => _ = record.unfinished_jobs.remove(&(client, number)),
-            DiskErrorOccurred if !record.unfinished_jobs.is_empty() => {
-                record.unfinished_jobs.clear();
-                record.first_job_dropped_at.get_or_insert(at);
-                let Some(asker) = record.pinger_acked_since_drop else { return };
+            Takes { client, number } => {
+                _ = record.unfinished_client_jobs.entry((client, number)).or_insert(at)
+            }
+            Works { client, number } => _ = record.unfinished_client_jobs.remove(&(client, number)),
+            DiskErrorOccurred if !record.unfinished_client_jobs.is_empty() => {
+                record.unfinished_client_jobs.clear();
+                record.dropping_client_jobs_since.get_or_insert(at);
+                let Some(asker) = record.pinger_acked_despite_disk_error else { return };
                 let sentence = format!(
                     "{id} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
                 );
@@ -121,7 +126,7 @@ format!(
         self.health = ClusterHealth::FAULTY;
         // A disk may have recovered and failed again, so its next failure proves nothing about the time before.
         for record in Arc::make_mut(&mut self.members).values_mut() {
-            (record.first_job_dropped_at, record.pinger_acked_since_drop) = (None, None);
+            (record.dropping_client_jobs_since, record.pinger_acked_despite_disk_error) = (None, None);
         }
     }
 
@@ -141,7 +146,7 @@ impl Monitor {
             *record = MonitoredMember { is_up, peer_statuses, ..MonitoredMember::default() };
         }
         for record in members.values_mut() {
-            record.peer_statuses.entry(member).or_default().periods_since_change = 0;
+            record.peer_statuses.entry(member).or_default().periods_since_peer_status_change = 0;
         }
     }
 
@@ -153,11 +158,11 @@ impl Monitor {
         let members = Arc::make_mut(&mut self.members);
         let down: SortedSet<_> = members.iter().filter(|(_, it)| !it.is_up).map(|(id, _)| *id).collect();
         let Some(record) = members.get_mut(&observer) else { return };
-        record.period_started_at = Some((report.actor_monotonic_time(), at));
+        record.period_start_on_both_clocks = Some((report.actor_monotonic_time(), at));
         for (target, belief) in record.peer_statuses.iter_mut() {
-            belief.periods_since_change += 1;
+            belief.periods_since_peer_status_change += 1;
             let (is_down, seems_dead) = (down.contains(target), belief.is_considered_dead);
-            let periods = belief.periods_since_change;
+            let periods = belief.periods_since_peer_status_change;
             report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
                 format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
             });
@@ -168,32 +173,43 @@ impl Monitor {
     }
 
     /// When a member's current protocol period began, on its own clock and in simulation time.
-    fn period_start(&self, member: ActorId) -> Option<(Time, Time)> {
-        self.members.get(&member)?.period_started_at
+    fn member_period_start_times(&self, member: ActorId) -> Option<(Time, Time)> {
+        self.members.get(&member)?.period_start_on_both_clocks
     }
 
     /// Reports a violation if `member` accused another member right after being paused itself, which shows as a protocol period
     /// that lasted much longer than usual. `accusation` describes the accusation for the report, as in "suspected n2".
-    fn check_not_paused(&self, member: ActorId, accusation: Arguments<'_>, report: &mut MonitorReport) {
-        let Some((began, _)) = self.period_start(member) else { return };
+    fn check_no_accusation_after_pause(
+        &self,
+        member: ActorId,
+        accusation: Arguments<'_>,
+        report: &mut MonitorReport,
+    ) {
+        let Some((began, _)) = self.member_period_start_times(member) else { return };
         let took = report.actor_monotonic_time().since(began);
-        let was_paused = took > self.settings.period + self.settings.max_timer_delay();
-        report.violation_if(was_paused, NoAccusationAfterOwnPause, || {
+        let was_paused = took > self.settings.period + self.settings.local_pause_threshold();
+        report.violation_if(was_paused, NoSuspicionFromOwnPause, || {
             let took = took.rounded();
             format!("{member} {accusation} right after its own pause; its last protocol period took {took}")
         });
     }
 
     /// Checks that `target`, which has acknowledged a ping by member `id`, has no earlier job that is stuck.
-    fn check_no_stuck_jobs(&mut self, at: Time, id: ActorId, target: ActorId, report: &mut MonitorReport) {
-        let Some((_, asked)) = self.period_start(id) else { return };
+    fn check_no_stuck_client_jobs(
+        &mut self,
+        at: Time,
+        id: ActorId,
+        target: ActorId,
+        report: &mut MonitorReport,
+    ) {
+        let Some((_, asked)) = self.member_period_start_times(id) else { return };
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&target) else { return };
-        if record.first_job_dropped_at.is_some_and(|since| since < asked) {
-            record.pinger_acked_since_drop = Some(id);
+        if record.dropping_client_jobs_since.is_some_and(|since| since < asked) {
+            record.pinger_acked_despite_disk_error = Some(id);
         }
         let limit = self.settings.effective_ping_timeout() * 2;
         let is_stuck = |since: Time| since < asked && at.since(since) > limit;
-        let stuck = record.unfinished_jobs.iter().find(|(_, since)| is_stuck(**since));
+        let stuck = record.unfinished_client_jobs.iter().find(|(_, since)| is_stuck(**since));
         let Some((client, waits)) = stuck.map(|((client, _), since)| (client, at.since(*since))) else {
             return;
         };

@@ -8,24 +8,24 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("detector=swim", "SWIM"),
     Name::choice("detector=timeout", "Heartbeats with a fixed timeout"),
     Name::choice("detector=phi", "φ accrual"),
-    Name::setting("period", "Protocol period").with_real_system_setting("memberlist: ProbeInterval"),
+    Name::setting("period", "Protocol period").with_real_world_equivalent("memberlist: ProbeInterval"),
     Name::setting("patience", "Ping timeout")
         .with_alias("ping_timeout")
-        .with_real_system_setting("memberlist: ProbeTimeout"),
+        .with_real_world_equivalent("memberlist: ProbeTimeout"),
     Name::setting("helpers", "Indirect probes")
         .with_alias("indirect_probes")
-        .with_real_system_setting("memberlist: IndirectChecks"),
+        .with_real_world_equivalent("memberlist: IndirectChecks"),
     Name::setting("suspicion", "Maximum suspicion timeout")
         .with_alias("suspicion_max")
-        .with_real_system_setting("memberlist: SuspicionMaxTimeoutMult, as a multiple of the minimum"),
+        .with_real_world_equivalent("memberlist: SuspicionMaxTimeoutMult, as a multiple of the minimum"),
     Name::setting("suspicion_min", "Minimum suspicion timeout")
-        .with_real_system_setting("memberlist: SuspicionMult, which is scaled by cluster size"),
+        .with_real_world_equivalent("memberlist: SuspicionMult, which is scaled by cluster size"),
     Name::setting("silence", "Heartbeat timeout").with_alias("heartbeat_timeout"),
     Name::setting("phi", "φ threshold")
         .with_alias("phi_threshold")
-        .with_real_system_setting("Cassandra: phi_convict_threshold"),
+        .with_real_world_equivalent("Cassandra: phi_convict_threshold"),
     Name::setting("acceptable_pause", "Acceptable heartbeat pause")
-        .with_real_system_setting("Akka: acceptable-heartbeat-pause"),
+        .with_real_world_equivalent("Akka: acceptable-heartbeat-pause"),
     Name::switch("check_disk", "Disk check before each ack", "Without the disk check", "With the disk check"),
     Name::pothole("judge_after_pause", "With pause detection", "Without pause detection")
         .with_alias("suspect_after_pause"),

@@ -32,7 +32,10 @@ impl Member {
         let (settings, me) = (context.settings(), context.me());
         let wait = settings.effective_ping_timeout();
         self.set_period_timer(settings.period, context);
-        context.report_fact(Fact::Looks { alive: self.live_members(me).len() as u64, phi: self.max_phi() });
+        context.report_fact(Fact::Looks {
+            alive: self.live_members(me).len() as u64,
+            phi: self.highest_live_member_phi(),
+        });
         if let Some(incarnation) = self.pending_incarnation
             && !self.deferred_actions.iter().any(|(_, it)| matches!(it, DeferredAction::AdoptIncarnation(_)))
         {
@@ -43,7 +46,7 @@ impl Member {
         }
         let next = interrupted_target.or_else(|| self.next_probe_target(context));
         if self.probe_order.is_empty() && !context.settings().potholes.never_call_the_dead {
-            self.try_reconnect(context);
+            self.contact_next_dead_member(context);
         }
         self.current_probe = None;
         let Some(target) = next else { return };
@@ -63,7 +66,7 @@ impl Member {
 
     /// Sends the membership list to the next dead member in round-robin order. This happens after each round of probes, and in
     /// every period if no live member is left to probe.
-    fn try_reconnect(&mut self, context: &mut Context<'_>) {
+    fn contact_next_dead_member(&mut self, context: &mut Context<'_>) {
         let dead = self.membership.keys().copied().filter(|target| self.considers_dead(*target));
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
         let Some(next) = after.or_else(|| dead.clone().next()) else { return };
@@ -73,14 +76,15 @@ impl Member {
     }
 
     /// The highest φ among the members that are not considered dead.
-    fn max_phi(&self) -> u64 {
+    fn highest_live_member_phi(&self) -> u64 {
         let living = self.heartbeat_histories.iter().filter(|(target, _)| !self.considers_dead(**target));
         living.map(|(_, heard)| heard.phi).max().unwrap_or(0)
     }
 
     pub(super) fn on_ping_timeout(&mut self, context: &mut Context<'_>) {
         let late = context.monotonic_time().since(self.ping_deadline);
-        if late > context.settings().max_timer_delay() && !context.settings().potholes.judge_after_pause {
+        if late > context.settings().local_pause_threshold() && !context.settings().potholes.judge_after_pause
+        {
             return self.on_local_pause(late, context);
         }
         let Some(attempt) = self.current_probe.filter(|attempt| !attempt.is_acknowledged) else { return };
@@ -94,7 +98,10 @@ impl Member {
         context.report_fact(Fact::AsksOthers { about: target });
         let wait = context.settings().effective_ping_timeout();
         context.rule("indirect", || {
-            format!("asks {} to ping {target}, because no ack arrived within {wait}", join_and(&helpers))
+            format!(
+                "asks {} to ping {target}, because no ack arrived within {wait}",
+                join_as_prose_list(&helpers)
+            )
         });
         for helper in helpers {
             let news = self.take_piggyback_updates(helper, context);

@@ -90,7 +90,7 @@ pub struct Settings {
 pub struct Potholes {
     /// After a pause, a member catches up on the periods that it missed and mistakes its own pause for other members'
     /// silence.
-    #[breaks("Suspect others after a local pause", Invariant::NoAccusationAfterOwnPause)]
+    #[breaks("Suspect others after a local pause", Invariant::NoSuspicionFromOwnPause)]
     pub judge_after_pause: bool,
     /// Members never contact a member again once they have declared it dead, so the two sides of a partition never merge.
     #[breaks("Never reconnect to dead members", Invariant::HealthyMembersRejoin)]
@@ -129,7 +129,7 @@ impl Settings {
 
     /// How late a timer may fire, which is a quarter of a protocol period. If it fires later, the member assumes that it was
     /// itself paused or overloaded, and must not treat the silence of others as a failure.
-    pub fn max_timer_delay(&self) -> Span {
+    pub fn local_pause_threshold(&self) -> Span {
         Span(self.period.0 / 4)
     }
 
@@ -160,14 +160,14 @@ impl Settings {
     }
 
     /// Whether the timeouts are long enough that replies arrive in time when there are no faults.
-    pub fn timeouts_cover_rtt(&self) -> bool {
+    pub fn has_timeouts_above_round_trip(&self) -> bool {
         let (once, period, ping) = (self.max_round_trip(), self.period, self.effective_ping_timeout());
         let heard = match self.detector {
             FailureDetector::Swim => ping > once && period - ping > once * 2,
             FailureDetector::FixedTimeout => self.silence > period * 2 + once,
             FailureDetector::PhiAccrual => self.phi >= 8 && period > once * 4,
         };
-        heard && self.max_timer_delay() > once && self.timeout > once && self.give_up > self.timeout * 3
+        heard && self.local_pause_threshold() > once && self.timeout > once && self.give_up > self.timeout * 3
     }
 
     /// An upper bound on the time after healing until all members consider each other alive. It allows for suspicions to

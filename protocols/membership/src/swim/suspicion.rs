@@ -10,12 +10,12 @@ use sim::prelude::*;
 
 /// The maximum number of protocol periods that a member catches up on after a pause, treating each as a failed probe. Only the
 /// `judge_after_pause` pothole does this.
-const MAX_REPLAYED_PERIODS: u64 = 1_000;
+const MAX_PERIODS_REPLAYED_AFTER_PAUSE: u64 = 1_000;
 
 impl Member {
     pub(super) fn on_period_timer(&mut self, context: &mut Context<'_>) {
         let late = context.monotonic_time().since(self.period_ends_at);
-        let (slack, period) = (context.settings().max_timer_delay(), context.settings().period);
+        let (slack, period) = (context.settings().local_pause_threshold(), context.settings().period);
         if late > slack && !context.settings().potholes.judge_after_pause {
             return self.on_local_pause(late, context);
         }
@@ -25,7 +25,8 @@ impl Member {
             });
         }
         self.end_period(context);
-        let missed_periods = if late > slack { (late.0 / period.0).min(MAX_REPLAYED_PERIODS) } else { 0 };
+        let missed_periods =
+            if late > slack { (late.0 / period.0).min(MAX_PERIODS_REPLAYED_AFTER_PAUSE) } else { 0 };
         for _ in 0..missed_periods {
             self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
             self.end_period(context);
@@ -37,7 +38,7 @@ impl Member {
     /// that it has not processed yet, so it suspects nobody and probes the same target again.
     pub(super) fn on_local_pause(&mut self, timer_delay: Span, context: &mut Context<'_>) {
         context.report_fact(Fact::Slept { late: timer_delay });
-        let (now, slack) = (context.monotonic_time(), context.settings().max_timer_delay());
+        let (now, slack) = (context.monotonic_time(), context.settings().local_pause_threshold());
         context.rule("pause", || {
             let late = timer_delay.rounded();
             format!("suspects no member, because its own timer fired {late} late (the limit is {slack})")
@@ -47,7 +48,7 @@ impl Member {
     }
 
     /// Records why `member` is about to be declared dead.
-    fn explain_death_verdict(&self, member: ActorId, context: &mut Context<'_>) {
+    fn explain_why_declared_dead(&self, member: ActorId, context: &mut Context<'_>) {
         let Some(belief) = self.membership.get(&member) else { return };
         let Some(heard) = self.heartbeat_histories.get(&member) else { return };
         let (now, &Settings { detector, silence, phi, .. }) = (context.monotonic_time(), context.settings());
@@ -96,7 +97,7 @@ impl Member {
         let expired = self.membership.iter().filter(|(id, it)| has_expired(**id, it) && it.word != Dead);
         let expired: Vec<_> = expired.map(|(member, belief)| (*member, belief.number)).collect();
         for (member, number) in expired {
-            self.explain_death_verdict(member, context);
+            self.explain_why_declared_dead(member, context);
             let Some(belief) = self.membership.get_mut(&member) else { continue };
             accuse(belief, member, Dead);
             context.report_fact(Fact::Buries { about: member, number });

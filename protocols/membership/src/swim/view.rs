@@ -24,7 +24,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     let with_status = |word| member.membership().filter(move |(_, it)| it.word == word).map(|(id, _)| id);
     let [suspects, dead]: [Vec<_>; 2] = [Suspect, Dead].map(|word| with_status(word).collect());
     let alive = member.live_members(actor);
-    view.role = Some(fact::member_role(member.incarnation()));
+    view.role = Some(fact::role_at_incarnation(member.incarnation()));
     view.badge = format!("{} alive", alive.len());
     view.headline = match &alive[..] {
         [_] => "Considers itself the only live member".to_owned(),
@@ -32,16 +32,25 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     };
     view.subline = match (&suspects[..], &dead[..]) {
         ([], []) => "Suspects no other member".to_owned(),
-        ([], dead) => format!("Considers {} dead", join_and(dead)),
-        (suspects, []) => format!("Suspects {}", join_and(suspects)),
-        _ => format!("Suspects {}; considers {} dead", join_and(&suspects), join_and(&dead)),
+        ([], dead) => format!("Considers {} dead", join_as_prose_list(dead)),
+        (suspects, []) => format!("Suspects {}", join_as_prose_list(suspects)),
+        _ => format!(
+            "Suspects {}; considers {} dead",
+            join_as_prose_list(&suspects),
+            join_as_prose_list(&dead)
+        ),
     };
     view.add_field("alive", "live members", join_with(&alive, " "), "returns");
     let listed = |members: &[ActorId]| (!members.is_empty()).then(|| join_with(members, " "));
     view.add_field_if_some("suspects", "suspected members", listed(&suspects), "suspects");
     view.add_field_if_some("dead", "dead members", listed(&dead), "buries");
     view.add_field("number", "incarnation", member.incarnation(), "refutes");
-    view.add_field_if_some("pinged", "waiting for an ack from", member.awaited_probe_target(), "pings");
+    view.add_field_if_some(
+        "pinged",
+        "waiting for an ack from",
+        member.unacknowledged_probe_target(),
+        "pings",
+    );
     let rising = member.phi_by_member().filter(|(_, phi)| *phi > 0);
     let phis = join_with(rising.map(|(about, phi)| format!("{about} {phi}")), ", ");
     view.add_field_if_some("phi", "φ at the last check", Some(phis).filter(|it| !it.is_empty()), "looks");
@@ -51,16 +60,19 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
 /// member.
 pub(super) fn state_panels(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
-    let status_of = |actor, about| Some(cluster.actor_state(actor)?.member()?.status_of(about));
+    let believed_status_with_incarnation =
+        |actor, about| Some(cluster.actor_state(actor)?.member()?.believed_status_with_incarnation(about));
     // The most common status for each member. A tie goes to the healthier status.
     let majority = |about: &ActorId| {
-        let statuses = all.iter().filter_map(|actor| status_of(*actor, *about));
+        let statuses = all.iter().filter_map(|actor| believed_status_with_incarnation(*actor, *about));
         let count = |word| statuses.clone().filter(|(status, _)| *status == word).count();
         [Dead, Suspect, Alive].into_iter().max_by_key(|word| count(*word))
     };
     let majority: Vec<Option<MemberStatus>> = all.iter().map(majority).collect();
     let entry = |actor: ActorId, about: ActorId, majority: Option<MemberStatus>| {
-        let Some((word, number)) = status_of(actor, about) else { return TableEntry::default() };
+        let Some((word, number)) = believed_status_with_incarnation(actor, about) else {
+            return TableEntry::default();
+        };
         let tone = match word {
             _ if Some(word) != majority => Emphasis::Divergent,
             Alive => Emphasis::Plain,

@@ -4,16 +4,16 @@ use super::Invariant::{self, *};
 use super::{Actor, Fact, FailureDetector, MemberStatus, Settings, Swim};
 use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 
 /// The number of recent protocol periods shown in the whiteboard's timeline of suspicions and declared deaths.
-const SHOWN_PROTOCOL_PERIODS: u64 = 40;
+const TIMELINE_LENGTH_IN_PERIODS: u64 = 40;
 const MAX_LANE_MARKERS: usize = 24;
 /// The colour of a member that is believed to be alive.
 const ALIVE_STYLE: ItemStyle = ItemStyle::SeriesColour(3);
 
 pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let (lanes, note) = suspicion_timeline(cluster, past);
+    let (lanes, note) = suspicion_timeline_with_note(cluster, past);
     let is_stuck = |lane: &Lane| lane.bars.iter().any(|it| it.item.style == Violation && it.to == past.now());
     let stuck = cluster.settings.member_ids().zip(&lanes.lanes).find(|(_, lane)| is_stuck(lane));
     let mut beliefs = status_matrix_panel(cluster, past, stuck.map(|(member, _)| member));
@@ -27,13 +27,17 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
 }
 
 /// Whether the whiteboard is currently illustrating a violation of `invariant`.
-fn shows_violation(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
+fn is_illustrating_violation_of(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
 
 /// Builds a table of what each member believes about every member, below a row with their actual states. `stalled_member` is the member,
 /// if any, that answers pings but cannot finish jobs (a gray failure).
-fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stalled_member: Option<ActorId>) -> Panel {
+fn status_matrix_panel(
+    cluster: &Cluster<'_, Swim>,
+    past: &TraceSoFar<'_>,
+    stalled_member: Option<ActorId>,
+) -> Panel {
     let members = cluster.settings.member_ids();
     let actual = |member| match cluster.actor_state(member) {
         None => "crashed",
@@ -47,13 +51,13 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stall
     let actual_states = truth.iter().map(|it| DiagramItem::new(it, state_style(it)));
     grid.push_row(DiagramItem::new("actual state", Plain), actual_states);
     let mut mistake = None;
-    let crash_is_overdue = shows_violation(past, CrashesEventuallyDetected);
+    let crash_is_overdue = is_illustrating_violation_of(past, CrashesEventuallyDetected);
     for (member, own_state) in members.clone().zip(&truth) {
         let heading = DiagramItem::new(&format!("member {member}"), state_style(own_state));
         let mut row = GridRow::new(heading.selecting(member));
         for (about, actual) in members.clone().zip(&truth) {
             let Some(state) = cluster.actor_state(member).and_then(Actor::member) else { break };
-            let (word, incarnation) = state.status_of(about);
+            let (word, incarnation) = state.believed_status_with_incarnation(about);
             let style = match (word, *actual) {
                 (MemberStatus::Dead, "running") | (MemberStatus::Alive, "stuck") => Violation,
                 (MemberStatus::Dead, _) => Down,
@@ -70,7 +74,7 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stall
         grid.rows.push(row);
     }
     let panel = Panel::new("Membership lists: who believes what", Diagram::Grid(grid));
-    let is_lasting = shows_violation(past, HealthyMembersRejoin);
+    let is_lasting = is_illustrating_violation_of(past, HealthyMembersRejoin);
     let prefix = if is_lasting { "Long after all faults healed," } else { "False belief:" };
     match mistake {
         Some(mistake) => panel.with_note(&format!("{prefix} {mistake}"), Violation),
@@ -89,7 +93,7 @@ fn lane_index(member: ActorId) -> usize {
 
 /// The messages of the last protocol period, as in figure 1 of the paper.
 fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
-    let period = past.time_window(cluster.settings.period);
+    let period = past.timeline_window(cluster.settings.period);
     let mut lanes = member_lanes(cluster.settings, past, period);
     for (message, kind) in past.messages(period).into_iter().filter(|(it, _)| it.ended <= past.now()) {
         let (label, style) = match kind {
@@ -109,23 +113,29 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
 
 /// Builds the timeline of suspicions, declared deaths and refutations, with one lane per member. Also returns a note for the user
 /// if one of those events violated an invariant.
-fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Swimlanes, Option<String>) {
-    let period = past.time_window(cluster.settings.period * SHOWN_PROTOCOL_PERIODS);
+fn suspicion_timeline_with_note(
+    cluster: &Cluster<'_, Swim>,
+    past: &TraceSoFar<'_>,
+) -> (Swimlanes, Option<String>) {
+    let period = past.timeline_window(cluster.settings.period * TIMELINE_LENGTH_IN_PERIODS);
     let mut lanes = member_lanes(cluster.settings, past, period);
     let mut note = None;
     for (at, member, fact) in past.facts::<Fact>(period) {
         use Fact::*;
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
-        let violates = |invariant| at == past.focus_time() && shows_violation(past, invariant);
+        let violates = |invariant| at == past.focus_time() && is_illustrating_violation_of(past, invariant);
         let (text, style) = match fact {
-            Suspects { about, .. } | Buries { about, .. } if violates(NoAccusationAfterOwnPause) => {
+            Suspects { about, .. } | Buries { about, .. } if violates(NoSuspicionFromOwnPause) => {
                 if note.is_some() {
                     continue;
                 }
                 let dead = members_declared_dead_by(past, member);
                 let (label, verdict) = match dead.len() {
                     0 => (format!("suspects {about}"), format!("suspected {about}")),
-                    count => (format!("declares {count} dead"), format!("declared {} dead", join_and(&dead))),
+                    count => (
+                        format!("declares {count} dead"),
+                        format!("declared {} dead", join_as_prose_list(&dead)),
+                    ),
                 };
                 note =
                     Some(format!("{member} mistook its own pause for silence from others, and {verdict}."));
@@ -210,10 +220,11 @@ fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut S
     for (member, from, end) in stalls {
         let to = end.unwrap_or(past.now());
         let states = past.actor_states(member, (from, to));
-        let stopped = states.iter().find(|it| matches!(it.2, TimelineState::Down | TimelineState::Paused));
+        let stopped =
+            states.iter().find(|it| matches!(it.2, TimelineActorState::Down | TimelineActorState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
-        let is_gray =
-            shows_violation(past, AckImpliesNoStuckJobs) && (from..=to).contains(&past.focus_time());
+        let is_gray = is_illustrating_violation_of(past, AckImpliesNoStuckJobs)
+            && (from..=to).contains(&past.focus_time());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
             let style = if is_gray { Violation } else { Down };

@@ -4,7 +4,7 @@ use super::message::ClientOperation::{self, Get, Put};
 use super::settings::{DEFAULT_KEY, ReadPolicy};
 use super::{ChainLab, ClientResponse, Context, Fact, Message, Settings, Timer, WriteId};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
-use sim::client::{LeaderSearch, UniqueValues, next_node, random_node};
+use sim::client::{LeaderSearch, UniqueValueGenerator, next_node, random_node};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ pub struct ClientState {
     /// The server that served the client's latest read. It is reused when only the tail or primary serves reads.
     last_read_server: Option<ActorId>,
     leader_search: LeaderSearch,
-    value_generator: UniqueValues,
+    value_generator: UniqueValueGenerator,
     /// The client's latest acknowledged write.
     pub wrote: WriteId,
 }
@@ -61,20 +61,21 @@ impl Requests for ClientState {
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
         let nodes = context.settings().nodes;
         let node = request.only.or(known).unwrap_or_else(|| random_node(nodes, context.new_rng()));
-        (id, self.leader_search.start_at(node))
+        (id, self.leader_search.restart_from_node(node))
     }
 
     /// Sends the pending request. A retry goes to the next server, unless the request is pinned to one node.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<ClientRequest>,
+        pending: &mut OutstandingRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
-                pending.node = self.leader_search.start_at(next_node(pending.node, context.settings().nodes));
+                pending.node =
+                    self.leader_search.restart_from_node(next_node(pending.node, context.settings().nodes));
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
             context.rule("request", || {
@@ -88,7 +89,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OutstandingRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
         (self.last_write_server, self.last_read_server) = (None, None);
     }
@@ -97,13 +98,13 @@ impl Requests for ClientState {
         let Message::Reply { number, answer } = message else { return };
         if let ClientResponse::Elsewhere(target) = answer {
             // If the redirect names no node, or after too many redirects, the client waits for its retry timeout.
-            let Some(pending) = client.open_request_if_current(number, context) else { return };
+            let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
             let (previous_node, target) = (pending.node, target.filter(|_| pending.request.only.is_none()));
             let Some(node) = client.memory.leader_search.follow_redirect(target) else { return };
             context.rule("request", || format!("is redirected from {previous_node} to {node}"));
             return client.redirect(node, context);
         }
-        let Some(pending) = client.take_request_if_current(number, context) else { return };
+        let Some(pending) = client.take_request_for_response(number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());
         let (output, wrote) = match answer {
             ClientResponse::Done { id } => {

@@ -1,7 +1,7 @@
 //! Facts that servers, the manager and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{ChainConfig, ReplicaRole, WriteId};
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub enum Fact {
     Recognised { client: ActorId, number: u64 },
 
     /// The manager announced a configuration.
-    #[says("{me} starts configuration {number} with {members}", number = config.number, members = join_and(config.members.iter()))]
+    #[says("{me} starts configuration {number} with {members}", number = config.number, members = join_as_prose_list(config.members.iter()))]
     #[values(config.number, config.to_string())]
     #[role(manager_role(config.number))]
     Configures { config: ChainConfig },
@@ -65,7 +65,7 @@ pub enum Fact {
     Retried { text: Arc<str>, node: ActorId },
     /// A client received `answer` from `node` in response to the request described by `text`. `wrote` identifies the acknowledged
     /// write; for a read, its position is 0.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(answer))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, wrote: WriteId },

@@ -2,15 +2,15 @@
 
 use super::Fact;
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, Time, bars};
 
 const WRITE_LATENCY_CURVE_NAME: &str = "write";
 const READ_LATENCY_CURVE_NAME: &str = "read";
-const OUTAGE_CURVE_NAME: &str = "outage";
-const ANY_REPLICA_CURVE_NAME: &str = "any copy";
-const TAIL_ONLY_CURVE_NAME: &str = "the tail alone";
+const FAILOVER_OUTAGE_CURVE_NAME: &str = "outage";
+const ALL_REPLICA_READS_CURVE_NAME: &str = "any copy";
+const TAIL_READS_CURVE_NAME: &str = "the tail alone";
 
 const REPLICA_COUNT_AXIS: Axis = Axis::linear("replicas", "");
 
@@ -28,7 +28,7 @@ sim::figures! {
             ReferenceCurve { name: WRITE_LATENCY_CURVE_NAME, points: &[(2.0, 73.0), (3.0, 94.0), (10.0, 241.0)] },
             ReferenceCurve { name: READ_LATENCY_CURVE_NAME, points: &[(2.0, 7.0), (3.0, 7.0), (10.0, 7.0)] },
         ],
-        ours: FigureMethod::Computed { names: &[WRITE_LATENCY_CURVE_NAME, READ_LATENCY_CURVE_NAME], parts: 3, part: measure_latency },
+        ours: FigureReproductionMethod::Computed { names: &[WRITE_LATENCY_CURVE_NAME, READ_LATENCY_CURVE_NAME], parts: 3, part: measure_read_write_latency },
         tolerance: "within 0.01 ms",
     }
 
@@ -41,10 +41,10 @@ sim::figures! {
         x: REPLICA_COUNT_AXIS,
         y: Axis::linear("read throughput", "1/s"),
         published: &[
-            ReferenceCurve { name: ANY_REPLICA_CURVE_NAME, points: &[(3.0, 59_882.0), (5.0, 99_466.0), (7.0, 138_833.0)] },
-            ReferenceCurve { name: TAIL_ONLY_CURVE_NAME, points: &[(3.0, 20_552.0)] },
+            ReferenceCurve { name: ALL_REPLICA_READS_CURVE_NAME, points: &[(3.0, 59_882.0), (5.0, 99_466.0), (7.0, 138_833.0)] },
+            ReferenceCurve { name: TAIL_READS_CURVE_NAME, points: &[(3.0, 20_552.0)] },
         ],
-        ours: FigureMethod::Computed { names: &[ANY_REPLICA_CURVE_NAME, TAIL_ONLY_CURVE_NAME], parts: 6, part: measure_read_throughput },
+        ours: FigureReproductionMethod::Computed { names: &[ALL_REPLICA_READS_CURVE_NAME, TAIL_READS_CURVE_NAME], parts: 6, part: measure_read_throughput },
         tolerance: "within 5 %",
     }
 
@@ -57,8 +57,8 @@ sim::figures! {
         provenance: Published,
         x: Axis::categories("failed server", &["head", "tail", "primary", "standby"]),
         y: Axis::linear("message delays", ""),
-        published: &[bars!(OUTAGE_CURVE_NAME => 2.0, 2.0, 5.0, 1.0)],
-        ours: FigureMethod::Computed { names: &[OUTAGE_CURVE_NAME], parts: 4, part: measure_outage },
+        published: &[bars!(FAILOVER_OUTAGE_CURVE_NAME => 2.0, 2.0, 5.0, 1.0)],
+        ours: FigureReproductionMethod::Computed { names: &[FAILOVER_OUTAGE_CURVE_NAME], parts: 4, part: measure_failover_outage },
         tolerance: "exactly one fewer for a head or tail, three fewer for a primary and one more for a standby",
     }
 }
@@ -69,7 +69,7 @@ fn idle_cluster_experiment() -> Experiment {
 }
 
 /// Measures the latency of one write and one read, in ms, for the chain length that `chain_length_index` selects.
-fn measure_latency(chain_length_index: u32) -> Vec<CurvePoint> {
+fn measure_read_write_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     let replica_count = [2, 3, 10][chain_length_index.min(2) as usize];
     let costs = "latency_min=1ms latency_max=1ms update=50ms difference=20ms query=5ms";
     let trace = idle_cluster_experiment()
@@ -101,7 +101,7 @@ fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
 /// Crashes a server during a write: the head, tail, primary or a standby for `scenario_index` 0 to 3. Returns one point: the time
 /// from the manager's reconfiguration until service resumes, in one-way message delays. Returns no point if service does not
 /// resume.
-fn measure_outage(scenario_index: u32) -> Vec<CurvePoint> {
+fn measure_failover_outage(scenario_index: u32) -> Vec<CurvePoint> {
     let (scheme, victim) =
         [("chain", 1), ("chain", 3), ("primary", 1), ("primary", 3)][scenario_index.min(3) as usize];
     let trace = idle_cluster_experiment()
@@ -128,7 +128,7 @@ mod tests {
     /// Asserts that `holds` for each computed point and the published point with the same curve and x. Returns the number
     /// compared.
     fn compare(figure: &Figure, holds: impl Fn(f64, f64) -> bool) -> usize {
-        let FigureMethod::Computed { parts, part, names } = figure.ours else { return 0 };
+        let FigureReproductionMethod::Computed { parts, part, names } = figure.ours else { return 0 };
         let mut compared = 0;
         for (curve, x, y) in (0..parts).flat_map(part) {
             let published = figure.published.iter().filter(|it| it.name == names[curve]);
@@ -150,7 +150,7 @@ mod tests {
         let fewer = [1.0, 1.0, 3.0, -1.0];
         for (died, fewer) in (0..).zip(fewer) {
             let theirs = FIGURES[2].published[0].points[died as usize].1;
-            assert_eq!(measure_outage(died), [(0, f64::from(died), theirs - fewer)]);
+            assert_eq!(measure_failover_outage(died), [(0, f64::from(died), theirs - fewer)]);
         }
     }
 

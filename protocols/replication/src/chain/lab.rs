@@ -105,7 +105,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         let behaviour = "the primary acknowledges each write without waiting for a standby";
         notes.note_if_overridden("wait", "ok_from_head", behaviour);
     }
-    notes.into_sentences()
+    notes.into_notes()
 }
 
 #[cfg(test)]

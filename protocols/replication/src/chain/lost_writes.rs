@@ -13,7 +13,7 @@ const MAX_TRACKED_WRITES: usize = 4_096;
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
     /// The configuration number of each acknowledged write, by log position.
-    acked_config_by_position: SortedMap<u64, u64>,
+    config_number_by_acked_position: SortedMap<u64, u64>,
     /// For each configuration, the leader that ordered its first write, and that write's ID. Writes from older configurations at
     /// or after that log position count as overwritten.
     first_write_per_config: Vec<(ActorId, WriteId)>,
@@ -48,15 +48,15 @@ impl LostWriteDetector {
 
     /// Records that a client received the acknowledgement of write `id`. Returns true if the write is already lost, because the
     /// newest leader lacks it or a later configuration has overwritten it.
-    pub fn record_ack_and_check_lost(&mut self, id: WriteId) -> bool {
+    pub fn record_ack_detecting_loss(&mut self, id: WriteId) -> bool {
         let overwrites =
             |(_, first): &(ActorId, WriteId)| first.config > id.config && first.place <= id.place;
         if self.is_missing_from_leader(id) || self.first_write_per_config.iter().any(overwrites) {
             return true;
         }
-        self.acked_config_by_position.insert(id.place, id.config);
-        if self.acked_config_by_position.len() > MAX_TRACKED_WRITES {
-            self.acked_config_by_position.pop_first();
+        self.config_number_by_acked_position.insert(id.place, id.config);
+        if self.config_number_by_acked_position.len() > MAX_TRACKED_WRITES {
+            self.config_number_by_acked_position.pop_first();
         }
         false
     }
@@ -76,26 +76,36 @@ impl LostWriteDetector {
                 self.first_write_per_config.remove(0);
             }
         }
-        self.acked_config_by_position.split_off(&id.place).len() as u64
+        self.config_number_by_acked_position.split_off(&id.place).len() as u64
     }
 
     /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last_write`. Forgets any later
     /// writes that it had ordered, because no other node saw them. If `is_leader` is true in the newest configuration, returns how many
     /// acknowledged writes its log lacks, and otherwise 0.
-    pub fn record_role_change(&mut self, id: ActorId, is_leader: bool, config: u64, last_write: WriteId) -> u64 {
+    pub fn record_role_change(
+        &mut self,
+        id: ActorId,
+        is_leader: bool,
+        config: u64,
+        last_write: WriteId,
+    ) -> u64 {
         self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last_write.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);
         if !is_leader || config < self.newest_config_number {
             return 0;
         }
         self.newest_config_number = config;
-        self.newest_leader =
-            Some(LeaderLogSummary { node: id, last_write_at_promotion: last_write, last_position: last_write.place });
+        self.newest_leader = Some(LeaderLogSummary {
+            node: id,
+            last_write_at_promotion: last_write,
+            last_position: last_write.place,
+        });
         // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last_write`.
         self.first_write_per_config.retain(|(_, first)| first.config <= last_write.config);
-        let before = self.acked_config_by_position.len();
-        self.acked_config_by_position.retain(|place, by| *place <= last_write.place && *by <= last_write.config);
-        (before - self.acked_config_by_position.len()) as u64
+        let before = self.config_number_by_acked_position.len();
+        self.config_number_by_acked_position
+            .retain(|place, by| *place <= last_write.place && *by <= last_write.config);
+        (before - self.config_number_by_acked_position.len()) as u64
     }
 }
 
@@ -113,7 +123,7 @@ mod tests {
     #[test]
     fn writes_missing_from_a_new_leader_are_counted_once() {
         let mut lost = LostWriteDetector::default();
-        assert!((1..=5).all(|place| !lost.record_ack_and_check_lost(id(place, 1))));
+        assert!((1..=5).all(|place| !lost.record_ack_detecting_loss(id(place, 1))));
         assert_eq!(
             (lost.record_role_change(N2, true, 2, id(3, 1)), lost.record_role_change(N2, true, 3, id(3, 1))),
             (2, 0)
@@ -130,16 +140,16 @@ mod tests {
     fn a_late_acknowledgement_is_a_lost_write_if_the_new_leader_lacks_it() {
         let mut lost = LostWriteDetector::default();
         lost.record_role_change(N2, true, 2, id(3, 1));
-        assert!(lost.record_ack_and_check_lost(id(4, 1)));
+        assert!(lost.record_ack_detecting_loss(id(4, 1)));
         assert_eq!(lost.record_ordered_write(N2, id(4, 2)), 0, "the loss is counted once");
         assert_eq!(lost.record_ordered_write(N1, id(4, 1)), 0, "n1 has not heard yet that others go on");
         assert!(
-            lost.record_ack_and_check_lost(id(5, 1))
-                && !lost.record_ack_and_check_lost(id(3, 1))
-                && !lost.record_ack_and_check_lost(id(4, 2))
+            lost.record_ack_detecting_loss(id(5, 1))
+                && !lost.record_ack_detecting_loss(id(3, 1))
+                && !lost.record_ack_detecting_loss(id(4, 2))
         );
         lost.record_role_change(N2, false, 1, id(3, 1));
-        assert!(!lost.record_ack_and_check_lost(id(5, 1)), "n2 forgot its write before anybody heard of it");
+        assert!(!lost.record_ack_detecting_loss(id(5, 1)), "n2 forgot its write before anybody heard of it");
     }
 
     #[test]
@@ -149,9 +159,9 @@ mod tests {
         lost.record_ordered_write(N1, id(4, 2));
         // n2 never replicated that write. It has its own fourth write, from configuration 1, and now becomes the leader.
         assert_eq!(lost.record_role_change(N2, true, 3, id(4, 1)), 0);
-        assert!(!lost.record_ack_and_check_lost(id(4, 1)), "the one that n1 had in its place is gone");
+        assert!(!lost.record_ack_detecting_loss(id(4, 1)), "the one that n1 had in its place is gone");
         lost.record_ordered_write(N2, id(5, 3));
-        assert!(!lost.record_ack_and_check_lost(id(5, 3)));
+        assert!(!lost.record_ack_detecting_loss(id(5, 3)));
         assert_eq!(
             lost.record_role_change(N1, true, 4, id(6, 2)),
             1,

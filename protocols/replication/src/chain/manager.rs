@@ -125,7 +125,7 @@ impl ConfigManager {
         if !silent.is_empty() {
             // At least one remaining server must have every committed write.
             if alive.iter().any(|node| Some(*node) != self.config.fresh && was_heard(node)) {
-                self.remove_failed(&silent, alive, context);
+                self.remove_failed_servers(&silent, alive, context);
             }
             return;
         }
@@ -140,7 +140,12 @@ impl ConfigManager {
         }
     }
 
-    fn remove_failed(&mut self, failed: &[ActorId], mut remaining: Vec<ActorId>, context: &mut Context<'_>) {
+    fn remove_failed_servers(
+        &mut self,
+        failed: &[ActorId],
+        mut remaining: Vec<ActorId>,
+        context: &mut Context<'_>,
+    ) {
         let (topology, timeout) = (context.settings().copies, context.settings().dead_after);
         for node in failed {
             context.report_fact(Fact::Removes { node: *node, post: self.config.role_of(*node, topology) });
@@ -174,8 +179,14 @@ impl ConfigManager {
         context.report_fact(Fact::Promotes { node, before: old_leader, lacks });
     }
 
-    fn install_config(&mut self, members: Vec<ActorId>, rejoining_member: Option<ActorId>, context: &mut Context<'_>) {
-        self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh: rejoining_member };
+    fn install_config(
+        &mut self,
+        members: Vec<ActorId>,
+        rejoining_member: Option<ActorId>,
+        context: &mut Context<'_>,
+    ) {
+        self.config =
+            ChainConfig { number: self.config.number + 1, members: members.into(), fresh: rejoining_member };
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
         context.settings().server_ids().for_each(|node| self.send_config(node, None, context));

@@ -33,7 +33,7 @@ fn count_lost_writes(trace: &Trace) -> u64 {
             detector.record_role_change(node, post.is_leader(), config, last)
         }
         Fact::Takes { id, from: None, .. } => detector.record_ordered_write(node, id),
-        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.record_ack_and_check_lost(wrote).into(),
+        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.record_ack_detecting_loss(wrote).into(),
         _ => 0,
     });
     losses.sum()

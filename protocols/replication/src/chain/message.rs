@@ -45,7 +45,7 @@ pub enum Message {
     Reply { number: u64, answer: ClientResponse },
 
     /// Replicates `updates`, which follow the entry `after`, to a follower. `committed` is the sender's commit position.
-    #[says("{}", summarize_values(updates))]
+    #[says("{}", summarize_written_values(updates))]
     #[detail("carries {} after log position {}; the commit position is {committed}", describe_updates(updates), after.place)]
     #[asks]
     #[routine(updates.is_empty())]
@@ -83,12 +83,12 @@ pub enum Message {
     /// The manager's current configuration. In response to a heartbeat, `since` echoes its send time, from which the read lease
     /// runs.
     #[says("{config}")]
-    #[detail("configuration {} consists of {}", config.number, sim::kit::join_and(config.members.iter()))]
+    #[detail("configuration {} consists of {}", config.number, sim::kit::join_as_prose_list(config.members.iter()))]
     #[routine(since.is_some())]
     Members { config: ChainConfig, since: Option<Time> },
 }
 
-pub(crate) fn summarize_values(updates: &[LogEntry]) -> String {
+pub(crate) fn summarize_written_values(updates: &[LogEntry]) -> String {
     match updates {
         [] => "no new writes".to_owned(),
         [one] => one.value.to_string(),
@@ -98,7 +98,7 @@ pub(crate) fn summarize_values(updates: &[LogEntry]) -> String {
 
 /// Describes the writes in a replication message: `2 writes (tea and 1 more)`.
 pub(crate) fn describe_updates(updates: &[LogEntry]) -> String {
-    let values = summarize_values(updates);
+    let values = summarize_written_values(updates);
     if updates.is_empty() {
         values
     } else {

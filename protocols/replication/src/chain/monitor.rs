@@ -37,7 +37,12 @@ impl sim::Monitor<ChainLab> for Monitor {
         match fact {
             Fact::Stands { post, config, last } => {
                 self.config_and_position_by_server.insert(actor, (*config, last.place));
-                let lost = self.lost_write_detector_mut().record_role_change(actor, post.is_leader(), *config, *last);
+                let lost = self.lost_write_detector_mut().record_role_change(
+                    actor,
+                    post.is_leader(),
+                    *config,
+                    *last,
+                );
                 report.violation_if(lost > 0, AckedWriteSurvives, || {
                     let log = format_write_count(last.place);
                     let lacks = pluralize(lost, "acknowledged write");
@@ -58,7 +63,8 @@ impl sim::Monitor<ChainLab> for Monitor {
                         format!("{actor} applied write {place} out of order, directly after write {before}")
                     }
                 });
-                let overwrites = from.is_none() && self.lost_write_detector_mut().record_ordered_write(actor, id) > 0;
+                let overwrites =
+                    from.is_none() && self.lost_write_detector_mut().record_ordered_write(actor, id) > 0;
                 let sentence = || format!("{actor} overwrote an acknowledged write at log position {place}");
                 report.violation_if(overwrites, AckedWriteSurvives, sentence);
             }
@@ -67,7 +73,7 @@ impl sim::Monitor<ChainLab> for Monitor {
                 report.goal_reached(SometimesServerRejoin);
             }
             Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
-                report.violation_if(self.lost_write_detector_mut().record_ack_and_check_lost(*wrote), AckedWriteSurvives, || {
+                report.violation_if(self.lost_write_detector_mut().record_ack_detecting_loss(*wrote), AckedWriteSurvives, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \
                          have that write"

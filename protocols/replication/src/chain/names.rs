@@ -13,7 +13,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("reads=one", "the tail or primary"),
     Name::setting("wait", "Synchronous standbys")
         .with_alias("sync_standbys")
-        .with_real_system_setting("PostgreSQL: synchronous_standby_names"),
+        .with_real_world_equivalent("PostgreSQL: synchronous_standby_names"),
     Name::choice("wait=all", "all"),
     Name::choice("wait=one", "one"),
     Name::choice("wait=none", "none (asynchronous)"),
@@ -24,7 +24,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat_interval"),
     Name::setting("dead_after", "Failure timeout")
         .with_alias("failure_timeout")
-        .with_real_system_setting("Redis Sentinel: down-after-milliseconds"),
+        .with_real_world_equivalent("Redis Sentinel: down-after-milliseconds"),
     Name::setting("drift_limit", "Maximum clock drift"),
     Name::setting("update", "Write execution time").with_alias("write_time"),
     Name::setting("difference", "Write replay time").with_alias("replay_time"),

@@ -80,8 +80,8 @@ impl Server {
         context.rule("read", || {
             format!("delays {client}'s read until it knows what is committed: {}", positions())
         });
-        self.last_query_id += 1;
-        let version_query_id = self.last_query_id;
+        self.last_version_query_id += 1;
+        let version_query_id = self.last_version_query_id;
         self.pending_reads.push(PendingRead { client, request_id, key, version_query_id });
         if let Some(judge) = remote_committer {
             context.report_fact(Fact::Asks { client, judge });
@@ -96,7 +96,7 @@ impl Server {
 
     pub(super) fn on_version_query(&self, from: ActorId, query_id: u64, context: &mut Context<'_>) {
         let (config, place) = (self.config().number, self.commit_position);
-        if self.can_report_commits(context) && self.can_serve_reads(context) {
+        if self.has_authoritative_commit_position(context) && self.can_serve_reads(context) {
             self.send_after_sync(from, Message::Committed { config, ticket: query_id, place }, context);
         }
     }
@@ -106,16 +106,22 @@ impl Server {
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
         let Some(committer) = self.config().tail_or_primary(context.settings().copies) else { return };
         if committer != context.me() && !self.pending_reads.is_empty() {
-            let which = Message::Which { config: self.config().number, ticket: self.last_query_id };
+            let which = Message::Which { config: self.config().number, ticket: self.last_version_query_id };
             self.send_after_sync(committer, which, context);
         }
     }
 
     /// Replies to the reads that were waiting for the version query with ID `version_query_id` or an earlier one, with the values as of
     /// `commit_position`. If this server's own commit position is higher, it uses that instead, which is equally valid.
-    pub(super) fn complete_pending_reads(&mut self, version_query_id: u64, commit_position: u64, context: &mut Context<'_>) {
+    pub(super) fn complete_pending_reads(
+        &mut self,
+        version_query_id: u64,
+        commit_position: u64,
+        context: &mut Context<'_>,
+    ) {
         let max_position = commit_position.max(self.commit_position);
-        let due: Vec<_> = self.pending_reads.extract_if(.., |read| read.version_query_id <= version_query_id).collect();
+        let due: Vec<_> =
+            self.pending_reads.extract_if(.., |read| read.version_query_id <= version_query_id).collect();
         for PendingRead { client, request_id, key, .. } in due {
             self.reply_with_value(Caller { client, request_id }, &key, max_position, context);
         }

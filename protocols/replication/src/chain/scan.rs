@@ -40,7 +40,10 @@ fn check_log_prefixes(servers: &RunningServers<'_>, violations: &mut Vec<(Invari
 
 /// Returns a violation for each client whose latest acknowledged write lies beyond the end of the leader's log. The leader is the
 /// head or primary of the newest configuration that any of `servers` has adopted.
-fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &RunningServers<'_>) -> Vec<(Invariant, String)> {
+fn find_lost_writes(
+    cluster: &Cluster<'_, ChainLab>,
+    servers: &RunningServers<'_>,
+) -> Vec<(Invariant, String)> {
     let configs = servers.iter().map(|(_, server)| server.config());
     let Some(newest) = configs.max_by_key(|it| it.number) else { return Vec::new() };
     let Some(first) = newest.head_or_primary() else { return Vec::new() };

@@ -30,7 +30,7 @@ struct FollowerProgress {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {
     /// The current state, including writes that are not yet durable.
-    working_state: Durable,
+    state_including_unsynced_writes: Durable,
     unsynced_writes: UnsyncedWrites,
     /// The server's role in its current configuration.
     role: ReplicaRole,
@@ -44,14 +44,14 @@ pub struct Server {
     pub(super) lease_expires_at: Time,
     pub(super) pending_reads: Vec<PendingRead>,
     /// The ID of the latest version query, which asks the tail or primary for the commit position on behalf of pending reads.
-    pub(super) last_query_id: u64,
+    pub(super) last_version_query_id: u64,
 }
 
 impl Server {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let mut server = Self { working_state: durable.clone(), ..Self::default() };
+        let mut server = Self { state_including_unsynced_writes: durable.clone(), ..Self::default() };
         server.commit_position = durable.history.last_compacted().place;
-        server.last_query_id = recovery.first_request_number();
+        server.last_version_query_id = recovery.first_request_number();
         if durable.config.number == 0 {
             let config = context.settings().initial_config();
             server.apply_and_persist(DiskRecord::Config { config, whole: true }, context);
@@ -74,11 +74,11 @@ impl Server {
     }
 
     pub fn config(&self) -> &ChainConfig {
-        &self.working_state.config
+        &self.state_including_unsynced_writes.config
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.working_state.history
+        &self.state_including_unsynced_writes.history
     }
 
     pub fn role(&self) -> ReplicaRole {
@@ -91,11 +91,11 @@ impl Server {
 
     /// Returns true if the server has every committed write, which a rejoining server may not.
     pub fn is_caught_up(&self) -> bool {
-        self.working_state.whole
+        self.state_including_unsynced_writes.whole
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.working_state.apply(&write);
+        self.state_including_unsynced_writes.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 
@@ -210,7 +210,7 @@ impl Server {
 
     /// Returns true if this server's commit position is authoritative: it is the up-to-date tail or primary, and has committed
     /// every write that an earlier leader may have acknowledged.
-    pub(super) fn can_report_commits(&self, context: &Context<'_>) -> bool {
+    pub(super) fn has_authoritative_commit_position(&self, context: &Context<'_>) -> bool {
         self.is_ready_tail_or_primary(context) && self.commit_position >= self.log_end_at_role_change
     }
 
@@ -233,7 +233,7 @@ impl Server {
                 self.send_updates(follower, true, context);
             }
         }
-        if !self.working_state.fits {
+        if !self.state_including_unsynced_writes.fits {
             self.ack_upstream(true, context);
         }
         self.send_version_query(context);
@@ -248,7 +248,7 @@ impl Server {
         if leader != Some(context.me()) {
             return self.reply_to_client(caller, ClientResponse::Elsewhere(leader), context);
         }
-        match self.log().last_write_of(client) {
+        match self.log().last_request_id_with_position(client) {
             Some((newest, _)) if newest > request_id => {
                 return context.rule("write", || {
                     format!("ignores an old request, because {client} has since sent request {newest}")
@@ -322,7 +322,7 @@ impl Server {
     fn on_updates(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Updates { after, updates, committed, .. } = message else { return };
         let last = self.log().last_write_id();
-        if !self.working_state.fits && after != last {
+        if !self.state_including_unsynced_writes.fits && after != last {
             return self.ack_upstream(true, context);
         }
         let unchecked = context.settings().potholes.resend_unchecked;
@@ -346,7 +346,7 @@ impl Server {
             });
             self.apply_and_persist(DiskRecord::Take(new), context);
         }
-        if !self.working_state.fits {
+        if !self.state_including_unsynced_writes.fits {
             self.apply_and_persist(DiskRecord::Fits, context);
         }
         self.forward_writes(context);
@@ -364,7 +364,10 @@ impl Server {
 
     fn on_snapshot(&mut self, from: ActorId, log: Arc<WriteLog>, committed: u64, context: &mut Context<'_>) {
         let (own, has) = (self.log().last_write_id().place, log.last_write_id().place);
-        if self.working_state.fits && has <= own && !context.settings().potholes.empty_primary_returns {
+        if self.state_including_unsynced_writes.fits
+            && has <= own
+            && !context.settings().potholes.empty_primary_returns
+        {
             context.rule("resync", || {
                 format!(
                     "ignores a snapshot at position {has}, because its own log is already at position {own}"
@@ -456,7 +459,9 @@ impl Server {
             if decides_commits && !context.settings().potholes.ok_from_head {
                 for &LogEntry { id, client, number: request_id, .. } in self.log().entries() {
                     let is_new = id.place > before && id.place <= position;
-                    if is_new && self.log().last_write_of(client) == Some((request_id, id.place)) {
+                    if is_new
+                        && self.log().last_request_id_with_position(client) == Some((request_id, id.place))
+                    {
                         let caller = Caller { client, request_id };
                         self.reply_to_client(caller, ClientResponse::Done { id }, context);
                     }
@@ -467,8 +472,8 @@ impl Server {
             }
             self.compact_log(context);
         }
-        if self.can_report_commits(context) {
-            self.complete_pending_reads(self.last_query_id, self.commit_position, context);
+        if self.has_authoritative_commit_position(context) {
+            self.complete_pending_reads(self.last_version_query_id, self.commit_position, context);
         }
     }
 

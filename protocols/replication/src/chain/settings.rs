@@ -184,7 +184,7 @@ impl Settings {
     }
 
     /// An upper bound on the time that a server spends on one write or read.
-    fn max_service_time(&self) -> Span {
+    fn max_server_processing_time(&self) -> Span {
         self.work * 4 + self.update.max(self.difference).max(self.query)
     }
 
@@ -192,16 +192,16 @@ impl Settings {
     /// head, and to travel down the chain and back, with an fsync at each hop.
     pub fn max_response_time(&self) -> Span {
         let hops = u64::from(self.nodes) * 2 + 3;
-        (self.latency_max + self.sync_max + self.max_service_time()) * hops + self.beat
+        (self.latency_max + self.sync_max + self.max_server_processing_time()) * hops + self.beat
     }
 
     /// Returns true if progress can be claimed: heartbeats renew leases in time so that no healthy server is removed, servers
     /// keep up with the load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
-        let round = self.latency_max * 2 + self.sync_max * 3 + self.max_service_time() * 4;
+        let round = self.latency_max * 2 + self.sync_max * 3 + self.max_server_processing_time() * 4;
         let asked = u64::from(self.clients + self.nodes) * 4;
         self.read_lease_duration() >= self.beat * 2 + round
-            && self.max_service_time() * asked <= self.beat.min(self.timeout).min(self.think * 4)
+            && self.max_server_processing_time() * asked <= self.beat.min(self.timeout).min(self.think * 4)
             && self.give_up >= self.max_response_time() + self.timeout
     }
 

@@ -48,7 +48,8 @@ fn describe_server(server: &Server, view: &mut ActorView) {
 fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
     let config = manager.config();
     view.introduce(fact::manager_role(config.number), "Failover manager");
-    view.subline = format!("Configuration {} consists of {}", config.number, join_and(&*config.members));
+    view.subline =
+        format!("Configuration {} consists of {}", config.number, join_as_prose_list(&*config.members));
     view.add_field("config", "configuration", config.number, "configures");
     view.add_field("members", "replicas", config, "configures");
     let told = manager.reported_log_positions().map(|(node, has)| format!("{node} {has}"));

@@ -3,21 +3,22 @@
 
 use super::view::{log_and_commit_position, newest_config};
 use super::{Actor, ChainConfig, ChainLab, Fact, ReplicaRole, StandbyAckPolicy, Topology, WriteId, WriteLog};
-use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
+use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_leadership_lane};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The maximum number of recent writes shown on each replica's card on the whiteboard.
-const WRITES_PER_CARD: usize = 3;
+const MAX_WRITES_SHOWN_PER_REPLICA: usize = 3;
 
 /// The ID and request text of an acknowledged write that the head or primary lacks, or `None` if there is no such write.
-type LostWrite<'a> = Option<(WriteId, &'a str)>;
+type LostAckedWrite<'a> = Option<(WriteId, &'a str)>;
 
 pub(super) fn draw(cluster: &Cluster<'_, ChainLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
     let config = newest_config(cluster).cloned().unwrap_or_else(|| settings.initial_config());
     let mut requests = RequestTimeline::new(past, settings.load);
-    let lost_write = past.violation().and_then(|_| mark_lost_write(cluster, past, &config, &mut requests));
+    let lost_write =
+        past.violation().and_then(|_| mark_lost_write_on_timeline(cluster, past, &config, &mut requests));
     if past.violation().is_some() && lost_write.is_none() {
         requests.mark_stale_read(Span::ZERO);
     }
@@ -27,15 +28,15 @@ pub(super) fn draw(cluster: &Cluster<'_, ChainLab>, past: &TraceSoFar<'_>) -> Wh
     Whiteboard { panels: vec![draw_replicas_panel(cluster, &config, lost_write), requests] }
 }
 
-fn mark_lost_write<'a>(
+fn mark_lost_write_on_timeline<'a>(
     cluster: &Cluster<'_, ChainLab>,
     past: &TraceSoFar<'a>,
     config: &ChainConfig,
     requests: &mut RequestTimeline,
-) -> LostWrite<'a> {
+) -> LostAckedWrite<'a> {
     let first = config.head_or_primary()?;
     let (history, _) = log_and_commit_position(cluster, first)?;
-    past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
+    past.facts::<Fact>(anomaly_search_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
         return None;
@@ -44,12 +45,16 @@ fn mark_lost_write<'a>(
         requests.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but it is not in the log of the current {role}, {first}."
         ));
-        requests.mark_lost_write(client, at);
+        requests.mark_lost_write_on_timeline(client, at);
         Some((*wrote, &**text))
     })
 }
 
-fn draw_replicas_panel(cluster: &Cluster<'_, ChainLab>, config: &ChainConfig, lost: LostWrite<'_>) -> Panel {
+fn draw_replicas_panel(
+    cluster: &Cluster<'_, ChainLab>,
+    config: &ChainConfig,
+    lost: LostAckedWrite<'_>,
+) -> Panel {
     let settings = cluster.settings;
     let is_chain = settings.copies == Topology::Chain;
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
@@ -83,7 +88,7 @@ fn replica_card(
     cluster: &Cluster<'_, ChainLab>,
     config: &ChainConfig,
     id: ActorId,
-    lost: LostWrite<'_>,
+    lost: LostAckedWrite<'_>,
 ) -> GraphCard {
     let post = config.role_of(id, cluster.settings.copies);
     let state = cluster.actor_state(id);
@@ -102,18 +107,22 @@ fn replica_card(
         card.lines = draw_latest_writes(history, commit_position, lost.map(|(id, _)| id));
     }
     if let Some((_, text)) = lost.filter(|_| post.is_leader()) {
-        card.lines.drain(..card.lines.len().saturating_sub(WRITES_PER_CARD - 1));
+        card.lines.drain(..card.lines.len().saturating_sub(MAX_WRITES_SHOWN_PER_REPLICA - 1));
         let value = text.trim_start_matches("write ");
         card.lines.push(DiagramItem::new(&format!("{value} is missing"), Violation));
     }
     card
 }
 
-fn draw_latest_writes(history: &WriteLog, commit_position: u64, lost_write: Option<WriteId>) -> Vec<DiagramItem> {
+fn draw_latest_writes(
+    history: &WriteLog,
+    commit_position: u64,
+    lost_write: Option<WriteId>,
+) -> Vec<DiagramItem> {
     if history.last_write_id().place == 0 {
         return vec![DiagramItem::new("no data", Faint)];
     }
-    let latest = history.entries().skip(history.entries().len().saturating_sub(WRITES_PER_CARD));
+    let latest = history.entries().skip(history.entries().len().saturating_sub(MAX_WRITES_SHOWN_PER_REPLICA));
     let lines = latest.map(|update| {
         let (status, style) = match update.id {
             id if Some(id) == lost_write => (" (acked)", InTransition),

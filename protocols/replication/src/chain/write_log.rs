@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 /// The maximum number of configurations whose first write a [`WriteLog`] remembers. The IDs of writes from older configurations
 /// can no longer be looked up.
-const MAX_REMEMBERED_CONFIGS: usize = 64;
+const MAX_CONFIGS_IN_WRITE_INDEX: usize = 64;
 /// How many entries compaction leaves in the log, for display and for slightly lagging followers.
 const MIN_RETAINED_LOG_ENTRIES: usize = 12;
 
@@ -46,7 +46,7 @@ pub struct WriteLog {
     /// The log entries after `last_compacted`.
     entries: VecDeque<LogEntry>,
     /// For deduplication: the ID and log position of each client's latest request.
-    last_write_by_client: SortedMap<ActorId, (u64, u64)>,
+    last_request_position_by_client: SortedMap<ActorId, (u64, u64)>,
     /// The first write of each configuration that has writes, oldest first.
     first_write_per_config: Vec<WriteId>,
 }
@@ -82,12 +82,12 @@ impl WriteLog {
 
     pub fn append(&mut self, update: LogEntry) {
         if self.last_write_id().config != update.id.config {
-            if self.first_write_per_config.len() == MAX_REMEMBERED_CONFIGS {
+            if self.first_write_per_config.len() == MAX_CONFIGS_IN_WRITE_INDEX {
                 self.first_write_per_config.remove(0);
             }
             self.first_write_per_config.push(update.id);
         }
-        self.last_write_by_client.insert(update.client, (update.number, update.id.place));
+        self.last_request_position_by_client.insert(update.client, (update.number, update.id.place));
         self.entries.push_back(update);
     }
 
@@ -102,17 +102,22 @@ impl WriteLog {
     }
 
     /// Returns true if compacting up to position `max_position` would remove enough entries to justify a disk write.
-    pub fn is_worth_compacting(&self, max_position: u64) -> bool {
+    pub fn has_enough_entries_to_compact(&self, max_position: u64) -> bool {
         self.entries.len() > 2 * MIN_RETAINED_LOG_ENTRIES
             && self.entries[MIN_RETAINED_LOG_ENTRIES].id.place <= max_position
     }
 
     /// Returns the position up to which a leader should compact its log now, if any. It retains the entries that its slowest
     /// follower lacks, unless that follower lags so far that it will get a snapshot instead.
-    pub(crate) fn compaction_point(&self, commit_position: u64, slowest_follower_position: u64) -> Option<u64> {
+    pub(crate) fn compaction_point(
+        &self,
+        commit_position: u64,
+        slowest_follower_position: u64,
+    ) -> Option<u64> {
         let is_too_long = self.entries.len() > MAX_RETAINED_LOG_ENTRIES;
-        let position = if is_too_long { commit_position } else { slowest_follower_position.min(commit_position) };
-        self.is_worth_compacting(position).then_some(position)
+        let position =
+            if is_too_long { commit_position } else { slowest_follower_position.min(commit_position) };
+        self.has_enough_entries_to_compact(position).then_some(position)
     }
 
     /// Returns the writes after position `position`, or `None` if some of them have been compacted.
@@ -148,8 +153,8 @@ impl WriteLog {
     }
 
     /// Returns the request ID and log position of `client`'s latest write in this log, or `None` if it has none.
-    pub fn last_write_of(&self, client: ActorId) -> Option<(u64, u64)> {
-        self.last_write_by_client.get(&client).copied()
+    pub fn last_request_id_with_position(&self, client: ActorId) -> Option<(u64, u64)> {
+        self.last_request_position_by_client.get(&client).copied()
     }
 }
 

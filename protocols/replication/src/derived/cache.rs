@@ -3,7 +3,7 @@
 
 use super::follower::ChangeLogFollower;
 use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, Timer, VersionedRow};
-use sim::kit::strip_incarnation;
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 
 #[derive(Clone, Debug, Serialize)]
@@ -79,7 +79,7 @@ impl Cache {
         self.fill_leases.insert(document, (self.last_lease_id, now));
         context.report_fact(Fact::Leases { document, client });
         context.rule("lookup", || {
-            let lease = strip_incarnation(self.last_lease_id);
+            let lease = strip_incarnation_bits(self.last_lease_id);
             format!("gives {client} lease {lease} to fetch {document}, which is not cached")
         });
         context.send(client, Message::Missing { number: request_id, lease: self.last_lease_id });
@@ -106,7 +106,7 @@ impl Cache {
                 "without checking the client's lease".to_owned()
             } else {
                 let validity = if is_accepted { "still" } else { "no longer" };
-                format!("because lease {} is {validity} valid", strip_incarnation(lease))
+                format!("because lease {} is {validity} valid", strip_incarnation_bits(lease))
             };
             format!("{decision} version {} of {document} ({row}), {reason}", row.version)
         });

@@ -20,7 +20,7 @@ const TOMBSTONE_TEXT_PREFIX: &str = "deleted";
 /// A client actor: its unanswered request, if any, and its [`ClientState`].
 type ClientActor = Client<ClientState>;
 /// A request that the client has issued and that is still waiting for its response.
-type PendingOp = OpenRequest<DocumentRequest>;
+type PendingOp = OutstandingRequest<DocumentRequest>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum ClientOperation {
@@ -216,12 +216,12 @@ impl Requests for ClientState {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Some(number) = message.answered_request_id() else { return };
-        let Some(pending) = client.open_request_if_current(number, context) else { return };
+        let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
         let document = requested_document(&pending.request, context);
         let waits_for_copy = client.memory.read_target == ReadTarget::DerivedCopy;
         match message {
             Message::Done { version: None, known, .. } => {
-                let Some(open) = client.take_request_if_current(number, context) else { return };
+                let Some(open) = client.take_request_for_response(number, context) else { return };
                 // The client now knows of another client's deletion, so it must not read an older version from a copy.
                 client.memory.record_seen_version(document, known);
                 let (text, answer) = (open.request.short_label().into(), "there is nothing to delete".into());
@@ -254,7 +254,7 @@ impl Requests for ClientState {
 /// nothing if the read has already moved on to the store.
 pub(super) fn retry_cache_lookup(client: &mut ClientActor, context: &mut Context<'_>) {
     if client.memory.read_target == ReadTarget::DerivedCopy {
-        client.send_open_request(false, context);
+        client.send_outstanding_request(false, context);
     }
 }
 
@@ -266,13 +266,13 @@ fn fall_back_to_store(
     why: StoreReadReason,
     context: &mut Context<'_>,
 ) {
-    let Some(open) = client.open_request() else { return };
+    let Some(open) = client.outstanding_request() else { return };
     let document = requested_document(&open.request, context);
     context.report_fact(Fact::Fetches { document, why });
     context.rule("read", || format!("reads {document} from the store, because {}", why.explanation()));
     client.memory.read_target = lease_id
         .map_or(ReadTarget::PrimaryStore, |lease_id| ReadTarget::PrimaryStoreForCacheFill { lease_id });
-    client.send_open_request(false, context);
+    client.send_outstanding_request(false, context);
 }
 
 /// Handles the `row` returned for the pending read: fills the cache with it if the read followed a cache miss, then completes the
@@ -285,7 +285,7 @@ fn on_read_response(
     mut row: VersionedRow,
     context: &mut Context<'_>,
 ) {
-    let Some(open) = client.open_request() else { return };
+    let Some(open) = client.outstanding_request() else { return };
     let document = requested_document(&open.request, context);
     let (freshness, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
     let (is_store, read_target) = (responder == node_id_of(PrimaryStore), client.memory.read_target);
@@ -303,7 +303,7 @@ fn on_read_response(
         if reads_separately {
             let Some(first) = client.memory.row_awaiting_version_read.take() else {
                 client.memory.row_awaiting_version_read = Some(row);
-                return client.send_open_request(false, context);
+                return client.send_outstanding_request(false, context);
             };
             row = VersionedRow { version: row.version, ..first };
         }
@@ -323,7 +323,7 @@ fn complete_request(
     row: VersionedRow,
     context: &mut Context<'_>,
 ) {
-    let Some(pending) = client.take_open_request() else { return };
+    let Some(pending) = client.take_outstanding_request() else { return };
     let document = requested_document(&pending.request, context);
     let is_read = matches!(pending.request.operation, Read(_));
     if returned_document == document {

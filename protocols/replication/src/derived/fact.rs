@@ -2,7 +2,7 @@
 //! conditions.
 
 use super::DocumentId;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -123,7 +123,7 @@ pub enum Fact {
     /// if the AI assistant quoted the wrong document.
     #[says(
         "{me} receives {} from {node} in response to “{}”",
-        quote_result(answer),
+        quote_client_result(answer),
         expand_request_label(text)
     )]
     #[values(text, answer, node)]

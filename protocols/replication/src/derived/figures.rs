@@ -1,7 +1,7 @@
 //! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
 use super::Fact;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, count_facts};
 
@@ -29,7 +29,7 @@ sim::figures! {
             },
             ReferenceCurve { name: CURVE_NAMES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
         ],
-        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * READER_COUNTS_DURING_FETCH.len() as u32, part: count_herd_store_queries },
+        ours: FigureReproductionMethod::Computed { names: CURVE_NAMES, parts: 2 * READER_COUNTS_DURING_FETCH.len() as u32, part: count_herd_store_queries },
         tolerance: "exactly equal",
     }
 }

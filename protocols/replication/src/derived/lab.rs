@@ -109,7 +109,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
              clients fall back to the store.",
         );
     }
-    notes.into_sentences()
+    notes.into_notes()
 }
 
 #[cfg(test)]

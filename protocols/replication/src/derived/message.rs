@@ -1,7 +1,7 @@
 //! Messages between the clients, the store and the derived copies.
 
 use super::{DocumentId, VersionedRow};
-use sim::kit::strip_incarnation;
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -48,14 +48,14 @@ pub enum Message {
     #[detail(
         "response to request {number}: cache miss; fetch the document from the store and fill the cache using \
          lease {}",
-        strip_incarnation(*lease)
+        strip_incarnation_bits(*lease)
     )]
     Missing { number: u64, lease: u64 },
     #[says("wait")]
     #[detail("response to request {number}: wait, because another client is already fetching the document")]
     Wait { number: u64 },
     #[says("cache fill")]
-    #[detail("cache fill with lease {}: {}", strip_incarnation(*lease), describe_document_version(*document, row))]
+    #[detail("cache fill with lease {}: {}", strip_incarnation_bits(*lease), describe_document_version(*document, row))]
     #[asks]
     Keep { document: DocumentId, row: VersionedRow, lease: u64 },
 

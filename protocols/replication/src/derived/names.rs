@@ -14,10 +14,10 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("fresh=any", "unbounded staleness"),
     Name::setting("max_age", "Maximum staleness")
         .with_alias("max_staleness")
-        .with_real_system_setting("MongoDB: maxStalenessSeconds"),
+        .with_real_world_equivalent("MongoDB: maxStalenessSeconds"),
     Name::setting("poll", "Poll interval")
         .with_alias("poll_interval")
-        .with_real_system_setting("Kafka Connect JDBC source: poll.interval.ms"),
+        .with_real_world_equivalent("Kafka Connect JDBC source: poll.interval.ms"),
     Name::setting("lease", "Cache lease duration").with_alias("lease_ttl"),
     Name::setting("compose", "Answer generation time").with_alias("generation_time"),
     Name::setting("embed", "Embedding time per document").with_alias("embedding_time"),

@@ -143,7 +143,7 @@ pub(super) fn format_staleness(cluster: &ClusterState<'_>, kind: ServiceKind) ->
         Some(_) => return String::new(),
         None => return "down".to_owned(),
     };
-    let clocks = cluster.monotonic_and_wall_time(node);
+    let clocks = cluster.clock_readings(node);
     let age = clocks.and_then(|(now, _)| follower.estimated_staleness(now, cluster.settings));
     age.map_or_else(|| "not synced".to_owned(), |age| format!("{:.1} s old", age.seconds()))
 }

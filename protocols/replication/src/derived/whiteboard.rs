@@ -34,7 +34,7 @@ struct DocumentChange {
 }
 
 pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let reads: Vec<_> = past.facts(past.time_window(TIMELINE_SPAN)).filter_map(extract_read).collect();
+    let reads: Vec<_> = past.facts(past.timeline_window(TIMELINE_SPAN)).filter_map(extract_read).collect();
     let violating_read = find_violating_read(past, &reads);
     let latest = past.facts::<Fact>((Time::ZERO, past.now())).rev().find_map(|(.., fact)| match fact {
         Fact::Writes { document, .. } | Fact::Answered { document, .. } => Some(*document),
@@ -146,7 +146,7 @@ fn document_history_on_service(
     id: DocumentId,
 ) -> Vec<DocumentChange> {
     use Fact::{Drops, Keeps, Starts, Takes, Writes};
-    let from = Time(past.time_window(TIMELINE_SPAN).0.0.saturating_sub(TIMELINE_SPAN.0 * 2));
+    let from = Time(past.timeline_window(TIMELINE_SPAN).0.0.saturating_sub(TIMELINE_SPAN.0 * 2));
     let own = past.facts::<Fact>((from, past.now())).filter(|(_, node, _)| *node == node_id_of(kind));
     let change = |(at, _, fact): (Time, ActorId, &Fact)| match fact {
         Writes { document, text, .. } | Takes { document, text, .. } | Keeps { document, text } => {
@@ -172,7 +172,7 @@ fn draw_document_history_panel(
     reads: &[CompletedRead<'_>],
     violating_read: Option<CompletedRead<'_>>,
 ) -> Panel {
-    let period = past.time_window(TIMELINE_SPAN);
+    let period = past.timeline_window(TIMELINE_SPAN);
     let mut lanes = Swimlanes::new(period);
     let store_history = document_history_on_service(cluster, past, PrimaryStore, document);
     for kind in ServiceKind::ALL {

@@ -2,12 +2,12 @@
 
 use super::change::MAX_DEVICES;
 use super::{Change, ChangeId, DocumentsLab, Edit, Fact, Invariant, Replica, view};
-use AnomalyLocation::{AtListItem, SeparateLine};
+use AnomalyLocation::{AtListItem, ExtraRow};
 use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
 
 /// How many of the latest changes are compared with the documents.
-const MAX_EXAMINED_CHANGES: usize = 200;
+const MAX_CHANGES_SCANNED_FOR_ANOMALIES: usize = 200;
 
 /// Where an anomaly is shown in a device's document.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub(super) enum AnomalyLocation {
     /// The anomaly is shown in place of the list item with this ID.
     AtListItem(ChangeId),
     /// The anomaly is shown on a line of its own, instead of replacing a list item.
-    SeparateLine,
+    ExtraRow,
 }
 
 /// An error in one device's document, such as a lost edit or a deleted item that reappeared, for the whiteboard to highlight.
@@ -31,8 +31,8 @@ pub(super) struct Anomaly {
 }
 
 impl Anomaly {
-    fn on_separate_line(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
-        Self { device, location: SeparateLine, change_id, label, explanation }
+    fn shown_as_extra_row(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
+        Self { device, location: ExtraRow, change_id, label, explanation }
     }
 }
 
@@ -50,14 +50,14 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
         let explanation = format!(
             "{device} applied {author}'s edit “{edit}” before it had received the edits that {author} had seen."
         );
-        found.push(Anomaly::on_separate_line(device, change.id, format!("too early: {edit}"), explanation));
+        found.push(Anomaly::shown_as_extra_row(device, change.id, format!("too early: {edit}"), explanation));
     }
     for (device, replica) in view::device_replicas(cluster) {
         for change in changes.iter().filter(|change| replica.have.contains(change.id)) {
-            found.extend(find_unreflected_change(device, replica, change, &changes));
+            found.extend(find_applied_but_invisible_change(device, replica, change, &changes));
         }
         let list = &replica.document.list;
-        if let Some([before, intruder, after]) = list.find_interleaving()
+        if let Some([before, intruder, after]) = list.find_interleaved_insertions()
             && let Some((id, _)) = list.in_list_order().find(|(_, item)| item.text == *intruder)
         {
             let explanation = format!(
@@ -68,13 +68,18 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
         }
         if violates(Invariant::EventualDelivery)
             && let Some(change) = changes.iter().rfind(|change| !replica.have.contains(change.id))
-            && should_have_arrived(past, change, violation.at)
+            && has_had_time_to_propagate(past, change, violation.at)
         {
             let (edit, author) = (change.edit.label(), change.id.device());
             let explanation = format!(
                 "{author}'s edit “{edit}” has still not reached {device}, long after all faults healed."
             );
-            found.push(Anomaly::on_separate_line(device, change.id, format!("missing: {edit}"), explanation));
+            found.push(Anomaly::shown_as_extra_row(
+                device,
+                change.id,
+                format!("missing: {edit}"),
+                explanation,
+            ));
         }
         let is_divergent = |it: &Replica| {
             it.have == replica.have && it.document.format_contents() != replica.document.format_contents()
@@ -86,20 +91,20 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
                 "{device} and {other} have applied the same change IDs, but they show different documents."
             );
             let label = format!("differs from {other}");
-            found.push(Anomaly::on_separate_line(device, ChangeId::default(), label, explanation));
+            found.push(Anomaly::shown_as_extra_row(device, ChangeId::default(), label, explanation));
         }
     }
     found
 }
 
 /// Returns true if `change` was made more than one second before `time`, so that it cannot still be in flight.
-fn should_have_arrived(past: &TraceSoFar<'_>, change: &Change, time: Time) -> bool {
+fn has_had_time_to_propagate(past: &TraceSoFar<'_>, change: &Change, time: Time) -> bool {
     let since = Time(time.0.saturating_sub(sim::Span::secs(1).0));
     let mut facts = past.facts::<Fact>((since, past.now()));
     !facts.any(|(.., fact)| matches!(fact, Fact::Makes { change: it, .. } if it.id == change.id))
 }
 
-/// Returns the latest changes made on any device, newest first, up to `MAX_EXAMINED_CHANGES`. Omits changes that a device lost in
+/// Returns the latest changes made on any device, newest first, up to `MAX_CHANGES_SCANNED_FOR_ANOMALIES`. Omits changes that a device lost in
 /// a crash and whose IDs it then reused.
 fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
     let mut lowest = [u64::MAX; MAX_DEVICES + 1];
@@ -109,12 +114,12 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
         *lowest = change.id.number;
         Some(&**change)
     });
-    made.take(MAX_EXAMINED_CHANGES).collect()
+    made.take(MAX_CHANGES_SCANNED_FOR_ANOMALIES).collect()
 }
 
 /// Returns an anomaly if `device` has applied `change` but its document does not reflect it, such as an inserted item that is
 /// missing although nobody deleted it. `all_recent_changes` holds the recent changes of all devices.
-fn find_unreflected_change(
+fn find_applied_but_invisible_change(
     device: ActorId,
     replica: &Replica,
     change: &Change,
@@ -123,7 +128,8 @@ fn find_unreflected_change(
     use Edit::*;
     let (document, id, author) = (&replica.document, change.id, change.id.device());
     let shown = |id: ChangeId| document.list.get(id).and_then(|item| item.visible_text());
-    let lost_because = |text: &str, why| Anomaly::on_separate_line(device, id, format!("{text} (lost)"), why);
+    let lost_because =
+        |text: &str, why| Anomaly::shown_as_extra_row(device, id, format!("{text} (lost)"), why);
     let lost = |text: &str| {
         let edit = change.edit.label();
         let reason = format!(
@@ -151,7 +157,7 @@ fn find_unreflected_change(
             lost(&format!("tag {tag}"))
         }
         Untag { tag, marks } if document.tag_addition_ids(tag).iter().any(|id| marks.contains(id)) => {
-            revived(SeparateLine, tag)
+            revived(ExtraRow, tag)
         }
         Count { .. } if document.counter_value() < increments() => {
             let (shown, total) = (document.counter_value(), increments());

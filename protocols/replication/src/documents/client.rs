@@ -3,7 +3,7 @@
 use super::message::InsertPosition::{After, End, Start};
 use super::message::UserRequest::{self, Add, Count, Delete, Put, ReadList, Tag, Untag};
 use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Timer};
-use sim::client::{UniqueValues, excerpt};
+use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -13,19 +13,19 @@ const MAX_ARGUMENT_BYTES: usize = 60;
 const WORKLOAD_TARGET_LIST_LEN: usize = 8;
 const WORKLOAD_TAGS: [&str; 3] = ["party", "soon", "cheap"];
 
-type PendingOp = OpenRequest<UserRequest>;
+type PendingUserRequest = OutstandingRequest<UserRequest>;
 
 /// The state that a simulated user keeps between requests: the list that it last saw, and a generator of unique texts.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct UserState {
     /// The texts of the shared list's items, as of the latest response from the user's device.
     last_seen_list: Arc<[Arc<str>]>,
-    value_generator: UniqueValues,
+    value_generator: UniqueValueGenerator,
 }
 
 impl UserState {
     /// Returns a text that no user has written before.
-    fn unique_text(&mut self, context: &Context<'_>) -> Arc<str> {
+    fn generate_unique_text(&mut self, context: &Context<'_>) -> Arc<str> {
         self.value_generator.next_value(context.me(), context.settings().nodes)
     }
 }
@@ -46,7 +46,7 @@ impl Requests for UserState {
             return Some(ReadList);
         }
         Some(match draw.random_range(0..20) {
-            0 | 1 => Put { key: "shop".into(), value: person.unique_text(context) },
+            0 | 1 => Put { key: "shop".into(), value: person.generate_unique_text(context) },
             2 => Tag { tag: WORKLOAD_TAGS[draw.random_range(0..WORKLOAD_TAGS.len())].into() },
             3 => Tag { tag: WORKLOAD_TAGS[0].into() },
             4 => Untag { tag: WORKLOAD_TAGS[0].into() },
@@ -56,8 +56,13 @@ impl Requests for UserState {
                 let is_long = list.len() > WORKLOAD_TARGET_LIST_LEN;
                 match list.get(draw.random_range(0..list.len().max(1))).cloned() {
                     Some(text) if is_long || kind < 9 => Delete { text },
-                    Some(text) if kind < 11 => Add { at: After(text), text: person.unique_text(context) },
-                    _ => Add { text: person.unique_text(context), at: if kind < 16 { Start } else { End } },
+                    Some(text) if kind < 11 => {
+                        Add { at: After(text), text: person.generate_unique_text(context) }
+                    }
+                    _ => Add {
+                        text: person.generate_unique_text(context),
+                        at: if kind < 16 { Start } else { End },
+                    },
                 }
             }
         })
@@ -77,7 +82,12 @@ impl Requests for UserState {
         (id, ActorId::node(context.me().number()))
     }
 
-    fn send(&mut self, pending: &mut PendingOp, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        pending: &mut PendingUserRequest,
+        is_retry: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         let (text, node) = (pending.request.label().into(), pending.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
@@ -88,13 +98,13 @@ impl Requests for UserState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &PendingOp, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &PendingUserRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
-        let Some(pending) = client.take_request_if_current(number, context) else { return };
+        let Some(pending) = client.take_request_for_response(number, context) else { return };
         client.memory.last_seen_list = Arc::clone(answer.list_items());
         let (text, answer_label): (_, Arc<str>) = (pending.request.label().into(), answer.label().into());
         let (outcome, output) = match answer {

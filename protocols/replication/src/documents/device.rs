@@ -13,7 +13,7 @@ type Snapshot = Arc<DocumentSnapshot>;
 /// The maximum number of list items, including tombstones.
 const MAX_LIST_ITEMS: u64 = 400;
 /// The maximum number of changes in one message, and in the causal delivery buffer.
-pub const MAX_BATCH_CHANGES: usize = 100;
+pub const MAX_CHANGES_PER_BATCH: usize = 100;
 
 /// What another device has reported from its durable state: the changes that it has applied, and the changes that it knows to be
 /// stable (applied by every device).
@@ -32,7 +32,7 @@ pub struct Device {
     buffered_changes: Vec<Arc<Change>>,
     /// Two periodic samples of this device's version vector, used to expire tombstones by age: `(latest sample, when it was
     /// taken, previous sample)`. The changes in the previous sample count as expired.
-    version_vector_samples: (VersionVector, Time, VersionVector),
+    samples_for_tombstone_expiry: (VersionVector, Time, VersionVector),
 }
 
 impl Device {
@@ -40,8 +40,8 @@ impl Device {
         let peers = context.settings().device_ids().filter(|other| *other != context.me());
         let peers = peers.map(|other| (other, PeerState::default())).collect();
         context.set_timer(Timer::AntiEntropy, context.settings().beat);
-        let version_vector_samples = (Default::default(), context.monotonic_time(), Default::default());
-        Self { replica: durable.clone(), peers, version_vector_samples, ..Self::default() }
+        let samples_for_tombstone_expiry = (Default::default(), context.monotonic_time(), Default::default());
+        Self { replica: durable.clone(), peers, samples_for_tombstone_expiry, ..Self::default() }
     }
 
     pub fn replica(&self) -> &Replica {
@@ -75,7 +75,7 @@ impl Device {
                 Message::Reply { .. } => {}
             },
             Event::Timer(Timer::AntiEntropy) => {
-                self.collect_tombstones(context);
+                self.garbage_collect_tombstones(context);
                 let wants_reply = !context.settings().potholes.send_once;
                 context.rule("sync", || format!("sends the other devices its version vector, which covers {}, {} the changes that it lacks", pluralize(self.replica.have.change_count(), "change"), if wants_reply { "and requests" } else { "but does not request" }));
                 self.peers.keys().for_each(|other| self.send_version_vector(*other, wants_reply, context));
@@ -88,11 +88,17 @@ impl Device {
 
     // --- user requests ---
 
-    fn on_request(&mut self, from: ActorId, request_id: u64, request: &UserRequest, context: &mut Context<'_>) {
+    fn on_request(
+        &mut self,
+        from: ActorId,
+        request_id: u64,
+        request: &UserRequest,
+        context: &mut Context<'_>,
+    ) {
         if *request != UserRequest::ReadList {
-            self.execute_once(request_id, request, context);
+            self.execute_unless_duplicate(request_id, request, context);
         }
-        let list = self.replica.document.visible_texts();
+        let list = self.replica.document.visible_list_item_texts();
         let answer = match request {
             UserRequest::ReadList => DeviceResponse::Shows { list },
             _ if self.replica.full => DeviceResponse::Full { list },
@@ -104,7 +110,12 @@ impl Device {
     /// Executes the user's `request`, unless `request_id` shows that it is a retry or out of date. The ID is persisted even
     /// if the request changes nothing. Otherwise a retry could delete an item added in the meantime, or add an item after the
     /// user was told that the list is full.
-    fn execute_once(&mut self, request_id: u64, request: &UserRequest, context: &mut Context<'_>) {
+    fn execute_unless_duplicate(
+        &mut self,
+        request_id: u64,
+        request: &UserRequest,
+        context: &mut Context<'_>,
+    ) {
         let (latest, list) = (self.replica.request, &self.replica.document.list);
         if request_id <= latest {
             context.rule("edit", || {
@@ -173,7 +184,8 @@ impl Device {
     fn make_local_change(&mut self, edit: Edit, request_id: u64, context: &mut Context<'_>) {
         let (me, seen) = (context.me(), self.replica.have);
         let (id, time) = (ChangeId::new(me, seen.sequence_of(me) + 1), self.replica.time + 1);
-        let change = Arc::new(Change { id, seen, time, wall: context.wall_time(), request: request_id, edit });
+        let change =
+            Arc::new(Change { id, seen, time, wall: context.wall_time(), request: request_id, edit });
         let sends_before_fsync = context.settings().potholes.send_before_durable;
         context.rule("edit", || {
             let when = if sends_before_fsync { "before" } else { "once" };
@@ -209,7 +221,7 @@ impl Device {
             return;
         }
         let by_file = context.settings().potholes.newest_file_wins;
-        let message = match self.replica.changes_missing_from(peer_version, MAX_BATCH_CHANGES) {
+        let message = match self.replica.changes_missing_from(peer_version, MAX_CHANGES_PER_BATCH) {
             Some(changes) if !by_file => Message::Changes { changes },
             _ => Message::File { file: self.replica.snapshot().into(), wants: !by_file },
         };
@@ -244,7 +256,7 @@ impl Device {
                     explain::explain_merge(&self.replica.document, &change, context);
                     self.apply_and_persist(DiskRecord::Take(Arc::clone(&change)), context);
                     context.report_fact(Fact::Takes { change, has: self.replica.have.change_count() });
-                } else if buffer.len() < MAX_BATCH_CHANGES && !buffer.contains(&change) {
+                } else if buffer.len() < MAX_CHANGES_PER_BATCH && !buffer.contains(&change) {
                     buffer.push(change);
                 }
             }
@@ -256,7 +268,7 @@ impl Device {
             context.report_fact(Fact::Waits { change: Arc::clone(change) });
             explain::explain_delivery(&self.replica.have, change, false, context);
         }
-        self.send_version_vector(from, changes.len() == MAX_BATCH_CHANGES, context);
+        self.send_version_vector(from, changes.len() == MAX_CHANGES_PER_BATCH, context);
     }
 
     /// Merges `snapshot`, the full document of device `from`, into this device's document, unless it is not needed. After a
@@ -302,10 +314,11 @@ impl Device {
 
     /// Garbage-collects tombstones in two phases. First it marks as stable the changes that every device has applied. Then it
     /// removes the tombstones whose deletion every device has reported as stable.
-    fn collect_tombstones(&mut self, context: &mut Context<'_>) {
+    fn garbage_collect_tombstones(&mut self, context: &mut Context<'_>) {
         let early = context.settings().potholes.forget_deletes_by_age;
         let (closed, stable_everywhere) = if early {
-            let old = self.advance_expired_changes(context.settings(), context.monotonic_time());
+            let old =
+                self.refresh_changes_past_tombstone_lifetime(context.settings(), context.monotonic_time());
             (old, old)
         } else {
             let (Replica { have, closed, .. }, peers) = (&self.replica, || self.peers.values());
@@ -333,12 +346,12 @@ impl Device {
 
     /// Returns a version vector of changes that this device has held for at least the tombstone lifetime,
     /// `settings.forget_after`. To track their age, it samples the device's version vector at most once per lifetime.
-    fn advance_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
-        let (last, since, _) = self.version_vector_samples;
+    fn refresh_changes_past_tombstone_lifetime(&mut self, settings: &Settings, now: Time) -> VersionVector {
+        let (last, since, _) = self.samples_for_tombstone_expiry;
         if now.since(since) >= settings.forget_after {
-            self.version_vector_samples = (self.replica.have, now, last);
+            self.samples_for_tombstone_expiry = (self.replica.have, now, last);
         }
-        self.version_vector_samples.2
+        self.samples_for_tombstone_expiry.2
     }
 }
 

@@ -93,13 +93,13 @@ impl Document {
     }
 
     /// Returns the texts of the visible list items, in order.
-    pub fn visible_texts(&self) -> Arc<[Arc<str>]> {
+    pub fn visible_list_item_texts(&self) -> Arc<[Arc<str>]> {
         self.list.in_list_order().filter_map(|(_, item)| item.visible_text().cloned()).collect()
     }
 
     /// Formats the visible contents on one line: `milk, tea; shop: corner; tags: party; count: 2`.
     pub fn format_contents(&self) -> String {
-        let mut parts = vec![format_list(&self.visible_texts())];
+        let mut parts = vec![format_list(&self.visible_list_item_texts())];
         parts.extend(self.map.iter().map(|(key, entry)| format!("{key}: {}", entry.value)));
         parts.extend(self.tags().next().map(|_| format!("tags: {}", join_with(self.tags(), ", "))));
         parts.extend((self.counter_value() > 0).then(|| format!("count: {}", self.counter_value())));

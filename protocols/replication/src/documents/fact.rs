@@ -2,7 +2,7 @@
 
 use super::Change;
 use super::names::current_wording;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -36,7 +36,11 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{}” to {node}", current_wording(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives {} from {node} in response to “{}”", quote_result(answer), current_wording(text))]
+    #[says(
+        "{me} receives {} from {node} in response to “{}”",
+        quote_client_result(answer),
+        current_wording(text)
+    )]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]

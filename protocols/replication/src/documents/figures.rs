@@ -2,11 +2,11 @@
 
 use super::list::ListItem;
 use super::{ChangeId, ChildSide, ListCrdt, TreePosition, VersionVector};
-use sim::figure::{Axis, CurvePoint, FigureMethod};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::{ActorId, bars};
 
-const INTERLEAVING_CURVE_NAME: &str = "letters torn apart";
-const ORDERING_RULE_LABELS: [&str; 2] = ["newest first (RGA)", "separate subtrees (Fugue)"];
+const SPLIT_LETTER_PAIRS_CURVE_NAME: &str = "letters torn apart";
+const LIST_CRDT_ALGORITHM_LABELS: [&str; 2] = ["newest first (RGA)", "separate subtrees (Fugue)"];
 /// The words that two devices type concurrently in the interleaving figure. Each is typed backwards, with every letter inserted
 /// in front of the previous one.
 const CONCURRENTLY_TYPED_WORDS: [&str; 2] = ["milk", "RICE"];
@@ -21,17 +21,17 @@ sim::figures! {
         source: "Our own example of the anomaly in Kleppmann et al., “Interleaving anomalies in collaborative text editors”, \
                  2019, and Weidner and Kleppmann, “The Art of the Fugue”, 2025",
         provenance: OwnMeasurement,
-        x: Axis::categories("ordering rule", &ORDERING_RULE_LABELS),
+        x: Axis::categories("ordering rule", &LIST_CRDT_ALGORITHM_LABELS),
         y: Axis::linear("letter pairs split by interleaving (of 6)", ""),
-        published: &[bars!(INTERLEAVING_CURVE_NAME => 6.0, 0.0)],
-        ours: FigureMethod::Computed { names: &[INTERLEAVING_CURVE_NAME], parts: 2, part: measure_interleaving },
+        published: &[bars!(SPLIT_LETTER_PAIRS_CURVE_NAME => 6.0, 0.0)],
+        ours: FigureReproductionMethod::Computed { names: &[SPLIT_LETTER_PAIRS_CURVE_NAME], parts: 2, part: measure_interleaving },
         tolerance: "exactly equal",
     }
 }
 
 /// Returns the text that results when two devices each type one of `CONCURRENTLY_TYPED_WORDS` and their lists are merged. Orders
 /// the letters as the RGA list CRDT does if `newest_first` is true, and otherwise as Fugue does.
-fn merge_typed_words(newest_first: bool) -> String {
+fn merge_concurrently_typed_words(newest_first: bool) -> String {
     let mut all = ListCrdt::default();
     for (device, word) in (1..).map(ActorId::node).zip(CONCURRENTLY_TYPED_WORDS) {
         let (mut own, mut seen) = (ListCrdt::default(), VersionVector::default());
@@ -52,7 +52,7 @@ fn merge_typed_words(newest_first: bool) -> String {
 }
 
 fn measure_interleaving(rule_index: u32) -> Vec<CurvePoint> {
-    let text = merge_typed_words(rule_index == 0);
+    let text = merge_concurrently_typed_words(rule_index == 0);
     let pairs = CONCURRENTLY_TYPED_WORDS.iter().flat_map(|word| (1..word.len()).map(|at| &word[at - 1..=at]));
     vec![(0, f64::from(rule_index), pairs.filter(|pair| !text.contains(pair)).count() as f64)]
 }
@@ -63,7 +63,10 @@ mod tests {
 
     #[test]
     fn rga_interleaves_words_and_fugue_does_not() {
-        assert_eq!((&*merge_typed_words(true), &*merge_typed_words(false)), ("RmIiClEk", "milkRICE"));
+        assert_eq!(
+            (&*merge_concurrently_typed_words(true), &*merge_concurrently_typed_words(false)),
+            ("RmIiClEk", "milkRICE")
+        );
         for (part, published) in (0..).zip(FIGURES[0].published[0].points) {
             assert_eq!(measure_interleaving(part), [(0, published.0, published.1)]);
         }

@@ -77,5 +77,5 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         let behaviour = "a device keeps each tombstone until every device has received it";
         notes.note_if_overridden("forget_after", "forget_deletes_by_age", behaviour);
     }
-    notes.into_sentences()
+    notes.into_notes()
 }

@@ -104,7 +104,8 @@ impl ListCrdt {
     /// if a full traversal is needed: the item has children or siblings on the same side, or its parent is the root or missing.
     fn fast_path_insertion_index(&self, id: ChangeId, position: &TreePosition) -> Option<usize> {
         let is_near = |item: &Arc<ListItem>| {
-            item.spot.parent == Some(id) || (item.spot.parent, item.spot.side) == (position.parent, position.side)
+            item.spot.parent == Some(id)
+                || (item.spot.parent, item.spot.side) == (position.parent, position.side)
         };
         if self.items.values().any(is_near) {
             return None;
@@ -243,7 +244,7 @@ impl ListCrdt {
 
     /// Looks for interleaving: two items that one author inserted next to each other, separated by an item whose author had seen
     /// neither. Returns the three texts in list order.
-    pub fn find_interleaving(&self) -> Option<[&Arc<str>; 3]> {
+    pub fn find_interleaved_insertions(&self) -> Option<[&Arc<str>; 3]> {
         let shown = self.visible_items();
         for (index, (id, _)) in shown.iter().enumerate().filter(|(_, (_, item))| item.goes_on) {
             let near = id.previous();

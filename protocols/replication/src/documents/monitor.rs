@@ -22,7 +22,7 @@ struct TrackedListItem {
 #[derive(Clone, Debug, Default)]
 struct ObservedDeviceState {
     applied_changes: VersionVector,
-    visible_contents: Arc<str>,
+    formatted_document: Arc<str>,
 }
 
 /// The monitor's record of one user's pending request and latest acknowledged change, used to detect edits that a crash lost.
@@ -32,7 +32,7 @@ struct UserSession {
     pending_request_id: u64,
     /// The change that the device made for the pending request, and a flag that is true if a crash has since rolled it back.
     /// Removals are not tracked.
-    pending_change: Option<(Arc<Change>, bool)>,
+    pending_change_with_rollback_flag: Option<(Arc<Change>, bool)>,
     /// The latest change, other than a removal, that the device has acknowledged to its user.
     last_acked_change: Option<Arc<Change>>,
 }
@@ -43,7 +43,7 @@ pub struct Monitor {
     tracked_items: Arc<SortedMap<ChangeId, TrackedListItem>>,
     /// `(item, deletion)` pairs for the items that were dropped from `tracked_items` once every device had received their
     /// deletion. They are kept to detect an item that reappears.
-    fully_deleted_items: ChunkedVec<(ChangeId, ChangeId)>,
+    items_deleted_on_all_devices: ChunkedVec<(ChangeId, ChangeId)>,
     expected_contents: ExpectedDocumentContents,
     /// The pending request and latest acknowledged change of each device's user, by device ID.
     sessions: SortedMap<ActorId, UserSession>,
@@ -57,7 +57,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         Self {
             settings: settings.clone(),
             tracked_items: Arc::default(),
-            fully_deleted_items: ChunkedVec::new(),
+            items_deleted_on_all_devices: ChunkedVec::new(),
             expected_contents: ExpectedDocumentContents::default(),
             sessions: SortedMap::new(),
             device_states: SortedMap::new(),
@@ -81,7 +81,14 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         }
     }
 
-    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, state: ActorStateIfRunning<'_>, report: &mut MonitorReport) {
+    fn on_fact(
+        &mut self,
+        at: Time,
+        id: ActorId,
+        fact: &Fact,
+        state: ActorStateIfRunning<'_>,
+        report: &mut MonitorReport,
+    ) {
         Invariant::report_coverage(fact, report);
         self.on_due(at, report);
         match (fact, state) {
@@ -93,7 +100,8 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             (Fact::Takes { change, .. }, _) => self.on_remote_change(id, change, report),
             (Fact::Asked { node, .. }, Some(Actor::Person(user))) => {
                 let session = self.sessions.entry(*node).or_default();
-                (session.pending_request_id, session.pending_change) = (user.last_request_number(), None);
+                (session.pending_request_id, session.pending_change_with_rollback_flag) =
+                    (user.last_request_number(), None);
             }
             (Fact::Answered { answer, node, .. }, _) => self.on_user_response(*node, answer, report),
             _ => {}
@@ -119,7 +127,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         let Some(Actor::Device(device)) = state else { return };
         self.on_device_started(actor, device, report);
         if !self.delivery_deadlines.is_suspended() {
-            self.restart_delivery_deadlines(at);
+            self.restart_change_propagation_deadlines(at);
         }
     }
 
@@ -129,7 +137,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
 
     fn on_heal(&mut self, at: Time) {
         if self.delivery_deadlines.is_suspended() {
-            self.restart_delivery_deadlines(at);
+            self.restart_change_propagation_deadlines(at);
         }
     }
 }
@@ -145,7 +153,7 @@ impl Monitor {
         let applied_changes = device.replica().have;
         let is_rolled_back = |id: ChangeId| id.device() == actor && !applied_changes.contains(id);
         self.expected_contents.roll_back(actor, &applied_changes);
-        let tombstones = &mut self.fully_deleted_items;
+        let tombstones = &mut self.items_deleted_on_all_devices;
         if tombstones.iter().any(|(_, by)| is_rolled_back(*by)) {
             *tombstones = tombstones.iter().filter(|(_, by)| !is_rolled_back(*by)).copied().collect();
         }
@@ -153,10 +161,10 @@ impl Monitor {
             tracked.deleted_by.retain(|by| !is_rolled_back(*by));
             !is_rolled_back(*id)
         });
-        let visible_contents = device.replica().document.format_contents().into();
-        self.device_states.insert(actor, ObservedDeviceState { applied_changes, visible_contents });
+        let formatted_document = device.replica().document.format_contents().into();
+        self.device_states.insert(actor, ObservedDeviceState { applied_changes, formatted_document });
         let session = self.sessions.entry(actor).or_default();
-        if let Some((change, undone)) = &mut session.pending_change {
+        if let Some((change, undone)) = &mut session.pending_change_with_rollback_flag {
             *undone |= is_rolled_back(change.id);
         }
         if let Some(change) = session.last_acked_change.take_if(|change| is_rolled_back(change.id)) {
@@ -169,7 +177,7 @@ impl Monitor {
     fn on_user_response(&mut self, device: ActorId, answer: &str, report: &mut MonitorReport) {
         let session = self.sessions.entry(device).or_default();
         let is_done = answer == DeviceResponse::Done { list: Arc::default() }.label();
-        match session.pending_change.take().filter(|_| is_done) {
+        match session.pending_change_with_rollback_flag.take().filter(|_| is_done) {
             Some((change, true)) => self.report_if_lost_in_restart(&change, report),
             Some((change, false)) => session.last_acked_change = Some(change),
             None => {}
@@ -192,7 +200,7 @@ impl Monitor {
         // A removal that is retried after a crash may find nothing to remove, and is then acknowledged without a change.
         let is_removal = matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. });
         if change.request == session.pending_request_id && !is_removal {
-            session.pending_change = Some((Arc::clone(change), false));
+            session.pending_change_with_rollback_flag = Some((Arc::clone(change), false));
         }
         let heard = |id: ChangeId| {
             self.device_states.len() >= self.settings.nodes.into()
@@ -202,7 +210,7 @@ impl Monitor {
         items.retain(|id, TrackedListItem { deleted_by, .. }| {
             let is_collected = !deleted_by.is_empty() && deleted_by.iter().all(|by| heard(*by));
             if is_collected {
-                self.fully_deleted_items.push((*id, deleted_by[0]));
+                self.items_deleted_on_all_devices.push((*id, deleted_by[0]));
             }
             !is_collected
         });
@@ -229,7 +237,7 @@ impl Monitor {
     // --- eventual delivery ---
 
     /// Sets a deadline, once all faults have healed, by which every device must have every existing change.
-    fn restart_delivery_deadlines(&mut self, at: Time) {
+    fn restart_change_propagation_deadlines(&mut self, at: Time) {
         let have = self.device_states.values().map(|last| last.applied_changes);
         let all = have.clone().fold(VersionVector::default(), |all, have| all.union(&have));
         let lacks = have.map(|have| all.count_missing_from(&have)).max().unwrap_or_default();
@@ -277,7 +285,9 @@ impl Monitor {
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
             let is_deletion = |(item, by): &&(ChangeId, ChangeId)| *item == id && have.contains(*by);
-            let Some((_, by)) = self.fully_deleted_items.iter().rev().find(is_deletion) else { continue };
+            let Some((_, by)) = self.items_deleted_on_all_devices.iter().rev().find(is_deletion) else {
+                continue;
+            };
             let sentence = format!(
                 "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                 by.device()
@@ -285,7 +295,7 @@ impl Monitor {
             report.violation(Invariant::DeletedStaysDeleted, sentence);
         }
         self.expected_contents.check_document(actor, device.replica(), report);
-        if let Some([one, stranger, other]) = document.list.find_interleaving() {
+        if let Some([one, stranger, other]) = document.list.find_interleaved_insertions() {
             let sentence = format!(
                 "“{stranger}” was inserted concurrently between “{one}” and “{other}”, which one user had added \
                  next to each other"
@@ -295,15 +305,15 @@ impl Monitor {
         let contents: Arc<str> = document.format_contents().into();
         let mut twins =
             self.device_states.iter().filter(|(id, it)| **id != actor && it.applied_changes == have);
-        if let Some((other, last)) = twins.find(|(_, it)| it.visible_contents != contents) {
+        if let Some((other, last)) = twins.find(|(_, it)| it.formatted_document != contents) {
             let sentence = format!(
                 "{actor} and {other} have received the same changes, but {actor} shows “{contents}” and {other} \
                      shows “{}”",
-                last.visible_contents
+                last.formatted_document
             );
             report.violation(Invariant::StrongConvergence, sentence);
         }
-        self.device_states.entry(actor).or_default().visible_contents = contents;
+        self.device_states.entry(actor).or_default().formatted_document = contents;
     }
 }
 

@@ -10,7 +10,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("beat", "Sync interval").with_alias("sync_interval"),
     Name::setting("forget_after", "Tombstone lifetime")
         .with_alias("tombstone_ttl")
-        .with_real_system_setting("Cassandra: gc_grace_seconds"),
+        .with_real_world_equivalent("Cassandra: gc_grace_seconds"),
     // Potholes
     Name::pothole("newest_file_wins", "With CRDT merging", "Newest file wins"),
     Name::pothole("winner_by_wall_clock", "With Lamport timestamps", "With wall-clock timestamps"),

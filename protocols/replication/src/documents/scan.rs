@@ -13,7 +13,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
             let sentence = format!("{a} and {b} have received the same changes but show different documents");
             violations.push((Invariant::StrongConvergence, sentence));
         }
-        if is_interleaved(&one.document.list) {
+        if has_interleaving_anomaly(&one.document.list) {
             violations
                 .push((Invariant::NoInterleaving, format!("on {a}, a concurrent insertion separates two items that one user added next to each other")));
         }
@@ -23,7 +23,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
 
 /// Returns true if the list has an interleaving anomaly: between two items that one user inserted in a row lies a third, whose
 /// author had seen neither.
-fn is_interleaved(list: &ListCrdt) -> bool {
+fn has_interleaving_anomaly(list: &ListCrdt) -> bool {
     let shown = list.visible_items();
     shown.iter().filter(|(_, item)| item.goes_on).any(|(second, _)| {
         let pair = [second.previous(), *second];

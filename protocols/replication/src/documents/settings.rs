@@ -1,7 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
 use super::Invariant::*;
-use super::device::MAX_BATCH_CHANGES;
+use super::device::MAX_CHANGES_PER_BATCH;
 use sim::{ActorId, Span};
 
 /// The settings of a run.
@@ -102,7 +102,7 @@ impl Settings {
     /// Returns an upper bound on the time that devices need to converge after all faults have healed, if no device lacks more
     /// than `missing_change_count` changes.
     pub fn max_convergence_time(&self, missing_change_count: u64) -> Span {
-        let round_trips = missing_change_count / MAX_BATCH_CHANGES as u64 + 4;
+        let round_trips = missing_change_count / MAX_CHANGES_PER_BATCH as u64 + 4;
         self.slowest_fsync() + self.beat * 2 + self.max_response_time() * round_trips + Span::secs(1)
     }
 

@@ -32,12 +32,12 @@ fn describe_device(device: &Device, view: &mut ActorView) {
         _ => format!("Device with {} that no other device has", pluralize(only, "change")),
     };
     view.subline = format!("List: {}", replica.document.format_contents());
-    view.add_field("list", "list", format_list(&replica.document.visible_texts()), "takes");
+    view.add_field("list", "list", format_list(&replica.document.visible_list_item_texts()), "takes");
     view.add_field("changes", "changes applied", replica.have.change_count(), "takes");
     view.add_field("only", "unshared changes", only, "");
     let buffered = device.buffered_change_count();
     view.add_field_if_some("waiting", "buffered changes", (buffered > 0).then_some(buffered), "waits");
-    let deleted = replica.document.list.len() - replica.document.visible_texts().len() as u64;
+    let deleted = replica.document.list.len() - replica.document.visible_list_item_texts().len() as u64;
     view.add_field_if_some("deleted", "tombstones", (deleted > 0).then_some(deleted), "forgets");
 }
 
@@ -63,10 +63,10 @@ pub(super) fn device_replicas<'a>(
 }
 
 pub(super) fn state_panels(cluster: &Cluster<'_, DocumentsLab>) -> Vec<StatePanel> {
-    vec![lists_panel(cluster), tags_and_registers_panel(cluster)]
+    vec![list_crdt_panel(cluster), tags_and_registers_panel(cluster)]
 }
 
-fn lists_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
+fn list_crdt_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let row = |(id, replica): (ActorId, &Replica)| {
         let entry = |(of, item): (super::change::ChangeId, &super::list::ListItem)| {
             let text = &item.text;

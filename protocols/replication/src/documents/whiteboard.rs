@@ -6,12 +6,12 @@ use ItemStyle::{Down, Faint, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
 /// The length of simulated time that the whiteboard's timeline shows. It can double if there is no background load.
-const TIMELINE_SPAN: Span = Span::secs(5);
+const VISIBLE_HISTORY_DURATION: Span = Span::secs(5);
 /// The most lines that fit in a device's box.
 const MAX_LINES_PER_CARD: usize = 12;
 /// The most edits for which the timeline still draws arrows to the devices that received them. Above this, only arrows that mark
 /// a violation are drawn.
-const MAX_EDITS_WITH_ARROWS: usize = 12;
+const HIDE_ARROWS_ABOVE_EDIT_COUNT: usize = 12;
 /// The maximum number of edits on the whiteboard's timeline. The most recent ones are shown.
 const MAX_SHOWN_EDITS: usize = 120;
 
@@ -29,7 +29,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -
     Whiteboard { panels: vec![documents, draw_history_panel(cluster.settings, past, anomalies.first())] }
 }
 
-fn device_colour(device: ActorId) -> ItemStyle {
+fn device_colour_style(device: ActorId) -> ItemStyle {
     ItemStyle::series_colour_for(u64::from(device.number()) + 5)
 }
 
@@ -53,7 +53,7 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
         DiagramItem::new(text, Plain).tooltip(prompt).with_click_action(action)
     };
 
-    let extra = anomalies.iter().filter(|it| it.location == AnomalyLocation::SeparateLine).take(2);
+    let extra = anomalies.iter().filter(|it| it.location == AnomalyLocation::ExtraRow).take(2);
     let mut rest =
         Vec::from_iter(extra.map(|it| DiagramItem::new(&it.label, Violation).tooltip(&it.explanation)));
     rest.push(ask("+ add item", "Item to add to the list", "add", ""));
@@ -68,7 +68,7 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
     let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), Plain);
     let increment = ClickAction::RunCommand(format!("count {user}"));
     rest.push(counter.tooltip("Increment the counter").with_click_action(increment));
-    let mut lines = list_lines(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
+    let mut lines = render_list_crdt_items(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
     lines.append(&mut rest);
     if lines.len() + 2 <= MAX_LINES_PER_CARD {
         lines.push(ask("+ add tag", "Tag to add", "tag", ""));
@@ -80,7 +80,12 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
 
 /// Returns at most `limit` display lines for the document's list, centred on the first item with an anomaly. Tombstones are shown
 /// only if everything fits. Clicking an item deletes it on behalf of `user`.
-fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: usize) -> Vec<DiagramItem> {
+fn render_list_crdt_items(
+    replica: &Replica,
+    user: ActorId,
+    anomalies: &[&Anomaly],
+    limit: usize,
+) -> Vec<DiagramItem> {
     let list = &replica.document.list;
     let items =
         if list.len() <= limit as u64 { list.in_list_order().collect() } else { list.visible_items() };
@@ -93,7 +98,7 @@ fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: u
         let text = &item.text;
         let mut line = match (anomaly(*id), item.visible_text()) {
             (Some(anomaly), _) => DiagramItem::new(&anomaly.label, Violation),
-            (_, Some(_)) => DiagramItem::new(text, device_colour(id.device())),
+            (_, Some(_)) => DiagramItem::new(text, device_colour_style(id.device())),
             (_, None) => DiagramItem::new(&format!("{text} (tombstone)"), Faint),
         };
         if item.visible_text().is_some() && is_alphanumeric(text) {
@@ -115,8 +120,9 @@ fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: u
 /// `anomaly`, if any, is highlighted.
 fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly: Option<&Anomaly>) -> Panel {
     // Without background load there are few edits, so a longer period fits.
-    let is_long = !settings.load && past.focus_time() >= Time::ZERO + TIMELINE_SPAN;
-    let period = past.time_window(if is_long { TIMELINE_SPAN * 2 } else { TIMELINE_SPAN });
+    let is_long = !settings.load && past.focus_time() >= Time::ZERO + VISIBLE_HISTORY_DURATION;
+    let period =
+        past.timeline_window(if is_long { VISIBLE_HISTORY_DURATION * 2 } else { VISIBLE_HISTORY_DURATION });
     let mut lanes = Swimlanes::new(period);
     let lane = |device| past.lane_with_downtime(&format!("device {device}"), device, period);
     lanes.lanes.extend(settings.device_ids().map(lane));
@@ -127,11 +133,11 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
         _ => None,
     });
     let edits: Vec<(Time, &Change)> = edits.rev().take(MAX_SHOWN_EDITS).collect();
-    let is_quiet = edits.len() <= MAX_EDITS_WITH_ARROWS;
+    let is_quiet = edits.len() <= HIDE_ARROWS_ABOVE_EDIT_COUNT;
     for (at, change) in &edits {
         let author = change.id.device();
         let is_anomaly = anomaly.is_some_and(|it| it.change_id == change.id);
-        let style = if is_anomaly { Violation } else { device_colour(author) };
+        let style = if is_anomaly { Violation } else { device_colour_style(author) };
         if let Some(lane) = lanes.lanes.get_mut(row(author)) {
             lane.points.push((*at, DiagramItem::new(&change.edit.label(), style)));
         }

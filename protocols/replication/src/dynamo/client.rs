@@ -12,10 +12,10 @@ use super::message::{self, KeyOperation};
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
 use super::settings::Workload;
-use super::{ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersion, Timer, VectorClock};
+use super::{ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersionInfo, Timer, VectorClock};
 use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees, Settings};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
-use sim::client::{UniqueValues, next_node, random_among};
+use sim::client::{UniqueValueGenerator, next_node, random_actor_among};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 
 /// The maximum number of items that a client keeps when it merges siblings into one value, so that repeated merging cannot grow a
 /// value forever.
-const MAX_MERGED_SIBLING_ITEMS: usize = 8;
+const MAX_ITEMS_IN_MERGED_VALUE: usize = 8;
 
 /// An operation that a command or the workload asks a client to perform.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -99,7 +99,7 @@ pub struct ClientState {
     write_counter_by_key: SortedMap<Key, u64>,
     /// The IDs of the client's acknowledged writes.
     pub acknowledged: SortedMap<Key, VectorClock>,
-    value_generator: UniqueValues,
+    value_generator: UniqueValueGenerator,
 }
 
 impl ClientState {
@@ -139,7 +139,12 @@ impl ClientState {
     /// Returns the arguments to record for a write in the operation history: its value, if any. If reads return siblings, it
     /// appends the values that the write replaces, since it may not replace them all, and remembers `value` for the client's next
     /// write.
-    fn history_input(&mut self, key: &Key, value: Option<&Arc<str>>, settings: &Settings) -> Vec<Value> {
+    fn record_write_arguments(
+        &mut self,
+        key: &Key,
+        value: Option<&Arc<str>>,
+        settings: &Settings,
+    ) -> Vec<Value> {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
         if settings.conflicts == ConflictResolution::KeepSiblings {
             let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
@@ -167,7 +172,7 @@ impl Requests for ClientState {
         let settings = context.settings();
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
         let probes = settings.load == Workload::WriteThenReadBack;
-        let key = if probes { read_back_key(context.me()) } else { settings.workload_key(key).into() };
+        let key = if probes { staleness_probe_key(context.me()) } else { settings.workload_key(key).into() };
         let request = |operation| ClientRequest { key: Arc::clone(&key), what: operation, only: None };
         if !probes && kind < settings.reads_share {
             return Some(request(ClientOperation::Get { merge: settings.reconcile }));
@@ -188,7 +193,7 @@ impl Requests for ClientState {
             ("get", Vec::new())
         } else {
             self.assign_write_id(key, context.me());
-            let input = self.history_input(key, value, context.settings());
+            let input = self.record_write_arguments(key, value, context.settings());
             (if value.is_some() { "put" } else { "delete" }, input)
         };
         let id = context.invoke_operation(function, key, input, request.label());
@@ -198,7 +203,7 @@ impl Requests for ClientState {
     /// Sends the pending request. Unless it is pinned to one node, it times out and is retried on the next node.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<ClientRequest>,
+        pending: &mut OutstandingRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -222,35 +227,39 @@ impl Requests for ClientState {
     }
 
     /// Abandons a request. A read has had no effect, but a write may have reached any node.
-    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OutstandingRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         if let ClientResponse::Unavailable { .. } = answer {
-            let Some(pending) = client.open_request_if_current(number, context) else { return };
+            let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
             context.report_fact(Fact::Refused { text: pending.request.label().into(), node: from });
             // Some nodes may have stored the write, so it has not definitely failed. Retry on another node.
             return context.set_timer(Timer::ClientRetry, context.settings().patience);
         }
-        let Some(pending) = client.take_request_if_current(number, context) else { return };
+        let Some(pending) = client.take_request_for_response(number, context) else { return };
         let (text, key) = (pending.request.label().into(), Arc::clone(&pending.request.key));
         let (label, promised) = (answer.label().into(), QuorumGuarantees::from_settings(context.settings()));
         let answered = |learned| Fact::Answered { text, answer: label, node: from, key, learned, promised };
         match answer {
             ClientResponse::Stored { dot } => {
-                context.report_fact(answered(ResponseVersion::Wrote(dot)));
+                context.report_fact(answered(ResponseVersionInfo::Wrote(dot)));
                 client.memory.record_ack(&pending.request, dot);
                 on_write_acked(client, pending.id, from, context);
             }
             ClientResponse::Found { values, clock } => {
-                context.report_fact(answered(ResponseVersion::Saw(clock.clone(), Arc::clone(&values))));
+                context.report_fact(answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values))));
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {
-                    client.push_request_to_front(reconciling_request(&pending.request.key, &values, context));
+                    client.push_request_to_front(build_sibling_merge_write(
+                        &pending.request.key,
+                        &values,
+                        context,
+                    ));
                 }
-                let output = [read_result_for_history(&values)];
+                let output = [to_history_read_output(&values)];
                 client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
             }
             ClientResponse::Unavailable { .. } => {}
@@ -260,7 +269,12 @@ impl Requests for ClientState {
 
 /// Completes the write operation `id`, which the node `coordinator` acknowledged. Under the write-then-read-back workload it also
 /// schedules the read, unless another request is queued.
-fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, coordinator: ActorId, context: &mut Context<'_>) {
+fn on_write_acked(
+    client: &mut Client<ClientState>,
+    id: OperationId,
+    coordinator: ActorId,
+    context: &mut Context<'_>,
+) {
     if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
         return client.complete_request(id, OperationOutcome::Ok, None, coordinator, context);
     }
@@ -272,7 +286,7 @@ fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, coordinator
 }
 
 /// Returns the request that writes back the union of the siblings that a read returned.
-fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'_>) -> ClientRequest {
+fn build_sibling_merge_write(key: &Key, siblings: &[Arc<str>], context: &mut Context<'_>) -> ClientRequest {
     let text = union_of_siblings(siblings);
     context.report_fact(Fact::Reconciled { key: Arc::clone(key), text: Arc::clone(&text) });
     context.rule("request", || {
@@ -284,15 +298,15 @@ fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'
 /// Starts a read of the key that the client has just written, for the write-then-read-back workload. Does nothing if the client
 /// has a request in progress.
 pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mut Context<'_>) {
-    if client.open_request().is_none() {
-        let (key, what) = (read_back_key(context.me()), ClientOperation::Get { merge: false });
+    if client.outstanding_request().is_none() {
+        let (key, what) = (staleness_probe_key(context.me()), ClientOperation::Get { merge: false });
         client.start_request(ClientRequest { key, what, only: None }, context);
     }
 }
 
 /// Converts a read's result for the history: nil, one value, or a sorted list of siblings. A store that behaves like a single
 /// copy never returns a list.
-fn read_result_for_history(values: &[Arc<str>]) -> Value {
+fn to_history_read_output(values: &[Arc<str>]) -> Value {
     let mut values: Vec<Value> = values.iter().cloned().map(Value::Text).collect();
     values.sort();
     if values.len() > 1 { Value::List(values.into()) } else { values.pop().unwrap_or(Value::Nil) }
@@ -302,7 +316,7 @@ fn read_result_for_history(values: &[Arc<str>]) -> Value {
 fn union_of_siblings(values: &[Arc<str>]) -> Arc<str> {
     let mut items: Vec<&str> = Vec::new();
     for item in values.iter().flat_map(|value| value.split('+')) {
-        if !items.contains(&item) && items.len() < MAX_MERGED_SIBLING_ITEMS {
+        if !items.contains(&item) && items.len() < MAX_ITEMS_IN_MERGED_VALUE {
             items.push(item);
         }
     }
@@ -310,7 +324,7 @@ fn union_of_siblings(values: &[Arc<str>]) -> Arc<str> {
     items.join("+").into()
 }
 
-fn read_back_key(client: ActorId) -> Key {
+fn staleness_probe_key(client: ActorId) -> Key {
     format!("probe{}", client.number()).into()
 }
 
@@ -326,7 +340,7 @@ fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
             nodes.retain(|node| !owners.contains(node));
         }
     }
-    random_among(&nodes, context.new_rng())
+    random_actor_among(&nodes, context.new_rng())
 }
 
 /// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
@@ -397,14 +411,14 @@ mod tests {
         assert_eq!(&*union_of_siblings(&values(&["milk", "tea"])), "milk+tea");
         assert_eq!(&*union_of_siblings(&values(&["tea+milk", "milk+salt"])), "milk+salt+tea");
         let many: Vec<Arc<str>> = (0..30).map(unique_value).collect();
-        assert_eq!(union_of_siblings(&many).split('+').count(), MAX_MERGED_SIBLING_ITEMS);
+        assert_eq!(union_of_siblings(&many).split('+').count(), MAX_ITEMS_IN_MERGED_VALUE);
     }
 
     #[test]
     fn siblings_are_a_list_in_the_history() {
-        assert_eq!(read_result_for_history(&[]), Value::Nil);
-        assert_eq!(read_result_for_history(&["milk".into()]), Value::from("milk"));
+        assert_eq!(to_history_read_output(&[]), Value::Nil);
+        assert_eq!(to_history_read_output(&["milk".into()]), Value::from("milk"));
         let list = Value::List([Value::from("milk"), Value::from("tea")].into());
-        assert_eq!(read_result_for_history(&["tea".into(), "milk".into()]), list);
+        assert_eq!(to_history_read_output(&["tea".into(), "milk".into()]), list);
     }
 }

@@ -80,7 +80,7 @@ impl ClockEntry {
 
 /// A vector clock that allows gaps: a set of writes to one key that have been seen, whether current or superseded.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
-#[display("{}", join_or(all, " ", "nothing"))]
+#[display("{}", join_or_fallback(all, " ", "nothing"))]
 pub struct VectorClock {
     /// One entry per actor, sorted by actor.
     all: SmallVec<[ClockEntry; 1]>,

@@ -16,7 +16,7 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, ReplicaRequest};
+pub use super::in_flight::{CoordinatedRequest, QuorumOperation, ReplicaRequest, RequestDeduplicationEntry};
 
 /// The sub-requests of one client request, one for each replica of the key.
 type ReplicaRequests = SmallVec<[ReplicaRequest; 3]>;
@@ -88,17 +88,18 @@ impl Node {
         if !is_forwarded && needs_owner && !owners.contains(&self.id) {
             if let Some(owner) = owners.iter().find(|owner| !self.suspected_peers.contains(owner)) {
                 context.rule("route", || {
-                    let (key, owners) = (&request.key, join_and(&owners));
+                    let (key, owners) = (&request.key, join_as_prose_list(&owners));
                     format!("forwards the request to {owner}, because key “{key}” is stored on {owners}")
                 });
                 return context.send(*owner, Message::Forward { client, request });
             }
             context.rule("route", || {
-                let (key, owners) = (&request.key, join_and(&owners));
+                let (key, owners) = (&request.key, join_as_prose_list(&owners));
                 format!("coordinates the request itself, because it suspects every replica of key “{key}” ({owners})")
             });
         }
-        self.latest_requests.insert(client, LatestRequest { request_id: request.number, response: None });
+        self.latest_requests
+            .insert(client, RequestDeduplicationEntry { request_id: request.number, response: None });
         match request.ask {
             KeyOperation::Get => self.coordinate_get(client, &request, context),
             KeyOperation::Put { .. } => self.coordinate_put(client, &request, context),
@@ -112,7 +113,7 @@ impl Node {
         for owner in self.replicas_of(key, context) {
             let skips =
                 self.suspected_peers.contains(&owner) && context.settings().counts_fallbacks_in_quorum();
-            let fallback = if skips { self.next_fallback(key, &legs, context) } else { None };
+            let fallback = if skips { self.pick_fallback_node(key, &legs, context) } else { None };
             legs.push(ReplicaRequest {
                 owner,
                 node: fallback.unwrap_or(owner),
@@ -128,10 +129,17 @@ impl Node {
 
     /// Picks the next fallback node for `key`: the first node after the key's replicas in the preference list that is neither
     /// suspected nor the target of one of `replica_requests`.
-    fn next_fallback(&self, key: &Key, replica_requests: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
+    fn pick_fallback_node(
+        &self,
+        key: &Key,
+        replica_requests: &[ReplicaRequest],
+        context: &Context<'_>,
+    ) -> Option<ActorId> {
         let preference_list = self.ring.preference_list(key_ring_position(key));
         let mut candidates = preference_list.into_iter().skip(usize::from(context.settings().n));
-        candidates.find(|it| !self.suspected_peers.contains(it) && replica_requests.iter().all(|sent| sent.node != *it))
+        candidates.find(|it| {
+            !self.suspected_peers.contains(it) && replica_requests.iter().all(|sent| sent.node != *it)
+        })
     }
 
     fn track_request(&mut self, id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
@@ -149,7 +157,8 @@ impl Node {
     /// Returns true if `request`, which went to one replica, has a response that counts towards the quorum: one from the replica
     /// itself or, if the settings allow it, from a fallback node.
     fn counts_towards_quorum(request: &ReplicaRequest, context: &Context<'_>) -> bool {
-        request.owner_responded || (request.fallback_responded && context.settings().counts_fallbacks_in_quorum())
+        request.owner_responded
+            || (request.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
 
     fn quorum_responders(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
@@ -193,18 +202,23 @@ impl Node {
         let own_leg_owner = legs.iter().find(|leg| leg.node == self.id).map(|leg| leg.owner);
         if let Some(owner) = own_leg_owner {
             let hint_owner = (owner != self.id).then_some(owner);
-            self.merge_and_store(&key, &entry, StoreOptions { hint_owner, new_write_counter }, context);
+            self.store_if_merge_changes(
+                &key,
+                &entry,
+                StoreOptions { hint_owner, new_write_counter },
+                context,
+            );
         } else if let Some(count) = new_write_counter {
             self.apply_and_persist(DiskRecord::Issued { key: Arc::clone(&key), count }, context);
         }
-        self.start_sync(context);
+        self.start_fsync(context);
         for leg in legs.iter().filter(|leg| leg.node != me) {
             self.store_on_replica(id, leg.node, leg.owner, &key, &entry, context);
         }
         let pending = CoordinatedRequest::new(client, request, QuorumOperation::Put { dot, entry }, legs);
         self.track_request(id, pending, context);
         if own_leg_owner.is_some() {
-            self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
+            self.defer_until_synced(DeferredAction::AckLocalReplicaWrite(id), context);
         }
     }
 
@@ -220,9 +234,14 @@ impl Node {
     ) {
         let hint_owner = (node != owner).then_some(owner);
         if node == self.id {
-            self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context);
-            self.start_sync(context);
-            return self.defer_until_synced(DeferredAction::AckOwnWrite(id), context);
+            self.store_if_merge_changes(
+                key,
+                entry,
+                StoreOptions { hint_owner, new_write_counter: None },
+                context,
+            );
+            self.start_fsync(context);
+            return self.defer_until_synced(DeferredAction::AckLocalReplicaWrite(id), context);
         }
         let (key, entry, why) = (Arc::clone(key), Arc::clone(entry), StoreReason::ClientWrite);
         self.send_after_sync(node, Message::Store { id, key, entry, hint: hint_owner, why }, context);
@@ -251,7 +270,10 @@ impl Node {
         if !pending.has_replied_to_client && counted.len() >= usize::from(needed) {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
             context.rule("quorum", || {
-                format!("has a write quorum, because W = {needed} and the write is on {}", join_and(&counted))
+                format!(
+                    "has a write quorum, because W = {needed} and the write is on {}",
+                    join_as_prose_list(&counted)
+                )
             });
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
             self.reply(id, ClientResponse::Stored { dot }, context);
@@ -283,8 +305,8 @@ impl Node {
 
     fn fetch_from_replica(&mut self, id: u64, node: ActorId, key: &Key, context: &mut Context<'_>) {
         if node == self.id {
-            let entry = Arc::new(self.durable.entry_with_hints(key, context.settings().conflicts));
-            self.defer_until_synced(DeferredAction::AnswerOwnRead(id, entry), context);
+            let entry = Arc::new(self.durable.versions_including_hints(key, context.settings().conflicts));
+            self.defer_until_synced(DeferredAction::DeliverLocalReplicaRead(id, entry), context);
         } else {
             context.send(node, Message::Fetch { id, key: Arc::clone(key) });
         }
@@ -321,13 +343,13 @@ impl Node {
         if !pending.has_replied_to_client && counted.len() >= needed {
             if context.settings().read_repair == ReadRepair::BeforeResponse {
                 *repairing = true;
-                let (have, wanted) = Self::read_repair_progress(pending, context);
+                let (have, wanted) = Self::repaired_vs_required_replica_counts(pending, context);
                 if have < usize::from(wanted) {
                     return self.send_read_repairs(id, context);
                 }
             }
             context.rule("quorum", || {
-                let responders = join_and(&counted);
+                let responders = join_as_prose_list(&counted);
                 format!("has a read quorum, because R = {needed} and it has the response of {responders}")
             });
             self.reply_to_get(id, counted, context);
@@ -361,7 +383,10 @@ impl Node {
 
     /// Returns `(current, required)` for a blocking read repair: how many nodes that count towards the quorum have the read's
     /// merged result, and how many must have it before the client gets its response.
-    fn read_repair_progress(pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
+    fn repaired_vs_required_replica_counts(
+        pending: &CoordinatedRequest,
+        context: &Context<'_>,
+    ) -> (usize, u16) {
         let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
         let legs = u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX);
@@ -418,7 +443,7 @@ impl Node {
             // A write leaves a hint even if it does not count towards the quorum. A read has no use for such a response.
             if !legs[index].fallback_responded
                 && (writes || counts_fallbacks)
-                && let Some(fallback) = self.next_fallback(&pending.key, &legs, context)
+                && let Some(fallback) = self.pick_fallback_node(&pending.key, &legs, context)
             {
                 legs[index].node = fallback;
                 asked.push((legs[index].owner, fallback));
@@ -454,7 +479,9 @@ impl Node {
         if !pending.has_replied_to_client {
             // R nodes may have responded while their merged result is not yet on W nodes.
             let (had, needed) = match pending.operation {
-                QuorumOperation::Get { repairing: true, .. } => Self::read_repair_progress(pending, context),
+                QuorumOperation::Get { repairing: true, .. } => {
+                    Self::repaired_vs_required_replica_counts(pending, context)
+                }
                 _ => (Self::quorum_responders(pending, context).len(), Self::quorum_size(pending, context)),
             };
             let had = u16::try_from(had).unwrap_or(u16::MAX);

@@ -1,7 +1,7 @@
 //! Facts that nodes and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{Dot, Key, VectorClock};
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use smallvec::SmallVec;
@@ -13,20 +13,20 @@ pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "not a
 /// The version information in a successful response: the ID of the client's write, or the vector clock and values of its read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::ToValue)]
 #[value(self.to_clock())]
-pub enum ResponseVersion {
+pub enum ResponseVersionInfo {
     /// The ID of the client's acknowledged write.
     Wrote(Dot),
     /// The vector clock and the values that a read returned.
     Saw(VectorClock, Arc<[Arc<str>]>),
 }
 
-impl ResponseVersion {
+impl ResponseVersionInfo {
     /// Returns the writes that the response revealed to the client, as a vector clock: its own write, or everything that its read
     /// covered.
     pub(super) fn to_clock(&self) -> VectorClock {
         match self {
-            ResponseVersion::Wrote(dot) => VectorClock::from_iter([*dot]),
-            ResponseVersion::Saw(clock, _) => clock.clone(),
+            ResponseVersionInfo::Wrote(dot) => VectorClock::from_iter([*dot]),
+            ResponseVersionInfo::Saw(clock, _) => clock.clone(),
         }
     }
 }
@@ -63,10 +63,10 @@ pub enum Fact {
     #[role(NON_MEMBER_ROLE)]
     #[named("retired")]
     NotInRing,
-    #[says("{me} learns that {} has joined the ring", node_name_or_it(me, *node))]
+    #[says("{me} learns that {} has joined the ring", node_name_or_pronoun(me, *node))]
     #[matters]
     Joined { node: ActorId },
-    #[says("{me} learns that {} has left the ring", node_name_or_it(me, *node))]
+    #[says("{me} learns that {} has left the ring", node_name_or_pronoun(me, *node))]
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
@@ -80,12 +80,12 @@ pub enum Fact {
     Trusted { node: ActorId },
     /// A coordinator created the version `dot` of `key`, with the value `text`. `read` is the causal context that the client
     /// sent. `past` is the one stored in the version, which differs only with the `no_dots` pothole.
-    #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = describe_stored_entry(text), causal_context = describe_causal_context(read))]
+    #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = version_text_to_phrase(text), causal_context = describe_causal_context(read))]
     #[values(key, text, dot.to_string())]
     Made { key: Key, text: Arc<str>, dot: Dot, read: VectorClock, past: VectorClock },
-    #[says("{me} stores {} for key “{key}”", describe_stored_entry(text))]
+    #[says("{me} stores {} for key “{key}”", version_text_to_phrase(text))]
     Stored { key: Key, text: Arc<str> },
-    #[says("{me} stores {} for key “{key}” as a hint for {owner}", describe_stored_entry(text))]
+    #[says("{me} stores {} for key “{key}” as a hint for {owner}", version_text_to_phrase(text))]
     #[matters]
     Hinted { owner: ActorId, key: Key, text: Arc<str> },
     /// A node dropped a hint after delivering it to its owner or, if the key has `moved`, to the key's new owners.
@@ -117,7 +117,7 @@ pub enum Fact {
     #[says("{me} acknowledges {client}'s request “{text}” after storing the write {on_replicas}", on_replicas = describe_replicas(me, "on", by))]
     #[values(client, text, by[..])]
     Acknowledged { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
-    #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_result(text), from_replicas = describe_replicas(me, "from", by))]
+    #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_client_result(text), from_replicas = describe_replicas(me, "from", by))]
     #[values(client, text, by[..])]
     Read { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
     #[says("{me} returns an error for {client}'s request “{text}”, because it got {} but needs {needed} for a quorum", pluralize(u64::from(*had), "response"))]
@@ -132,7 +132,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId, key: Key, reads: bool, value: Option<Arc<str>> },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(answer))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, key, learned)]
     #[matters]
     Answered {
@@ -140,7 +140,7 @@ pub enum Fact {
         answer: Arc<str>,
         node: ActorId,
         key: Key,
-        learned: ResponseVersion,
+        learned: ResponseVersionInfo,
         promised: QuorumGuarantees,
     },
     #[says("{me} merges the siblings of key “{key}” and writes back {text}")]
@@ -165,11 +165,14 @@ pub(super) fn describe_causal_context(clock: &VectorClock) -> String {
 
 /// Turns a `VersionSet`'s display text into a phrase for a sentence. For example, `milk | deleted` becomes `sibling versions
 /// (milk and a tombstone)`.
-fn describe_stored_entry(text: &str) -> String {
+fn version_text_to_phrase(text: &str) -> String {
     match text {
         super::version::TOMBSTONE_TEXT => "a tombstone".to_owned(),
         _ if text.contains(" | ") => {
-            format!("sibling versions ({})", join_and(text.split(" | ").map(describe_stored_entry)))
+            format!(
+                "sibling versions ({})",
+                join_as_prose_list(text.split(" | ").map(version_text_to_phrase))
+            )
         }
         _ => text.to_owned(),
     }
@@ -183,7 +186,7 @@ fn describe_hint_delivery(me: ActorId, owner: ActorId, key: &Key, has_key_moved:
     }
 }
 
-fn node_name_or_it(me: ActorId, node: ActorId) -> String {
+fn node_name_or_pronoun(me: ActorId, node: ActorId) -> String {
     if me == node { "it".to_owned() } else { node.to_string() }
 }
 
@@ -193,8 +196,8 @@ fn describe_replicas(me: ActorId, preposition: &str, replicas: &[ActorId]) -> St
     let others: Vec<_> = replicas.iter().filter(|node| **node != me).collect();
     match (replicas.contains(&me), others.is_empty()) {
         (true, true) => "locally".to_owned(),
-        (true, false) => format!("locally and {preposition} {}", join_and(others)),
-        (false, _) => format!("{preposition} {}", join_and(others)),
+        (true, false) => format!("locally and {preposition} {}", join_as_prose_list(others)),
+        (false, _) => format!("{preposition} {}", join_as_prose_list(others)),
     }
 }
 

@@ -5,8 +5,8 @@
 //! other messages. The lab's links cannot vary latency by message type, so those figures come from the paper's own model
 //! ([`super::staleness_model`]).
 
-use super::staleness_model::{self, StalenessResults, k_staleness_probability, quantile, run_trials};
-use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
+use super::staleness_model::{self, StalenessResults, k_staleness_probability, quantile, simulate_staleness};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureReproductionMethod, ReferenceCurve, Statistic};
 use sim::{Span, bars};
 
 const PBS_CITATION: &str =
@@ -86,7 +86,7 @@ sim::figures! {
         x: Axis::linear("time since the write was acknowledged", "ms"),
         y: Axis::linear("fresh reads", "%"),
         published: &[ReferenceCurve { name: "R = 1, W = 1", points: &[(0.0, 97.4), (5.0, 99.999)] }],
-        ours: FigureMethod::Along {
+        ours: FigureReproductionMethod::Along {
             parameter: "lag",
             values: &["0ms", "0.5ms", "1ms", "2ms", "3ms", "5ms"],
             measure: "fresh",
@@ -123,7 +123,7 @@ sim::figures! {
             bars!("fresh after" => 1.85, 1.79, 0.0, 0.0, 0.0, 0.0, 45.5, 43.3, 13.6, 0.0, 0.0, 0.0,
                 1364.0, 1352.0, 202.0, 0.0, 0.0, 0.0, 113.0, 0.0, 30.2, 0.0, 0.0, 0.0),
         ],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["read", "write", "fresh after"],
             parts: 4,
             part: measure_pbs_table,
@@ -140,7 +140,7 @@ sim::figures! {
         x: Axis::categories("system", &staleness_model::NAMES),
         y: Axis::linear("fresh reads", "%"),
         published: &[bars!("R = 1, W = 1" => 97.4, 43.9, 89.3, 33.0)],
-        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 4, part: measure_fresh_at_commit },
+        ours: FigureReproductionMethod::Computed { names: &["R = 1, W = 1"], parts: 4, part: measure_immediate_read_freshness },
         tolerance: "within 1 percentage point",
     }
 
@@ -154,7 +154,7 @@ sim::figures! {
         x: Axis::linear("replicas", ""),
         y: Axis::linear("fresh reads", "%"),
         published: &[ReferenceCurve { name: "R = 1, W = 1", points: &[(2.0, 57.5), (3.0, 43.9), (10.0, 21.1)] }],
-        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: measure_freshness_by_replicas },
+        ours: FigureReproductionMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: measure_freshness_by_replicas },
         tolerance: "within 1 percentage point",
     }
 
@@ -174,7 +174,7 @@ sim::figures! {
             },
             ReferenceCurve { name: "R = 1, W = 2", points: &[(1.0, 66.67), (2.0, 88.89), (3.0, 96.3), (5.0, 99.59)] },
         ],
-        ours: FigureMethod::Computed { names: &["R = 1, W = 1", "R = 1, W = 2"], parts: 20, part: measure_k_staleness },
+        ours: FigureReproductionMethod::Computed { names: &["R = 1, W = 1", "R = 1, W = 2"], parts: 20, part: measure_k_staleness },
         tolerance: "within 1 percentage point",
     }
 }
@@ -183,7 +183,7 @@ sim::figures! {
 /// percentile of read latency, write latency and time until reads are fresh, for one pair of quorum sizes.
 fn measure_pbs_table(part_index: u32) -> Vec<CurvePoint> {
     let fit_index = part_index as usize;
-    let all = run_trials(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);
+    let all = simulate_staleness(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);
     let of = |(index, trials): (usize, &StalenessResults)| {
         let row = (fit_index * READ_WRITE_QUORUM_SIZES.len() + index) as f64;
         let [read, write, fresh] =
@@ -193,14 +193,15 @@ fn measure_pbs_table(part_index: u32) -> Vec<CurvePoint> {
     all.iter().enumerate().flat_map(of).collect()
 }
 
-fn measure_fresh_at_commit(part_index: u32) -> Vec<CurvePoint> {
-    let trials = run_trials(part_index as usize, &READ_WRITE_QUORUM_SIZES[..1], MONTE_CARLO_TRIALS);
+fn measure_immediate_read_freshness(part_index: u32) -> Vec<CurvePoint> {
+    let trials = simulate_staleness(part_index as usize, &READ_WRITE_QUORUM_SIZES[..1], MONTE_CARLO_TRIALS);
     trials.iter().map(|trials| (0, f64::from(part_index), 100.0 * trials.fresh_fraction_after(0.0))).collect()
 }
 
 fn measure_freshness_by_replicas(part_index: u32) -> Vec<CurvePoint> {
     let copies = part_index + 2;
-    let trials = staleness_model::run_trials_with_replicas(1, copies as usize, MONTE_CARLO_TRIALS / 2);
+    let trials =
+        staleness_model::simulate_staleness_with_replicas(1, copies as usize, MONTE_CARLO_TRIALS / 2);
     vec![(0, f64::from(copies), 100.0 * trials.fresh_fraction_after(0.0))]
 }
 

@@ -56,7 +56,7 @@ pub struct CoordinatedRequest {
 
 /// A client's latest request, remembered for deduplication.
 #[derive(Clone, Debug, Serialize)]
-pub struct LatestRequest {
+pub struct RequestDeduplicationEntry {
     pub(super) request_id: u64,
     /// The response, or `None` while the request is in progress.
     pub(super) response: Option<ClientResponse>,

@@ -23,7 +23,7 @@ pub enum Invariant {
     /// With a strict quorum, R + W > N and no membership changes, a read reflects every write that was acknowledged
     /// before it began, despite faults.
     #[always("a read covers all acknowledged before it", only_claimed)]
-    FreshDespiteFaults,
+    FreshReadsDespiteFaults,
     /// With a strict quorum, R + W > N, blocking read repair and no membership changes, a read reflects everything that
     /// earlier reads returned.
     #[always("a read covers all that was read before it", only_claimed)]
@@ -31,7 +31,7 @@ pub enum Invariant {
     /// Once an overwrite or deletion is acknowledged, the old value is not returned by any read that has seen the new
     /// write or that begins after the replicas have had time to converge.
     #[always("what a client replaced or deleted is not read again")]
-    ReplacedValueNeverRead,
+    NoReadOfOverwrittenValue,
     /// Two concurrent writes to a key are both kept, as siblings (§4.4).
     #[sometimes("siblings are kept")]
     SometimesSiblings,

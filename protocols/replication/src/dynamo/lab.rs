@@ -57,8 +57,8 @@ pub(super) const PLOTS: &[Plot] = &[Plot {
     lines: &[PlotSeries { name: "hints", quantity: PlottedQuantity::fact_value_per_actor("hints", 0) }],
 }];
 
-const LEAVE_FAULT: FaultClass = FaultClass::Verb("leave {node}");
-const JOIN_FAULT: FaultClass = FaultClass::Verb("join {node}");
+const NODE_LEAVE_FAULT: FaultClass = FaultClass::Verb("leave {node}");
+const NODE_JOIN_FAULT: FaultClass = FaultClass::Verb("join {node}");
 
 /// Returns the faults that the lab tolerates and that chaos injects. Clock faults are excluded if timestamps resolve conflicts.
 /// Membership changes are excluded if fresh reads are guaranteed, because quorums from before and after a change need not
@@ -67,8 +67,8 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let clock_faults = [FaultClass::ClockDrift { limit_ppb: 100_000_000 }, FaultClass::ClockStep];
     ToleratedFaults::standard()
         .without_clock_faults()
-        .with(if settings.guarantees_siblings_kept() { &clock_faults } else { &[] })
-        .with(if settings.guarantees_fresh_reads() { &[] } else { &[LEAVE_FAULT, JOIN_FAULT] })
+        .with(if settings.guarantees_concurrent_writes_survive() { &clock_faults } else { &[] })
+        .with(if settings.guarantees_fresh_reads() { &[] } else { &[NODE_LEAVE_FAULT, NODE_JOIN_FAULT] })
 }
 
 /// Returns the guarantees claimed under `settings`, and the faults that each tolerates.
@@ -87,16 +87,16 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let (faults, timely) = (fault_model(settings), settings.timeouts_exceed_rtt());
     let mut tolerated = faults.to_vec();
-    tolerated.extend([JOIN_FAULT, LEAVE_FAULT].into_iter().filter(|order| !faults.contains(order)));
+    tolerated.extend([NODE_JOIN_FAULT, NODE_LEAVE_FAULT].into_iter().filter(|order| !faults.contains(order)));
     // Once its tombstone is purged, a read can miss an acknowledged deletion.
     let keeps_tombstones = settings.grace == Span::ZERO;
-    let overlaps = settings.claims_quorum_overlap() && settings.guarantees_siblings_kept();
+    let overlaps = settings.advertises_quorum_overlap() && settings.guarantees_concurrent_writes_survive();
     let candidates: [(_, _, &[FaultClass]); _] = [
         (AckedWriteSurvives, true, &tolerated),
         (NoResurrectedVersion, settings.guarantees_no_resurrection(), &tolerated),
-        (ReplacedValueNeverRead, settings.guarantees_no_resurrection(), &tolerated),
+        (NoReadOfOverwrittenValue, settings.guarantees_no_resurrection(), &tolerated),
         (ReplicasConverge, settings.guarantees_convergence() && timely, &tolerated),
-        (FreshDespiteFaults, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
+        (FreshReadsDespiteFaults, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
         (MonotonicReads, keeps_tombstones && settings.guarantees_monotonic_reads(), &faults),
         (FaultFreeReadsFresh, keeps_tombstones && overlaps && timely, &[]),
     ];
@@ -167,7 +167,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     for (_, setting_id, overruling_id, behaviour) in overruled.into_iter().filter(|(applies, ..)| *applies) {
         notes.note_if_overridden(setting_id, overruling_id, behaviour);
     }
-    notes.into_sentences()
+    notes.into_notes()
 }
 
 #[cfg(test)]
@@ -177,9 +177,9 @@ mod tests {
 
     const SURVIVES: &str = Invariant::AckedWriteSurvives.name();
     const GONE: &str = Invariant::NoResurrectedVersion.name();
-    const UNDONE: &str = Invariant::ReplacedValueNeverRead.name();
+    const UNDONE: &str = Invariant::NoReadOfOverwrittenValue.name();
     const ALIKE: &str = Invariant::ReplicasConverge.name();
-    const FRESH: &str = Invariant::FreshDespiteFaults.name();
+    const FRESH: &str = Invariant::FreshReadsDespiteFaults.name();
     const FORWARD: &str = Invariant::MonotonicReads.name();
     const CALM: &str = Invariant::FaultFreeReadsFresh.name();
 
@@ -218,7 +218,7 @@ mod tests {
         ] {
             parameters.assign(&format!("conflicts={word}")).unwrap();
             let settings = Settings::of(&parameters);
-            assert!(settings.conflicts == conflicts && !settings.guarantees_siblings_kept());
+            assert!(settings.conflicts == conflicts && !settings.guarantees_concurrent_writes_survive());
             assert!(!fault_model(&settings).contains(&FaultClass::ClockStep));
         }
         parameters.assign("newest_wins=on").unwrap();

@@ -42,7 +42,7 @@ impl MembershipView {
     }
 
     /// Applies a command for `node` to join or leave. Returns true if the membership changed.
-    pub fn apply_join_or_leave(&mut self, node: ActorId, is_join: bool) -> bool {
+    pub fn try_change_membership(&mut self, node: ActorId, is_join: bool) -> bool {
         if self.contains(node) == is_join {
             return false;
         }
@@ -79,15 +79,15 @@ mod tests {
     fn later_changes_win_and_leaving_wins_a_tie() {
         let mut one = MembershipView::initial(3);
         let mut two = one.clone();
-        assert!(one.apply_join_or_leave(N(3), false) && !one.apply_join_or_leave(N(3), false));
-        assert!(one.apply_join_or_leave(N(3), true));
-        two.apply_join_or_leave(N(3), false);
+        assert!(one.try_change_membership(N(3), false) && !one.try_change_membership(N(3), false));
+        assert!(one.try_change_membership(N(3), true));
+        two.try_change_membership(N(3), false);
         assert_eq!(two.merge(&one), [N(3)]);
         assert_eq!(two.to_string(), "n1 n2 n3");
         let mut left = two.clone();
-        left.apply_join_or_leave(N(4), true);
-        left.apply_join_or_leave(N(4), false);
-        two.apply_join_or_leave(N(4), true);
+        left.try_change_membership(N(4), true);
+        left.try_change_membership(N(4), false);
+        two.try_change_membership(N(4), true);
         assert_eq!(two.merge(&left), [N(4)]);
         assert_eq!((two.member_count(), two.all_known_nodes().count()), (3, 4));
         let mut nobody = MembershipView::default();
@@ -99,7 +99,7 @@ mod tests {
         fn membership_views_converge(orders in prop::collection::vec((0usize..3, 1u16..6, any::<bool>()), 0..20)) {
             let mut views = vec![MembershipView::initial(4); 3];
             for (at, node, joins) in orders {
-                views[at].apply_join_or_leave(N(node), joins);
+                views[at].try_change_membership(N(node), joins);
             }
             let [a, b, c] = &views[..] else { unreachable!() };
             let join = |order: [&MembershipView; 3]| {

@@ -39,10 +39,10 @@ impl MerkleTree {
 
     /// Returns the tree node that covers `range` at depth `level`.
     pub fn node_for_range(&self, range: RingRange, level: u8) -> MerkleNode {
-        MerkleNode { arc: range, level, hash: self.hash_range(range, level) }
+        MerkleNode { arc: range, level, hash: self.compute_subtree_hash(range, level) }
     }
 
-    fn hash_range(&self, range: RingRange, level: u8) -> u64 {
+    fn compute_subtree_hash(&self, range: RingRange, level: u8) -> u64 {
         let mut inside = self.0.iter().filter(|(at, _)| range.contains(*at)).peekable();
         // An empty range hashes to 0 at every level.
         if inside.peek().is_none() {
@@ -50,7 +50,7 @@ impl MerkleTree {
         }
         match range.split_in_half().filter(|_| level < TREE_DEPTH) {
             Some(halves) => {
-                let [low, high] = halves.map(|half| self.hash_range(half, level + 1));
+                let [low, high] = halves.map(|half| self.compute_subtree_hash(half, level + 1));
                 finalize_hash(mix_word(mix_word(u64::from(level), low), high))
             }
             None => finalize_hash(inside.fold(1, |hash, (_, leaf)| mix_word(hash, *leaf))),
@@ -61,7 +61,7 @@ impl MerkleTree {
     /// ranges of the leaves that differ.
     pub fn find_differences(&self, peer_nodes: &[MerkleNode]) -> (Vec<MerkleNode>, Vec<RingRange>) {
         let (mut below, mut leaves) = (Vec::new(), Vec::new());
-        for branch in peer_nodes.iter().filter(|it| self.hash_range(it.arc, it.level) != it.hash) {
+        for branch in peer_nodes.iter().filter(|it| self.compute_subtree_hash(it.arc, it.level) != it.hash) {
             match branch.arc.split_in_half().filter(|_| branch.level < TREE_DEPTH) {
                 Some(halves) => below.extend(halves.map(|half| self.node_for_range(half, branch.level + 1))),
                 None => leaves.push(branch.arc),

@@ -58,7 +58,7 @@ impl KeyRequest {
         }
     }
 
-    fn detail_text(&self) -> String {
+    fn describe_operation(&self) -> String {
         let key = &self.key;
         let KeyOperation::Put { value, past, .. } = &self.ask else { return format!("read key “{key}”") };
         match value {
@@ -103,12 +103,12 @@ pub enum StoreReason {
 pub enum Message {
     #[named(it.kind_name())]
     #[says("{}", it.label())]
-    #[detail("{}", it.detail_text())]
+    #[detail("{}", it.describe_operation())]
     #[asks]
     Request(KeyRequest),
     /// The contacted node forwards a request to one of the key's owners (§4.5).
     #[says("{}", request.label())]
-    #[detail("{}, forwarded on behalf of {client}", request.detail_text())]
+    #[detail("{}, forwarded on behalf of {client}", request.describe_operation())]
     #[asks]
     Forward { client: ActorId, request: KeyRequest },
     #[says("{}", answer.label())]
@@ -143,7 +143,7 @@ pub enum Message {
         format_versions(entry)
     )]
     #[asks]
-    #[bytes(64 + estimated_bytes(entry))]
+    #[bytes(64 + estimated_wire_bytes(entry))]
     Store { id: u64, key: Key, entry: Arc<VersionSet>, hint: Option<ActorId>, why: StoreReason },
     #[says("ack")]
     #[detail("the replica has stored the write")]
@@ -155,7 +155,7 @@ pub enum Message {
     Fetch { id: u64, key: Key },
     #[says("{entry}")]
     #[detail("the replica's versions of key “{key}”: {}", format_versions(entry))]
-    #[bytes(64 + estimated_bytes(entry))]
+    #[bytes(64 + estimated_wire_bytes(entry))]
     Fetched { id: u64, key: Key, entry: Arc<VersionSet> },
     /// The sender's view of the membership (§4.8.1). `answers` marks the response.
     #[named(if *answers { "gossiped" } else { "gossip" })]
@@ -184,7 +184,7 @@ pub enum Message {
     })]
     #[detail("contents of {} with differences: {}", pluralize(parts.len() as u64, "key range"), format_entries(entries))]
     #[asks(!answers)]
-    #[bytes(48 + entries.iter().map(|(_, entry)| 32 + estimated_bytes(entry)).sum::<u32>())]
+    #[bytes(48 + entries.iter().map(|(_, entry)| 32 + estimated_wire_bytes(entry)).sum::<u32>())]
     Exchange { parts: Arc<[RingRange]>, entries: Arc<[(Key, Arc<VersionSet>)]>, answers: bool },
 }
 
@@ -196,18 +196,22 @@ pub fn format_read_values(values: &[Arc<str>]) -> String {
 /// Formats an entry's versions with their clocks: `milk (n1:2) | tea (n1:1 n2:1)`.
 pub fn format_versions(entry: &VersionSet) -> String {
     let versions = entry.versions().iter().map(|version| format!("{version} ({})", version.vector_clock()));
-    join_or(versions, " | ", "nothing")
+    join_or_fallback(versions, " | ", "nothing")
 }
 
 fn format_entries(entries: &[(Key, Arc<VersionSet>)]) -> String {
-    join_or(entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions(entry))), "; ", "no keys")
+    join_or_fallback(
+        entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions(entry))),
+        "; ",
+        "no keys",
+    )
 }
 
 fn merkle_tree_level(branches: &[MerkleNode]) -> u8 {
     branches.first().map_or(0, |branch| branch.level)
 }
 
-fn estimated_bytes(entry: &VersionSet) -> u32 {
+fn estimated_wire_bytes(entry: &VersionSet) -> u32 {
     entry.versions().len() as u32 * 96
 }
 

@@ -71,7 +71,7 @@ mod whiteboard;
 
 use client::ClientState;
 use clock::{Dot, VectorClock};
-use fact::{Fact, QuorumGuarantees, ResponseVersion};
+use fact::{Fact, QuorumGuarantees, ResponseVersionInfo};
 use invariants::Invariant;
 use members::MembershipView;
 use message::{ClientResponse, Message};

@@ -7,10 +7,10 @@
 
 use super::Invariant::*;
 use super::node::ring_from_members;
-use super::replaced_values::{ReplacedValueTracker, ReplacingWrite};
+use super::overwritten_values::{AckedOverwrite, OverwrittenValueTracker};
 use super::ring::key_ring_position;
 use super::{Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node};
-use super::{QuorumGuarantees, ResponseVersion, Ring, Settings, VectorClock, VersionSet};
+use super::{QuorumGuarantees, ResponseVersionInfo, Ring, Settings, VectorClock, VersionSet};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
@@ -30,12 +30,12 @@ struct ReplicaState {
     hint_dots: SmallVec<[Dot; 2]>,
     /// Every write that the node has stored or seen superseded since it last restarted or handed off the key. If one of them
     /// leaves `stored_version_dots` and later reappears there, it has been resurrected.
-    seen_since_restart: VectorClock,
+    writes_seen_since_restart: VectorClock,
 }
 
 /// Everything that the monitor tracks for one key.
 #[derive(Clone, Debug, Default)]
-struct KeyHistory {
+struct TrackedKeyState {
     replica_states: SortedMap<ActorId, ReplicaState>,
     /// The writes that were acknowledged to a client.
     acked_writes: VectorClock,
@@ -43,7 +43,7 @@ struct KeyHistory {
     writes_seen_by_reads: VectorClock,
     /// The writes that a new version recorded as superseded although its client had never read them. If such a write is
     /// acknowledged, that is a lost update.
-    superseded_unread_writes: VectorClock,
+    blindly_overwritten_writes: VectorClock,
     /// The deletions whose tombstones were purged, and the writes that they deleted. These are meant to disappear, so their
     /// absence is not data loss, but their reappearance is a violation.
     purged_writes: VectorClock,
@@ -52,16 +52,16 @@ struct KeyHistory {
     latest_purged_deletion_at: Time,
     /// The first and last time at which a coordinator executed each write. They differ if the write was retried, which may give
     /// it a new timestamp. It is filled only if conflicts are resolved by timestamp.
-    execution_time_ranges: SortedMap<Dot, (Time, Time)>,
+    attempt_time_range_by_write: SortedMap<Dot, (Time, Time)>,
     /// Every write that any node has ever stored.
     ever_stored_writes: VectorClock,
     /// The writes that a coordinator has executed.
-    executed_writes: VectorClock,
+    writes_executed_by_coordinators: VectorClock,
     /// The values that clients have overwritten or deleted.
-    replaced_values: ReplacedValueTracker,
+    overwritten_values: OverwrittenValueTracker,
 }
 
-impl KeyHistory {
+impl TrackedKeyState {
     /// Returns the IDs of all writes to the key that some node still accounts for: the versions in its entry or hints, and the
     /// writes that those versions supersede.
     fn writes_held_anywhere(&self) -> VectorClock {
@@ -85,19 +85,19 @@ impl KeyHistory {
 #[derive(Clone, Debug)]
 struct PendingRead {
     started_at: Time,
-    writes_acked_before_start: VectorClock,
-    writes_read_before_start: VectorClock,
+    writes_acked_before_read: VectorClock,
+    writes_seen_by_earlier_reads: VectorClock,
 }
 
 /// A node's ID, and its state if it is up.
-type NodeState<'a> = (ActorId, Option<&'a Node>);
+type NodeWithStateIfUp<'a> = (ActorId, Option<&'a Node>);
 
 /// What a read returned: its vector clock and its values.
 type ReadResult<'a> = (&'a VectorClock, &'a [Arc<str>]);
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
-    key_histories: Arc<SortedMap<Key, Arc<KeyHistory>>>,
+    key_histories: Arc<SortedMap<Key, Arc<TrackedKeyState>>>,
     pending_reads: SortedMap<ActorId, (Key, PendingRead)>,
     /// Each node's current view of the membership. A view is replaced when its node restarts, so a join or leave that the node
     /// lost in a crash is dropped.
@@ -113,15 +113,15 @@ pub struct Monitor {
     /// True if conflicts are resolved by timestamp. The checks then assume that the nodes' wall clocks are correct.
     uses_last_write_wins: bool,
     /// True if replicas keep all concurrent versions (siblings), but a read returns only the one with the highest timestamp.
-    returns_newest_sibling: bool,
+    reads_return_only_newest_sibling: bool,
     /// True if deleted values are guaranteed to stay deleted.
-    deletions_permanent: bool,
+    guarantees_permanent_deletions: bool,
     /// True while there has been no fault and no membership change.
     is_fault_free: bool,
     /// The time within which owners must converge after all faults have healed, or `None` if convergence is not guaranteed.
     convergence_time_bound: Option<Span>,
     /// True while no fault is active.
-    is_healed: bool,
+    are_all_faults_healed: bool,
     /// Convergence is not checked before this time, so that replicas can catch up after faults heal or the membership changes.
     convergence_checks_start_at: Time,
     /// Convergence deadlines: by each time, these writes to the key must be on all its owners.
@@ -140,13 +140,13 @@ impl sim::Monitor<DynamoLab> for Monitor {
             replication_factor: settings.n,
             tokens_per_node: settings.points,
             guarantees,
-            uses_last_write_wins: !settings.guarantees_siblings_kept(),
-            returns_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
-            deletions_permanent: settings.guarantees_no_resurrection(),
+            uses_last_write_wins: !settings.guarantees_concurrent_writes_survive(),
+            reads_return_only_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
+            guarantees_permanent_deletions: settings.guarantees_no_resurrection(),
             is_fault_free: true,
             convergence_time_bound: (settings.guarantees_convergence() && timely)
                 .then(|| settings.max_convergence_time()),
-            is_healed: true,
+            are_all_faults_healed: true,
             ..Self::default()
         }
     }
@@ -169,7 +169,7 @@ impl sim::Monitor<DynamoLab> for Monitor {
             MonitorEvent::Started => self.on_node_started(at, actor, node, report),
             MonitorEvent::Healed => self.on_faults_healed(at),
             MonitorEvent::Disturbed => {
-                (self.is_fault_free, self.is_healed) = (false, false);
+                (self.is_fault_free, self.are_all_faults_healed) = (false, false);
                 self.convergence_deadlines.clear();
             }
             MonitorEvent::Crashed => {}
@@ -178,7 +178,7 @@ impl sim::Monitor<DynamoLab> for Monitor {
     }
 
     fn set(&mut self, settings: &Settings) {
-        self.deletions_permanent &= settings.guarantees_no_resurrection();
+        self.guarantees_permanent_deletions &= settings.guarantees_no_resurrection();
     }
 
     fn due(&self) -> Option<Time> {
@@ -200,7 +200,7 @@ fn describe_write(dot: Dot, key: &Key) -> String {
 }
 
 impl Monitor {
-    fn key_history_mut(&mut self, key: &Key) -> &mut KeyHistory {
+    fn key_history_mut(&mut self, key: &Key) -> &mut TrackedKeyState {
         Arc::make_mut(Arc::make_mut(&mut self.key_histories).entry(Arc::clone(key)).or_default())
     }
 
@@ -210,19 +210,21 @@ impl Monitor {
         match fact {
             Fact::Asked { key, reads: true, .. } => {
                 let history = self.key_history_mut(key);
-                let writes_acked_before_start = history.acked_writes.clone();
-                let writes_read_before_start = history.writes_seen_by_reads.clone();
-                let read = PendingRead { started_at, writes_acked_before_start, writes_read_before_start };
+                let writes_acked_before_read = history.acked_writes.clone();
+                let writes_seen_by_earlier_reads = history.writes_seen_by_reads.clone();
+                let read = PendingRead { started_at, writes_acked_before_read, writes_seen_by_earlier_reads };
                 self.pending_reads.insert(client, (Arc::clone(key), read));
             }
             Fact::Asked { key, value, .. } => {
-                self.key_history_mut(key).replaced_values.on_write_requested(client, value.as_ref())
+                self.key_history_mut(key).overwritten_values.on_write_requested(client, value.as_ref())
             }
             Fact::Answered { key, learned, promised, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
-                    ResponseVersion::Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
-                    ResponseVersion::Saw(clock, values) => self.on_read(client, key, (clock, values), report),
+                    ResponseVersionInfo::Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
+                    ResponseVersionInfo::Saw(clock, values) => {
+                        self.on_read(client, key, (clock, values), report)
+                    }
                 }
             }
             _ => {}
@@ -231,9 +233,9 @@ impl Monitor {
 
     fn on_acked(&mut self, at: Time, client: ActorId, key: &Key, dot: Dot, report: &mut MonitorReport) {
         let history = self.key_history_mut(key);
-        history.replaced_values.on_write_acked(client, dot, at);
+        history.overwritten_values.on_write_acked(client, dot, at);
         history.acked_writes.insert(dot);
-        report.violation_if(history.superseded_unread_writes.contains(dot), AckedWriteSurvives, || {
+        report.violation_if(history.blindly_overwritten_writes.contains(dot), AckedWriteSurvives, || {
             let write = describe_write(dot, key);
             format!("{client} got an acknowledgement for {write}, but a concurrent write has overwritten it")
         });
@@ -242,8 +244,8 @@ impl Monitor {
 
     fn on_read(&mut self, client: ActorId, key: &Key, result: ReadResult<'_>, report: &mut MonitorReport) {
         let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(of, _)| of == key) else { return };
-        if let Some(sentence) = self.check_for_replaced_value(client, key, asked.started_at, result) {
-            report.violation(ReplacedValueNeverRead, sentence);
+        if let Some(sentence) = self.check_read_for_overwritten_value(client, key, asked.started_at, result) {
+            report.violation(NoReadOfOverwrittenValue, sentence);
         }
         let ((clock, _), purged) = (result, self.deliberately_purged_writes(key));
         let first_missed = |due: &VectorClock| due.dots_missing_from(clock).find(|it| !purged.contains(*it));
@@ -251,10 +253,10 @@ impl Monitor {
             let covered = format!("the read's vector clock covers {clock}");
             format!("{client} read key “{key}” and missed write {dot}, which {reason} ({covered})")
         };
-        if let Some(dot) = first_missed(&asked.writes_acked_before_start) {
+        if let Some(dot) = first_missed(&asked.writes_acked_before_read) {
             report.goal_reached(SometimesStaleRead);
             let sentence = || describe_miss(dot, "was acknowledged before the read began");
-            report.violation_if(self.guarantees.fresh, FreshDespiteFaults, sentence);
+            report.violation_if(self.guarantees.fresh, FreshReadsDespiteFaults, sentence);
             report.violation_if(
                 self.guarantees.overlaps && self.is_fault_free,
                 FaultFreeReadsFresh,
@@ -262,7 +264,7 @@ impl Monitor {
             );
         }
         if self.guarantees.forward
-            && let Some(dot) = first_missed(&asked.writes_read_before_start)
+            && let Some(dot) = first_missed(&asked.writes_seen_by_earlier_reads)
         {
             report.violation(MonotonicReads, describe_miss(dot, "an earlier read had returned"));
         }
@@ -272,14 +274,14 @@ impl Monitor {
     /// Returns the writes to `key` that nodes have purged along with expired tombstones, which reads are therefore allowed to
     /// miss. It is empty if deletions are guaranteed to be permanent.
     fn deliberately_purged_writes(&self, key: &Key) -> VectorClock {
-        let history = self.key_histories.get(key).filter(|_| !self.deletions_permanent);
+        let history = self.key_histories.get(key).filter(|_| !self.guarantees_permanent_deletions);
         history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
     /// Checks the result of a read that client `reader` started at time `started_at`, and describes the violation if it
     /// contains an overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing
     /// write, that write has been purged, or the replicas have had time to converge.
-    fn check_for_replaced_value(
+    fn check_read_for_overwritten_value(
         &mut self,
         reader: ActorId,
         key: &Key,
@@ -287,14 +289,15 @@ impl Monitor {
         read: ReadResult<'_>,
     ) -> Option<String> {
         let (clock, values) = read;
-        let within = self.convergence_time_bound.filter(|_| self.is_healed);
+        let within = self.convergence_time_bound.filter(|_| self.are_all_faults_healed);
         let (converged_by, purged) = (self.convergence_checks_start_at, self.deliberately_purged_writes(key));
-        let is_over = |&ReplacingWrite { dot, acked_at, .. }: &ReplacingWrite| {
+        let is_over = |&AckedOverwrite { dot, acked_at, .. }: &AckedOverwrite| {
             let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < started_at);
             clock.contains(dot) || purged.contains(dot) || has_converged
         };
-        let (value, replaced) = self.key_history_mut(key).replaced_values.check_read(reader, values, is_over)?;
-        let ReplacingWrite { writer, dot, acked_at, is_deletion } = replaced;
+        let (value, replaced) =
+            self.key_history_mut(key).overwritten_values.check_read(reader, values, is_over)?;
+        let AckedOverwrite { writer, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
         let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
         Some(format!(
@@ -305,7 +308,13 @@ impl Monitor {
 
     // --- nodes ---
 
-    fn on_node_fact(&mut self, at: Time, fact: &Fact, (id, node): NodeState<'_>, report: &mut MonitorReport) {
+    fn on_node_fact(
+        &mut self,
+        at: Time,
+        fact: &Fact,
+        (id, node): NodeWithStateIfUp<'_>,
+        report: &mut MonitorReport,
+    ) {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
@@ -316,26 +325,26 @@ impl Monitor {
             }
             Fact::Made { .. } => self.on_version_created(at, fact, report),
             Fact::Stored { key, .. } | Fact::Hinted { key, .. } => {
-                self.on_entry_changed(at, key, node, report)
+                self.on_stored_versions_changed(at, key, node, report)
             }
             Fact::Delivered { key, moved, .. } => {
                 report.goal_reached_if(!moved, SometimesHintDelivery);
-                self.on_entry_changed(at, key, node, report);
+                self.on_stored_versions_changed(at, key, node, report);
             }
             Fact::HandedOver { key } => {
                 report.goal_reached(SometimesKeyHandoff);
-                self.replica_state_mut(id, key).seen_since_restart = VectorClock::new();
-                self.on_entry_changed(at, key, node, report);
+                self.replica_state_mut(id, key).writes_seen_since_restart = VectorClock::new();
+                self.on_stored_versions_changed(at, key, node, report);
             }
             Fact::Forgot { key, knew } => {
                 let held = self.replica_state_mut(id, key);
                 let deletions = [&held.stored_version_dots[..], &held.hint_dots].concat();
                 let history = self.key_history_mut(key);
                 history.purged_writes.merge(knew);
-                let made = deletions.iter().filter_map(|dot| history.execution_time_ranges.get(dot));
+                let made = deletions.iter().filter_map(|dot| history.attempt_time_range_by_write.get(dot));
                 history.latest_purged_deletion_at =
                     made.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
-                self.on_entry_changed(at, key, node, report);
+                self.on_stored_versions_changed(at, key, node, report);
             }
             Fact::Acknowledged { key, by, .. } | Fact::Read { key, by, .. } => {
                 let owners = self.ring.replicas_at(key_ring_position(key), self.replication_factor);
@@ -367,12 +376,12 @@ impl Monitor {
         let &Fact::Made { ref key, ref text, dot, ref read, ref past } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
-        report.goal_reached_if(history.executed_writes.contains(dot), SometimesDuplicatePut);
-        history.executed_writes.insert(dot);
+        report.goal_reached_if(history.writes_executed_by_coordinators.contains(dot), SometimesDuplicatePut);
+        history.writes_executed_by_coordinators.insert(dot);
         if by_timestamp {
-            history.execution_time_ranges.entry(dot).or_insert((at, at)).1 = at;
+            history.attempt_time_range_by_write.entry(dot).or_insert((at, at)).1 = at;
         }
-        past.dots_missing_from(read).for_each(|claimed| history.superseded_unread_writes.insert(claimed));
+        past.dots_missing_from(read).for_each(|claimed| history.blindly_overwritten_writes.insert(claimed));
         if let Some(lost) =
             past.dots_missing_from(read).filter(|it| history.acked_writes.contains(*it)).last()
         {
@@ -385,7 +394,13 @@ impl Monitor {
     }
 
     /// Updates the record of what a node holds for `key` after a change, and checks for resurrected and lost writes.
-    fn on_entry_changed(&mut self, at: Time, key: &Key, node: Option<&Node>, report: &mut MonitorReport) {
+    fn on_stored_versions_changed(
+        &mut self,
+        at: Time,
+        key: &Key,
+        node: Option<&Node>,
+        report: &mut MonitorReport,
+    ) {
         let Some(node @ &Node { id, .. }) = node else { return };
         let entry = node.durable().entries.get(key).cloned().unwrap_or_default();
         let (seen, current) = (entry.combined_clock(), entry.dots().collect::<SmallVec<[Dot; 2]>>());
@@ -396,14 +411,15 @@ impl Monitor {
         }
         if current.len() > 1 {
             report.goal_reached(SometimesSiblings);
-            if self.returns_newest_sibling {
-                self.check_hidden_sibling(key, &entry, report);
+            if self.reads_return_only_newest_sibling {
+                self.check_read_hides_later_write(key, &entry, report);
             }
         }
-        let deletions = self.deletions_permanent;
-        let KeyHistory { replica_states, purged_writes, .. } = self.key_history_mut(key);
+        let deletions = self.guarantees_permanent_deletions;
+        let TrackedKeyState { replica_states, purged_writes, .. } = self.key_history_mut(key);
         let held = replica_states.entry(id).or_default();
-        let is_back = |dot| held.seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
+        let is_back =
+            |dot| held.writes_seen_since_restart.contains(dot) && !held.stored_version_dots.contains(&dot);
         // A purged tombstone may arrive again, which does not resurrect a value.
         let mut checked = entry.versions().iter().filter(|version| deletions || version.value.is_some());
         if let Some(version) = checked.find(|version| is_back(version.dot)) {
@@ -416,7 +432,7 @@ impl Monitor {
             report.violation(NoResurrectedVersion, sentence);
         }
         let dropped_writes = !seen.dominates(&held.stored_clock) || !hinted.dominates(&held.hints_clock);
-        held.seen_since_restart.merge(&seen);
+        held.writes_seen_since_restart.merge(&seen);
         let mut new = seen.clone();
         new.merge(&hinted);
         (held.stored_clock, held.stored_version_dots) = (seen, current);
@@ -429,8 +445,9 @@ impl Monitor {
 
     /// Reports a violation if the sibling with the highest timestamp hides an acknowledged write that was really executed later.
     /// This matters when reads return only that sibling.
-    fn check_hidden_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
-        let KeyHistory { acked_writes, execution_time_ranges: times, .. } = self.key_history_mut(key);
+    fn check_read_hides_later_write(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
+        let TrackedKeyState { acked_writes, attempt_time_range_by_write: times, .. } =
+            self.key_history_mut(key);
         let Some(newest) = entry.newest_version() else { return };
         let Some((_, last)) = times.get(&newest.dot) else { return };
         let is_later = |dot: &Dot| times.get(dot).is_some_and(|(first, _)| first > last);
@@ -448,7 +465,7 @@ impl Monitor {
         for key in self.key_histories.keys().cloned().collect::<Vec<Key>>() {
             // The node may legitimately receive what it lost again.
             let before = std::mem::take(self.replica_state_mut(id, &key)).stored_clock;
-            self.on_entry_changed(at, &key, Some(node), report);
+            self.on_stored_versions_changed(at, &key, Some(node), report);
             let lost_writes = !self.replica_state_mut(id, &key).stored_clock.dominates(&before);
             report.goal_reached_if(lost_writes, SometimesUnsyncedWriteLoss);
             self.check_durability(&key, report);
@@ -467,7 +484,7 @@ impl Monitor {
             return;
         }
         // When timestamps resolve conflicts, any later write may supersede it.
-        let times = &history.execution_time_ranges;
+        let times = &history.attempt_time_range_by_write;
         let stored = history.currently_stored_dots().filter_map(|dot| times.get(dot));
         let newest = stored.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
         let missing = history.acked_writes.dots_missing_from(&held);
@@ -495,14 +512,14 @@ impl Monitor {
             return;
         }
         history.ever_stored_writes.merge(&new);
-        if let Some(within) = self.convergence_time_bound.filter(|_| self.is_healed) {
+        if let Some(within) = self.convergence_time_bound.filter(|_| self.are_all_faults_healed) {
             self.convergence_deadlines.push_back((at + within, Arc::clone(key), new));
         }
     }
 
     fn on_faults_healed(&mut self, at: Time) {
         // Healing is reported once per actor.
-        if std::mem::replace(&mut self.is_healed, true) {
+        if std::mem::replace(&mut self.are_all_faults_healed, true) {
             return;
         }
         let Some(within) = self.convergence_time_bound else { return };
@@ -525,7 +542,8 @@ impl Monitor {
             for owner in self.ring.replicas_at(key_ring_position(&key), self.replication_factor) {
                 let nothing = VectorClock::new();
                 let seen = history.replica_states.get(&owner).map_or(&nothing, |node| &node.stored_clock);
-                let is_excused = |dot| !self.deletions_permanent && history.purged_writes.contains(dot);
+                let is_excused =
+                    |dot| !self.guarantees_permanent_deletions && history.purged_writes.contains(dot);
                 let mut missing = clock.dots_missing_from(seen);
                 let Some(dot) = missing.find(|dot| held.contains(*dot) && !is_excused(*dot)) else {
                     continue;
@@ -616,7 +634,7 @@ mod tests {
             self
         }
 
-        fn answered(&mut self, learned: ResponseVersion) -> &mut Self {
+        fn answered(&mut self, learned: ResponseVersionInfo) -> &mut Self {
             let promised = QuorumGuarantees::from_settings(&self.settings);
             let (text, answer, key): (Arc<str>, _, Key) = ("".into(), "".into(), "list".into());
             self.fact(C1, Fact::Answered { text, answer, node: N1, key, learned, promised });
@@ -624,7 +642,7 @@ mod tests {
         }
 
         fn acknowledged(&mut self, dot: Dot) -> &mut Self {
-            self.answered(ResponseVersion::Wrote(dot))
+            self.answered(ResponseVersionInfo::Wrote(dot))
         }
 
         fn reads(&mut self, dots: &[Dot]) -> &mut Self {
@@ -632,7 +650,7 @@ mod tests {
                 C1,
                 Fact::Asked { text: "".into(), node: N1, key: "list".into(), reads: true, value: None },
             );
-            self.answered(ResponseVersion::Saw(clock(dots), [].into()))
+            self.answered(ResponseVersionInfo::Saw(clock(dots), [].into()))
         }
 
         /// Returns the names of the violated invariants, in declaration order.
@@ -763,12 +781,12 @@ mod tests {
         assert_eq!(run(&[], false), [Invariant::FaultFreeReadsFresh.name()]);
         assert!(run(&[], true).is_empty());
         assert!(run(&["r=1"], false).is_empty());
-        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshDespiteFaults.name()]);
+        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshReadsDespiteFaults.name()]);
         assert_eq!(
             run(&["quorum=strict"], false),
-            [Invariant::FaultFreeReadsFresh.name(), Invariant::FreshDespiteFaults.name()]
+            [Invariant::FaultFreeReadsFresh.name(), Invariant::FreshReadsDespiteFaults.name()]
         );
-        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshDespiteFaults.name()]);
+        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshReadsDespiteFaults.name()]);
     }
 
     #[test]

@@ -5,27 +5,27 @@ use sim::names::Name;
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("spares", "Spare nodes"),
-    Name::setting("n", "Replication factor (N)").with_real_system_setting("Cassandra: replication_factor"),
-    Name::setting("r", "Read quorum (R)").with_real_system_setting("Cassandra: read consistency level"),
-    Name::setting("w", "Write quorum (W)").with_real_system_setting("Cassandra: write consistency level"),
+    Name::setting("n", "Replication factor (N)").with_real_world_equivalent("Cassandra: replication_factor"),
+    Name::setting("r", "Read quorum (R)").with_real_world_equivalent("Cassandra: read consistency level"),
+    Name::setting("w", "Write quorum (W)").with_real_world_equivalent("Cassandra: write consistency level"),
     Name::setting("points", "Virtual nodes per node")
         .with_alias("vnodes")
-        .with_real_system_setting("Cassandra: num_tokens"),
-    Name::setting("quorum", "Quorum type").with_real_system_setting("Riak: sloppy_quorum"),
+        .with_real_world_equivalent("Cassandra: num_tokens"),
+    Name::setting("quorum", "Quorum type").with_real_world_equivalent("Riak: sloppy_quorum"),
     Name::choice("quorum=sloppy", "sloppy"),
     Name::choice("quorum=strict", "strict"),
     Name::setting("coordinator", "Coordinator"),
     Name::choice("coordinator=owner", "a replica of the key").with_alias("replica"),
     Name::choice("coordinator=asked", "the contacted node").with_alias("contacted"),
     Name::setting("conflicts", "Conflict resolution")
-        .with_real_system_setting("Riak: allow_mult and last_write_wins"),
+        .with_real_world_equivalent("Riak: allow_mult and last_write_wins"),
     Name::choice("conflicts=siblings", "keep siblings"),
     Name::choice("conflicts=newest", "return the newest sibling"),
     Name::choice("conflicts=cassandra", "last write wins (Cassandra)"),
     Name::setting("grace", "Tombstone grace period")
         .with_alias("gc_grace")
-        .with_real_system_setting("Cassandra: gc_grace_seconds"),
-    Name::setting("read_repair", "Read repair").with_real_system_setting("Cassandra: read_repair"),
+        .with_real_world_equivalent("Cassandra: gc_grace_seconds"),
+    Name::setting("read_repair", "Read repair").with_real_world_equivalent("Cassandra: read_repair"),
     Name::choice("read_repair=after", "after responding"),
     Name::choice("read_repair=before", "before responding"),
     Name::choice("read_repair=off", "off"),
@@ -34,10 +34,10 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("gossip", "Gossip interval").with_alias("gossip_interval"),
     Name::setting("patience", "Replica timeout")
         .with_alias("replica_timeout")
-        .with_real_system_setting("Cassandra: speculative_retry, for reads only"),
+        .with_real_world_equivalent("Cassandra: speculative_retry, for reads only"),
     Name::setting("deadline", "Quorum timeout")
         .with_alias("quorum_timeout")
-        .with_real_system_setting("Cassandra: read_request_timeout and write_request_timeout"),
+        .with_real_world_equivalent("Cassandra: read_request_timeout and write_request_timeout"),
     Name::setting("links", "Latency model").with_alias("latency_model"),
     Name::choice("links=uniform", "uniform"),
     Name::choice("links=lnkd-ssd", "LinkedIn's SSD measurements"),

@@ -3,7 +3,7 @@
 //! All nodes have the same role. Any node coordinates any request ([`super::coordinator`]), stores the keys that the ring assigns
 //! to it ([`super::replica`]) and synchronises with the other replicas ([`super::repair`]).
 
-use super::in_flight::{CoordinatedRequest, Handoff, LatestRequest};
+use super::in_flight::{CoordinatedRequest, Handoff, RequestDeduplicationEntry};
 use super::ring::key_ring_position;
 use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer};
 use sim::prelude::*;
@@ -11,15 +11,15 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The interval at which a node checks whether a disabled background task has been enabled.
-const DISABLED_TASK_POLL_INTERVAL: Span = Span::millis(300);
+const TASK_ENABLED_CHECK_INTERVAL: Span = Span::millis(300);
 
 /// A coordinator's action that is deferred until an fsync completes.
 #[derive(Clone, Debug, Serialize)]
 pub(super) enum DeferredAction {
     /// Counts the coordinator's own copy as a replica's acknowledgement of the write or read repair with this request ID.
-    AckOwnWrite(u64),
+    AckLocalReplicaWrite(u64),
     /// Passes the coordinator's own versions of the key to the read with this ID, as if a replica had responded with them.
-    AnswerOwnRead(u64, Arc<super::version::VersionSet>),
+    DeliverLocalReplicaRead(u64, Arc<super::version::VersionSet>),
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -36,7 +36,7 @@ pub struct Node {
     /// The requests that this node is coordinating, by ID.
     pub(super) in_flight_requests: SortedMap<u64, CoordinatedRequest>,
     /// Each client's latest request that this node coordinated, so that a duplicate is executed only once.
-    pub(super) latest_requests: SortedMap<ActorId, LatestRequest>,
+    pub(super) latest_requests: SortedMap<ActorId, RequestDeduplicationEntry>,
     /// The handoffs in progress, keyed by the replica that a hint is held for and the data key. The replica is `None` if this
     /// node is handing off its own entry for a key that it no longer owns.
     pub(super) active_handoffs: SortedMap<(Option<ActorId>, Key), Handoff>,
@@ -109,7 +109,7 @@ impl Node {
             Event::Timer(Timer::Gossip) => self.on_gossip_timer(context),
             Event::Timer(Timer::Handoff) => {
                 let interval = context.settings().handoff_interval();
-                context.set_timer(Timer::Handoff, interval.unwrap_or(DISABLED_TASK_POLL_INTERVAL));
+                context.set_timer(Timer::Handoff, interval.unwrap_or(TASK_ENABLED_CHECK_INTERVAL));
                 self.purge_tombstones(context);
                 if interval.is_some() {
                     self.start_handoffs(context);
@@ -117,7 +117,7 @@ impl Node {
             }
             Event::Timer(Timer::AntiEntropy) => {
                 let interval = context.settings().anti_entropy_interval();
-                context.set_timer(Timer::AntiEntropy, interval.unwrap_or(DISABLED_TASK_POLL_INTERVAL));
+                context.set_timer(Timer::AntiEntropy, interval.unwrap_or(TASK_ENABLED_CHECK_INTERVAL));
                 if interval.is_some() {
                     self.start_anti_entropy(context);
                 }
@@ -145,7 +145,7 @@ impl Node {
             Message::Fetched { id, entry, .. } => self.on_fetch_reply(from, id, entry, context),
             Message::Gossip { members, answers } => self.on_gossip(from, &members, answers, context),
             Message::Compare { branches } => self.on_merkle_hashes(from, &branches, context),
-            Message::Exchange { .. } => self.on_entry_exchange(from, &message, context),
+            Message::Exchange { .. } => self.on_anti_entropy_exchange(from, &message, context),
             Message::Reply { .. } => {}
         }
     }
@@ -191,18 +191,18 @@ impl Node {
     }
 
     /// Starts an fsync of everything written so far.
-    pub(super) fn start_sync(&mut self, context: &mut Context<'_>) {
+    pub(super) fn start_fsync(&mut self, context: &mut Context<'_>) {
         self.pending_sync = Some(context.sync());
     }
 
     /// Returns the fsync that must complete before this node reveals its state, if any. With `ack_before_fsync` there is none.
-    fn required_sync(&self, context: &Context<'_>) -> Option<SyncId> {
+    fn fsync_to_await(&self, context: &Context<'_>) -> Option<SyncId> {
         self.pending_sync.filter(|_| !context.settings().potholes.ack_before_fsync)
     }
 
     /// Sends `message` once the pending fsync completes, because anything reported as stored must be durable.
     pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        context.send_when_synced(self.required_sync(context), to, message);
+        context.send_when_synced(self.fsync_to_await(context), to, message);
     }
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
@@ -214,7 +214,7 @@ impl Node {
 
     /// Runs `action` once the pending fsync completes, or immediately if there is no fsync or `ack_before_fsync` is on.
     pub(super) fn defer_until_synced(&mut self, action: DeferredAction, context: &mut Context<'_>) {
-        match self.required_sync(context) {
+        match self.fsync_to_await(context) {
             Some(sync) => self.deferred_actions.push_back((sync, action)),
             None => self.run_deferred(action, context),
         }
@@ -222,8 +222,10 @@ impl Node {
 
     fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         match action {
-            DeferredAction::AckOwnWrite(id) => self.on_store_ack(self.id, id, context),
-            DeferredAction::AnswerOwnRead(id, entry) => self.on_fetch_reply(self.id, id, entry, context),
+            DeferredAction::AckLocalReplicaWrite(id) => self.on_store_ack(self.id, id, context),
+            DeferredAction::DeliverLocalReplicaRead(id, entry) => {
+                self.on_fetch_reply(self.id, id, entry, context)
+            }
         }
     }
 
@@ -284,7 +286,7 @@ impl Node {
             return context.report_fact(Fact::Declined { reason: reason.into() });
         }
         let mut members = MembershipView::clone(&self.members);
-        if members.apply_join_or_leave(node, joins) {
+        if members.try_change_membership(node, joins) {
             self.adopt_membership(members, &[node], context);
         } else {
             let status = if joins { "is already a member" } else { "is not a member" };
@@ -298,8 +300,10 @@ impl Node {
             return;
         }
         self.apply_and_persist(DiskRecord::Members(members.clone()), context);
-        self.start_sync(context);
-        context.rule("gossip", || format!("rebuilds its ring with {}", sim::kit::join_and(members.iter())));
+        self.start_fsync(context);
+        context.rule("gossip", || {
+            format!("rebuilds its ring with {}", sim::kit::join_as_prose_list(members.iter()))
+        });
         self.members = Arc::new(members);
         self.ring = ring_from_members(&self.members, context.settings().points);
         for &node in changed {

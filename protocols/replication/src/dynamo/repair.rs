@@ -32,7 +32,7 @@ impl Node {
 
     /// Sends an entry, or the hint for `owner`, to each unsuspected node in `to` that has not yet acknowledged it.
     fn hand_off(&mut self, owner: Option<ActorId>, key: Key, to: Vec<ActorId>, context: &mut Context<'_>) {
-        let Some(entry) = self.durable.entry_or_hint(&key, owner).cloned() else { return };
+        let Some(entry) = self.durable.own_or_hinted_versions(&key, owner).cloned() else { return };
         let handoff_key = (owner, Arc::clone(&key));
         let is_unchanged = |it: &Handoff| it.versions.has_same_versions(&entry) && it.recipients == to;
         if !self.active_handoffs.get(&handoff_key).is_some_and(is_unchanged) {
@@ -40,8 +40,8 @@ impl Node {
             let mut unacked_recipients: SortedSet<ActorId> = to.iter().copied().collect();
             // If the hint's owner has left, this node may now own the key itself.
             if owner.is_some() && unacked_recipients.remove(&self.id) {
-                self.merge_and_store(&key, &entry, StoreOptions::default(), context);
-                self.start_sync(context);
+                self.store_if_merge_changes(&key, &entry, StoreOptions::default(), context);
+                self.start_fsync(context);
             }
             let handoff = Handoff { message_id, versions, recipients: to, unacked_recipients };
             self.active_handoffs.insert(handoff_key.clone(), handoff);
@@ -73,15 +73,18 @@ impl Node {
         let handoff = self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         let Some(Handoff { versions, recipients, .. }) = handoff else { return };
         let owns_key_again = hint_owner.is_none() && self.replicas_of(key, context).contains(&self.id);
-        let entry = self.durable.entry_or_hint(key, hint_owner);
+        let entry = self.durable.own_or_hinted_versions(key, hint_owner);
         if owns_key_again || entry.is_none_or(|entry| !entry.has_same_versions(&versions)) {
             return;
         }
         context.rule("handoff", || {
-            format!("drops its copy of key “{key}”, because it is now stored on {}", join_and(&recipients))
+            format!(
+                "drops its copy of key “{key}”, because it is now stored on {}",
+                join_as_prose_list(&recipients)
+            )
         });
         self.remove_entry(hint_owner, key, context);
-        self.start_sync(context);
+        self.start_fsync(context);
         let Some(owner) = hint_owner else {
             return context.report_fact(Fact::HandedOver { key: key.clone() });
         };
@@ -111,7 +114,7 @@ impl Node {
             self.remove_entry(hint_owner, &key, context);
             context.report_fact(Fact::Forgot { key, knew });
         }
-        self.start_sync(context);
+        self.start_fsync(context);
     }
 
     // --- anti-entropy ---
@@ -168,14 +171,19 @@ impl Node {
 
     /// Handles an anti-entropy `Exchange` message by merging the peer's entries. Unless the message is itself a response, replies
     /// with the entries that the peer lacks.
-    pub(super) fn on_entry_exchange(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
+    pub(super) fn on_anti_entropy_exchange(
+        &mut self,
+        from: ActorId,
+        message: &Message,
+        context: &mut Context<'_>,
+    ) {
         let Message::Exchange { parts: ranges, entries, answers: is_response } = message else { return };
         let mut changed = false;
         for (key, entry) in entries.iter() {
-            changed |= self.merge_and_store(key, entry, StoreOptions::default(), context);
+            changed |= self.store_if_merge_changes(key, entry, StoreOptions::default(), context);
         }
         if changed {
-            self.start_sync(context);
+            self.start_fsync(context);
         }
         if *is_response {
             return;

@@ -4,17 +4,17 @@
 //! value that is written a second time is ambiguous, and is no longer checked.
 
 use super::Dot;
-use ValueWriteStatus::{ReplacedBy, WrittenOnce, WrittenRepeatedly};
+use ValueOverwriteStatus::{ReplacedBy, WrittenOnce, WrittenRepeatedly};
 use sim::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// How many of a key's most recently replaced values are remembered.
-const MAX_REPLACED_VALUES: usize = 400;
+const MAX_REMEMBERED_OVERWRITTEN_VALUES: usize = 400;
 
 /// The acknowledged write that replaced a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct ReplacingWrite {
+pub(super) struct AckedOverwrite {
     /// The client that made the write.
     pub writer: ActorId,
     /// The write's ID.
@@ -27,33 +27,33 @@ pub(super) struct ReplacingWrite {
 
 /// Whether a value has been written once, written several times, or replaced by a later write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ValueWriteStatus {
+enum ValueOverwriteStatus {
     /// A client has requested a write of the value.
     WrittenOnce,
     /// The value was written more than once, so a read could return either write.
     WrittenRepeatedly,
     /// A client that had seen the value has replaced it.
-    ReplacedBy(ReplacingWrite),
+    ReplacedBy(AckedOverwrite),
 }
 
 /// Tracks which values of one key clients have overwritten or deleted, to detect a read that returns such a value.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReplacedValueTracker {
-    status_by_value: BTreeMap<Arc<str>, ValueWriteStatus>,
+pub(super) struct OverwrittenValueTracker {
+    status_by_value: BTreeMap<Arc<str>, ValueOverwriteStatus>,
     /// The replaced values, oldest first.
-    replacement_order: std::collections::VecDeque<Arc<str>>,
+    overwritten_values_oldest_first: std::collections::VecDeque<Arc<str>>,
     /// The values that each client has read or written and not yet replaced.
-    known_values: SortedMap<ActorId, Vec<Arc<str>>>,
+    seen_values_by_client: SortedMap<ActorId, Vec<Arc<str>>>,
     /// For each client's pending write, the values that it replaces and whether it is a deletion.
-    pending_writes: SortedMap<ActorId, (Vec<Arc<str>>, bool)>,
+    pending_overwrites_by_client: SortedMap<ActorId, (Vec<Arc<str>>, bool)>,
 }
 
-impl ReplacedValueTracker {
+impl OverwrittenValueTracker {
     /// Records that a client requested a write of `value`, or a deletion if it is `None`.
     pub fn on_write_requested(&mut self, client: ActorId, value: Option<&Arc<str>>) {
-        let knows = self.known_values.entry(client).or_default();
+        let knows = self.seen_values_by_client.entry(client).or_default();
         let replaced_values = knows.iter().filter(|known| Some(*known) != value).cloned().collect();
-        self.pending_writes.insert(client, (replaced_values, value.is_none()));
+        self.pending_overwrites_by_client.insert(client, (replaced_values, value.is_none()));
         let Some(value) = value else { return };
         if !knows.contains(value) {
             knows.push(Arc::clone(value));
@@ -64,16 +64,22 @@ impl ReplacedValueTracker {
 
     /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
     pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
-        let Some((replaced_values, is_deletion)) = self.pending_writes.remove(&writer) else { return };
-        self.known_values.entry(writer).or_default().retain(|known| !replaced_values.contains(known));
+        let Some((replaced_values, is_deletion)) = self.pending_overwrites_by_client.remove(&writer) else {
+            return;
+        };
+        self.seen_values_by_client
+            .entry(writer)
+            .or_default()
+            .retain(|known| !replaced_values.contains(known));
         for value in replaced_values {
             if let Some(status @ WrittenOnce) = self.status_by_value.get_mut(&value) {
-                *status = ReplacedBy(ReplacingWrite { writer, dot, acked_at, is_deletion });
-                self.replacement_order.push_back(value);
+                *status = ReplacedBy(AckedOverwrite { writer, dot, acked_at, is_deletion });
+                self.overwritten_values_oldest_first.push_back(value);
             }
         }
-        let excess = self.replacement_order.len().saturating_sub(MAX_REPLACED_VALUES);
-        for oldest in self.replacement_order.drain(..excess) {
+        let excess =
+            self.overwritten_values_oldest_first.len().saturating_sub(MAX_REMEMBERED_OVERWRITTEN_VALUES);
+        for oldest in self.overwritten_values_oldest_first.drain(..excess) {
             self.status_by_value.remove(&oldest);
         }
     }
@@ -84,9 +90,9 @@ impl ReplacedValueTracker {
         &mut self,
         client: ActorId,
         values: &[Arc<str>],
-        must_be_visible: impl Fn(&ReplacingWrite) -> bool,
-    ) -> Option<(Arc<str>, ReplacingWrite)> {
-        let knows = self.known_values.entry(client).or_default();
+        must_be_visible: impl Fn(&AckedOverwrite) -> bool,
+    ) -> Option<(Arc<str>, AckedOverwrite)> {
+        let knows = self.seen_values_by_client.entry(client).or_default();
         for value in values {
             if !knows.contains(value) {
                 knows.push(Arc::clone(value));
@@ -111,8 +117,8 @@ mod tests {
     }
 
     /// Returns true if c2's read of tea is a violation after c1 has written tea and `then` has run.
-    fn undone(then: impl Fn(&mut ReplacedValueTracker)) -> bool {
-        let mut tracker = ReplacedValueTracker::default();
+    fn undone(then: impl Fn(&mut OverwrittenValueTracker)) -> bool {
+        let mut tracker = OverwrittenValueTracker::default();
         let tea: Arc<str> = "tea".into();
         tracker.on_write_requested(C1, Some(&tea));
         tracker.on_write_acked(C1, name(1), Time::millis(1));
@@ -120,7 +126,7 @@ mod tests {
         tracker.check_read(C2, &[tea], |_| true).is_some()
     }
 
-    fn deletes(tracker: &mut ReplacedValueTracker, client: ActorId) {
+    fn deletes(tracker: &mut OverwrittenValueTracker, client: ActorId) {
         tracker.on_write_requested(client, None);
         tracker.on_write_acked(client, name(2), Time::millis(2));
     }
@@ -131,12 +137,12 @@ mod tests {
         assert!(undone(|tracker| deletes(tracker, C1)));
         assert!(!undone(|tracker| deletes(tracker, C2)), "c2 had not read it");
         assert!(!undone(|tracker| tracker.on_write_requested(C1, None)), "nobody has heard ok");
-        let read_first = |tracker: &mut ReplacedValueTracker| {
+        let read_first = |tracker: &mut OverwrittenValueTracker| {
             tracker.check_read(C2, &["tea".into()], |_| true);
             deletes(tracker, C2);
         };
         assert!(undone(read_first));
-        let replaced = |tracker: &mut ReplacedValueTracker| {
+        let replaced = |tracker: &mut OverwrittenValueTracker| {
             tracker.on_write_requested(C1, Some(&"salt".into()));
             tracker.on_write_acked(C1, name(2), Time::millis(2));
         };
@@ -145,7 +151,7 @@ mod tests {
 
     #[test]
     fn a_rewritten_value_may_be_read_again() {
-        let again = |tracker: &mut ReplacedValueTracker| {
+        let again = |tracker: &mut OverwrittenValueTracker| {
             deletes(tracker, C1);
             tracker.on_write_requested(C2, Some(&"tea".into()));
         };
@@ -154,15 +160,15 @@ mod tests {
 
     #[test]
     fn memory_use_is_bounded() {
-        let mut tracker = ReplacedValueTracker::default();
+        let mut tracker = OverwrittenValueTracker::default();
         for at in 1..2_000 {
             tracker.on_write_requested(C1, Some(&format!("v{at}").into()));
             tracker.on_write_acked(C1, name(at), Time::millis(at));
         }
         assert!(
-            tracker.status_by_value.len() <= MAX_REPLACED_VALUES + 1
-                && tracker.replacement_order.len() == MAX_REPLACED_VALUES
+            tracker.status_by_value.len() <= MAX_REMEMBERED_OVERWRITTEN_VALUES + 1
+                && tracker.overwritten_values_oldest_first.len() == MAX_REMEMBERED_OVERWRITTEN_VALUES
         );
-        assert_eq!(tracker.known_values.get(&C1).map(Vec::len), Some(1));
+        assert_eq!(tracker.seen_values_by_client.get(&C1).map(Vec::len), Some(1));
     }
 }

@@ -16,14 +16,14 @@ pub(super) struct StoreOptions {
 
 impl Node {
     /// Merges `entry` into the stored entry or hint for `key`. Returns true if that changed it.
-    pub(super) fn merge_and_store(
+    pub(super) fn store_if_merge_changes(
         &mut self,
         key: &Key,
         entry: &VersionSet,
         options: StoreOptions,
         context: &mut Context<'_>,
     ) -> bool {
-        let current = self.durable.entry_or_hint(key, options.hint_owner);
+        let current = self.durable.own_or_hinted_versions(key, options.hint_owner);
         let mut merged = current.map(|entry| VersionSet::clone(entry)).unwrap_or_default();
         let changed = merged.merge(entry, context.settings().conflicts);
         let by_time = context.settings().conflicts == ConflictResolution::LastWriteWins;
@@ -87,8 +87,13 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let Message::Store { id: message_id, key, entry, hint: hint_owner, .. } = message else { return };
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
         self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
-        if self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context) {
-            self.start_sync(context);
+        if self.store_if_merge_changes(
+            key,
+            entry,
+            StoreOptions { hint_owner, new_write_counter: None },
+            context,
+        ) {
+            self.start_fsync(context);
         }
         self.send_after_sync(from, Message::Kept { id: *message_id }, context);
     }
@@ -96,7 +101,7 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
     /// Responds with the node's versions of `key` once they are durable, so that a reader never sees data that a crash could
     /// lose.
     pub(super) fn on_fetch(&mut self, from: ActorId, id: u64, key: Key, context: &mut Context<'_>) {
-        let entry = Arc::new(self.durable.entry_with_hints(&key, context.settings().conflicts));
+        let entry = Arc::new(self.durable.versions_including_hints(&key, context.settings().conflicts));
         context
             .rule("quorum", || format!("reads key “{key}” locally and finds “{}”", format_versions(&entry)));
         self.send_after_sync(from, Message::Fetched { id, key, entry }, context);

@@ -164,10 +164,10 @@ pub enum Workload {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The store uses R = W = 1 but still claims that reads see every acknowledged write, which requires R + W > N.
-    #[breaks("Quorums that do not overlap", FreshDespiteFaults, FaultFreeReadsFresh, MonotonicReads)]
+    #[breaks("Quorums that do not overlap", FreshReadsDespiteFaults, FaultFreeReadsFresh, MonotonicReads)]
     pub weak_quorum: bool,
     /// The store claims to use a strict quorum, but counts responses from fallback nodes towards R and W.
-    #[breaks("Sloppy quorum treated as strict", FreshDespiteFaults, MonotonicReads)]
+    #[breaks("Sloppy quorum treated as strict", FreshReadsDespiteFaults, MonotonicReads)]
     pub fallbacks_count: bool,
     /// Replicas keep only the write with the highest wall-clock timestamp, as in Cassandra, even if the other write had
     /// seen it. The clocks are trusted to be correct.
@@ -175,25 +175,25 @@ pub struct Potholes {
         "Last write wins by wall clock",
         AckedWriteSurvives,
         NoResurrectedVersion,
-        ReplacedValueNeverRead,
+        NoReadOfOverwrittenValue,
         ReplicasConverge,
-        FreshDespiteFaults,
+        FreshReadsDespiteFaults,
         FaultFreeReadsFresh,
         MonotonicReads
     )]
     pub newest_wins: bool,
     /// Stale replicas are never updated, because read repair, hinted handoff and anti-entropy are all disabled.
-    #[breaks("No replica repair", ReplicasConverge, ReplacedValueNeverRead)]
+    #[breaks("No replica repair", ReplicasConverge, NoReadOfOverwrittenValue)]
     pub no_repair: bool,
     /// A deletion removes the key without leaving a tombstone, so a stale replica can bring the value back.
     #[breaks(
         "Delete without tombstones",
         NoResurrectedVersion,
-        ReplacedValueNeverRead,
+        NoReadOfOverwrittenValue,
         ReplicasConverge,
         AckedWriteSurvives,
         FaultFreeReadsFresh,
-        FreshDespiteFaults,
+        FreshReadsDespiteFaults,
         MonotonicReads
     )]
     pub no_tombstones: bool,
@@ -203,20 +203,20 @@ pub struct Potholes {
         "Version vectors without dots",
         AckedWriteSurvives,
         NoResurrectedVersion,
-        ReplacedValueNeverRead,
+        NoReadOfOverwrittenValue,
         ReplicasConverge
     )]
     pub no_dots: bool,
     /// The coordinator assigns each write its version, as in the paper, so a retry through another coordinator becomes
     /// a second write.
-    #[breaks("Retries treated as new writes", ReplacedValueNeverRead)]
+    #[breaks("Retries treated as new writes", NoReadOfOverwrittenValue)]
     pub retries_anew: bool,
     /// Nodes acknowledge and forward writes before syncing them to disk.
     #[breaks(
         "Acknowledge before fsync",
         AckedWriteSurvives,
         NoResurrectedVersion,
-        FreshDespiteFaults,
+        FreshReadsDespiteFaults,
         MonotonicReads
     )]
     pub ack_before_fsync: bool,
@@ -225,7 +225,7 @@ pub struct Potholes {
 /// The keys that the background workload uses.
 const WORKLOAD_KEYS: [&str; 8] = [super::store::DEFAULT_KEY, "x", "y", "z", "a", "b", "c", "d"];
 
-const DISABLED_INTERVAL: Span = Span::ZERO;
+const INTERVAL_MEANING_DISABLED: Span = Span::ZERO;
 
 impl Settings {
     /// Reads the settings from `parameters` and adjusts them for the enabled potholes (injected bugs). The adjustments make the
@@ -267,13 +267,15 @@ impl Settings {
 
     /// Returns true if the store claims that every read quorum overlaps every write quorum. It does if R + W > N, and also,
     /// falsely, with the `weak_quorum` pothole.
-    pub fn claims_quorum_overlap(&self) -> bool {
+    pub fn advertises_quorum_overlap(&self) -> bool {
         self.potholes.weak_quorum || self.r + self.w > self.n
     }
 
     /// Returns true if a read is guaranteed to reflect every write acknowledged before it, despite faults.
     pub fn guarantees_fresh_reads(&self) -> bool {
-        self.quorum == QuorumMode::Strict && self.claims_quorum_overlap() && self.guarantees_siblings_kept()
+        self.quorum == QuorumMode::Strict
+            && self.advertises_quorum_overlap()
+            && self.guarantees_concurrent_writes_survive()
     }
 
     /// Returns true if a read is guaranteed to reflect every write that an earlier read returned. This requires guaranteed fresh
@@ -283,7 +285,7 @@ impl Settings {
     }
 
     /// Returns true if concurrent writes are guaranteed to survive as siblings.
-    pub fn guarantees_siblings_kept(&self) -> bool {
+    pub fn guarantees_concurrent_writes_survive(&self) -> bool {
         self.conflicts == ConflictResolution::KeepSiblings || self.potholes.newest_wins
     }
 
@@ -292,23 +294,23 @@ impl Settings {
     /// last-write-wins, where a write retried through another coordinator gets a newer timestamp and beats the write that
     /// replaced it.
     pub fn guarantees_no_resurrection(&self) -> bool {
-        self.grace == DISABLED_INTERVAL
+        self.grace == INTERVAL_MEANING_DISABLED
             && (self.conflicts != ConflictResolution::LastWriteWins || self.potholes.newest_wins)
     }
 
     /// Returns true if replicas are guaranteed to converge, which requires both anti-entropy and handoff.
     pub fn guarantees_convergence(&self) -> bool {
-        self.compare > DISABLED_INTERVAL && self.handoff > DISABLED_INTERVAL
+        self.compare > INTERVAL_MEANING_DISABLED && self.handoff > INTERVAL_MEANING_DISABLED
     }
 
     /// Returns the handoff interval, or `None` if handoff is disabled.
     pub fn handoff_interval(&self) -> Option<Span> {
-        (self.handoff > DISABLED_INTERVAL && !self.potholes.no_repair).then_some(self.handoff)
+        (self.handoff > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.handoff)
     }
 
     /// Returns the anti-entropy interval, or `None` if anti-entropy is disabled.
     pub fn anti_entropy_interval(&self) -> Option<Span> {
-        (self.compare > DISABLED_INTERVAL && !self.potholes.no_repair).then_some(self.compare)
+        (self.compare > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.compare)
     }
 
     /// Returns the maximum message latency, or a practical bound if the distribution is unbounded.
@@ -353,7 +355,8 @@ fn linkedin_ssd_latency() -> LatencyModel {
 
 impl QuorumGuarantees {
     pub fn from_settings(settings: &Settings) -> Self {
-        let overlaps = settings.claims_quorum_overlap() && settings.guarantees_siblings_kept();
+        let overlaps =
+            settings.advertises_quorum_overlap() && settings.guarantees_concurrent_writes_survive();
         let (fresh, forward) = (settings.guarantees_fresh_reads(), settings.guarantees_monotonic_reads());
         Self { overlaps, fresh, forward }
     }
@@ -387,7 +390,7 @@ mod tests {
         assert!(strict.guarantees_fresh_reads() && !strict.counts_fallbacks_in_quorum());
         assert!(!settings(&["quorum=strict", "r=1"]).guarantees_fresh_reads());
         assert!(!settings(&["quorum=strict", "conflicts=newest"]).guarantees_fresh_reads());
-        assert!(settings(&["newest_wins=on"]).guarantees_siblings_kept());
+        assert!(settings(&["newest_wins=on"]).guarantees_concurrent_writes_survive());
         assert!(settings(&["no_repair=on"]).guarantees_convergence());
         assert!(!settings(&["compare=0s"]).guarantees_convergence());
     }

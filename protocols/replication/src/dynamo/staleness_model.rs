@@ -49,7 +49,7 @@ impl ParetoExponentialDelay {
 #[derive(Clone, Copy, Debug)]
 pub struct LatencyModel {
     write_delay: ParetoExponentialDelay,
-    non_write_delay: ParetoExponentialDelay,
+    ack_or_read_delay: ParetoExponentialDelay,
     /// The extra one-way delay, in ms, to every replica except one local replica, which is chosen at random for each operation.
     remote_extra_delay_ms: f64,
 }
@@ -61,14 +61,14 @@ const DISK_DELAY: ParetoExponentialDelay = ParetoExponentialDelay::new(0.38, 1.0
 /// delay the paper prints a Pareto shape of 3.35, but the authors' simulator uses 3.5, and only that value reproduces the
 /// published results.
 pub const LATENCY_MODELS: [LatencyModel; 4] = [
-    LatencyModel { write_delay: SSD_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
-    LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
+    LatencyModel { write_delay: SSD_DELAY, ack_or_read_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
+    LatencyModel { write_delay: DISK_DELAY, ack_or_read_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
     LatencyModel {
         write_delay: ParetoExponentialDelay::new(0.939, 3.0, 3.5, 0.0028),
-        non_write_delay: ParetoExponentialDelay::new(0.982, 1.5, 3.8, 0.0217),
+        ack_or_read_delay: ParetoExponentialDelay::new(0.982, 1.5, 3.8, 0.0217),
         remote_extra_delay_ms: 0.0,
     },
-    LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 75.0 },
+    LatencyModel { write_delay: DISK_DELAY, ack_or_read_delay: SSD_DELAY, remote_extra_delay_ms: 75.0 },
 ];
 
 /// The names of the systems in [`LATENCY_MODELS`].
@@ -109,7 +109,7 @@ impl LatencyModel {
             let far = |near: u64| if near == index as u64 { 0.0 } else { self.remote_extra_delay_ms };
             let (to_write, to_read) = (far(near_write), far(near_read));
             let write_arrival = self.write_delay.sample_ms(&mut draw) + to_write;
-            let [ack, read, response] = [(); 3].map(|()| self.non_write_delay.sample_ms(&mut draw));
+            let [ack, read, response] = [(); 3].map(|()| self.ack_or_read_delay.sample_ms(&mut draw));
             trial.write_arrival_ms[index] = write_arrival;
             trial.write_ack_ms[index] = write_arrival + ack + to_write;
             trial.read_arrival_ms[index] = read + to_read;
@@ -118,7 +118,7 @@ impl LatencyModel {
         trial
     }
 
-    fn run_trials(
+    fn simulate_staleness(
         &self,
         replica_count: usize,
         model_index: u64,
@@ -148,19 +148,27 @@ impl LatencyModel {
 
 /// Runs `trial_count` Monte Carlo trials of `LATENCY_MODELS[model_index]` with three replicas. Returns one result for each `(R,
 /// W)` pair in `quorums`.
-pub fn run_trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> {
+pub fn simulate_staleness(
+    model_index: usize,
+    quorums: &[(usize, usize)],
+    trial_count: u64,
+) -> Vec<StalenessResults> {
     match LATENCY_MODELS.get(model_index) {
-        Some(fit) => fit.run_trials(DEFAULT_REPLICA_COUNT, model_index as u64, quorums, trial_count),
+        Some(fit) => fit.simulate_staleness(DEFAULT_REPLICA_COUNT, model_index as u64, quorums, trial_count),
         None => vec![StalenessResults::default(); quorums.len()],
     }
 }
 
 /// Runs `trials` Monte Carlo trials of `LATENCY_MODELS[model_index]` with R = W = 1. `replicas` is the number of replicas,
 /// clamped to the range `1..=10`.
-pub fn run_trials_with_replicas(model_index: usize, replicas: usize, trials: u64) -> StalenessResults {
+pub fn simulate_staleness_with_replicas(
+    model_index: usize,
+    replicas: usize,
+    trials: u64,
+) -> StalenessResults {
     let Some(fit) = LATENCY_MODELS.get(model_index) else { return StalenessResults::default() };
     let replicas = replicas.clamp(1, MAX_REPLICA_COUNT);
-    fit.run_trials(replicas, model_index as u64, &[(1, 1)], trials).pop().unwrap_or_default()
+    fit.simulate_staleness(replicas, model_index as u64, &[(1, 1)], trials).pop().unwrap_or_default()
 }
 
 /// Returns the indices of `values`, sorted by value.
@@ -260,7 +268,7 @@ mod tests {
     fn table_4_is_reproduced() {
         for (which, rows) in testkit::every_nth_unless_deep(TABLE.iter().enumerate(), 4) {
             for ((trials, quorum), (read, write, after)) in
-                run_trials(which, &QUORUMS, 200_000).iter().zip(QUORUMS).zip(rows)
+                simulate_staleness(which, &QUORUMS, 200_000).iter().zip(QUORUMS).zip(rows)
             {
                 let name = format!("{} {quorum:?}", NAMES[which]);
                 let (r, w) = (quantile(&trials.reads, 0.999), quantile(&trials.writes, 0.999));
@@ -279,16 +287,16 @@ mod tests {
     #[test]
     fn immediate_freshness_matches_the_paper() {
         for (which, published) in [0.974, 0.439, 0.893, 0.33].into_iter().enumerate() {
-            let ours = run_trials(which, &[(1, 1)], 100_000)[0].fresh_fraction_after(0.0);
+            let ours = simulate_staleness(which, &[(1, 1)], 100_000)[0].fresh_fraction_after(0.0);
             assert!((ours - published).abs() <= 0.007, "{}: {ours}, not {published}", NAMES[which]);
         }
-        let disk = &run_trials(1, &[(1, 1)], 100_000)[0];
+        let disk = &simulate_staleness(1, &[(1, 1)], 100_000)[0];
         assert!(
             (disk.fresh_fraction_after(10.0) - 0.925).abs() <= 0.005,
             "{}",
             disk.fresh_fraction_after(10.0)
         );
-        assert!(run_trials(0, &[(1, 1)], 100_000)[0].fresh_fraction_after(5.0) > 0.9999);
+        assert!(simulate_staleness(0, &[(1, 1)], 100_000)[0].fresh_fraction_after(5.0) > 0.9999);
     }
 
     /// With R = W = 1, each extra replica is one more that may not have the write yet.
@@ -298,14 +306,14 @@ mod tests {
         if !testkit::is_deep_test_run() {
             return;
         }
-        let fresh = |copies| run_trials_with_replicas(1, copies, 100_000).fresh_fraction_after(0.0);
+        let fresh = |copies| simulate_staleness_with_replicas(1, copies, 100_000).fresh_fraction_after(0.0);
         for (copies, published) in [(2, 0.575), (3, 0.439), (10, 0.211)] {
             let ours = fresh(copies);
             assert!((ours - published).abs() <= 0.007, "{copies} replicas: {ours}, not {published}");
         }
         assert!((fresh(5) - 0.3199).abs() <= 0.005, "{}", fresh(5));
-        assert_eq!(run_trials_with_replicas(1, 1, 1_000).fresh_fraction_after(0.0), 1.0);
-        assert!(run_trials_with_replicas(9, 3, 10).reads.is_empty());
+        assert_eq!(simulate_staleness_with_replicas(1, 1, 1_000).fresh_fraction_after(0.0), 1.0);
+        assert!(simulate_staleness_with_replicas(9, 3, 10).reads.is_empty());
     }
 
     /// With exponential delays and a mean of 1 ms for A, R and S, slower and more variable writes keep reads stale for longer.
@@ -323,10 +331,10 @@ mod tests {
         {
             let fit = LatencyModel {
                 write_delay: exponential(exponential_rate_per_ms),
-                non_write_delay: exponential(1.0),
+                ack_or_read_delay: exponential(1.0),
                 remote_extra_delay_ms: 0.0,
             };
-            let trials = fit.run_trials(DEFAULT_REPLICA_COUNT, 7, &[(1, 1)], 100_000).remove(0);
+            let trials = fit.simulate_staleness(DEFAULT_REPLICA_COUNT, 7, &[(1, 1)], 100_000).remove(0);
             let ours = trials.fresh_fraction_after(0.0);
             assert!((ours - exact).abs() <= 0.005, "rate {exponential_rate_per_ms}: {ours}, not {exact}");
             if exponential_rate_per_ms > 3.0 {

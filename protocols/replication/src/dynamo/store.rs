@@ -69,7 +69,11 @@ impl Durable {
     }
 
     /// Returns the node's own entry for `key` merged with its hints for that key, which is its response to a read.
-    pub fn entry_with_hints(&self, key: &Key, conflicts: super::version::ConflictResolution) -> VersionSet {
+    pub fn versions_including_hints(
+        &self,
+        key: &Key,
+        conflicts: super::version::ConflictResolution,
+    ) -> VersionSet {
         let mut known = self.entries.get(key).map(|entry| VersionSet::clone(entry)).unwrap_or_default();
         for (_, entry) in self.hints_for_key(key) {
             known.merge(entry, conflicts);
@@ -78,7 +82,11 @@ impl Durable {
     }
 
     /// Returns the node's own entry for `key` or, if `hint_owner` is set, the hint that it holds for that node.
-    pub(super) fn entry_or_hint(&self, key: &Key, hint_owner: Option<ActorId>) -> Option<&Arc<VersionSet>> {
+    pub(super) fn own_or_hinted_versions(
+        &self,
+        key: &Key,
+        hint_owner: Option<ActorId>,
+    ) -> Option<&Arc<VersionSet>> {
         match hint_owner {
             None => self.entries.get(key),
             Some(owner) => self.hints.get(&(owner, Arc::clone(key))),

@@ -59,7 +59,7 @@ pub const TOMBSTONE_TEXT: &str = "deleted";
 /// The versions that a node stores for a key. It is empty if the node has never seen the key. It is displayed as
 /// `milk | tea`, with `deleted` for a tombstone, or as `nothing` if it is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
-#[display("{}", join_or(versions, " | ", "nothing"))]
+#[display("{}", join_or_fallback(versions, " | ", "nothing"))]
 pub struct VersionSet {
     /// Mutually concurrent versions, sorted by dot.
     versions: SmallVec<[Arc<Version>; 1]>,

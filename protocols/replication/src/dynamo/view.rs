@@ -33,13 +33,13 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
     let kept = pluralize(keys as u64, "key");
     view.headline = format!("{} storing {kept}", if is_member { "Ring member" } else { "Not in the ring," });
     let suspects = node.suspected_peers();
-    let names = if suspects.is_empty() { "no other node".to_owned() } else { join_and(suspects) };
+    let names = if suspects.is_empty() { "no other node".to_owned() } else { join_as_prose_list(suspects) };
     view.subline = format!("Suspects {names}");
     if hints > 0 {
         view.badge = pluralize(hints as u64, "hint");
     }
     view.add_field("members", "ring members", node.members(), "joined");
-    view.add_field("suspects", "suspected nodes", join_or(suspects, " ", "none"), "suspected");
+    view.add_field("suspects", "suspected nodes", join_or_fallback(suspects, " ", "none"), "suspected");
     view.add_field("keys", "keys stored", keys, "stored");
     for (key, entry) in node.durable().entries.iter().take(MAX_SHOWN_KEYS) {
         let siblings = entry.versions().len();
@@ -71,7 +71,7 @@ pub(super) struct NodeStorageView<'a> {
     is_up: bool,
 }
 
-pub(super) fn node_stores<'a>(cluster: &'a Cluster<'_, DynamoLab>) -> Vec<NodeStorageView<'a>> {
+pub(super) fn node_storage_views<'a>(cluster: &'a Cluster<'_, DynamoLab>) -> Vec<NodeStorageView<'a>> {
     let nodes = cluster.nodes_with_disks(Actor::node);
     let nodes = nodes.map(|(id, node, disk)| (id, node.map_or(disk, Node::durable), node.is_some()));
     nodes.map(|(id, durable, is_up)| NodeStorageView { id, durable, is_up }).collect()
@@ -86,18 +86,18 @@ fn stored_keys(stores: &[NodeStorageView<'_>]) -> Vec<Key> {
 
 /// Builds the view of the hash ring and its keys.
 pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> HashRingView {
-    let stores = node_stores(cluster);
+    let stores = node_storage_views(cluster);
     build_ring_view(&stores, ring, cluster.settings.n, &stored_keys(&stores))
 }
 
 pub(super) fn state_panels(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
-    let (stores, ring) = (node_stores(cluster), merged_membership_ring(cluster));
+    let (stores, ring) = (node_storage_views(cluster), merged_membership_ring(cluster));
     let (keys, replica_count) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \
                   or not stored on that node. Entries are outlined where the replicas disagree.";
     let ring_legend = "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise. \
                   Replicas that lack a key, and other nodes that hold it, are shown separately.";
-    let table = StatePanelBody::Table(keys_table(&stores, &ring, replica_count, &keys));
+    let table = StatePanelBody::Table(versions_by_node_table(&stores, &ring, replica_count, &keys));
     let ring = StatePanelBody::Ring(build_ring_view(&stores, &ring, replica_count, &keys));
     vec![
         StatePanel { title: "Keys", legend: keys_legend, body: table },
@@ -115,13 +115,20 @@ pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     ring_from_members(&members, cluster.settings.points)
 }
 
-fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, keys: &[Key]) -> Table {
+fn versions_by_node_table(
+    stores: &[NodeStorageView<'_>],
+    ring: &Ring,
+    replica_count: u16,
+    keys: &[Key],
+) -> Table {
     let owners: Vec<_> =
         keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replica_count)).collect();
     let disagree = keys.iter().zip(&owners).map(|(key, owners)| replicas_disagree(stores, owners, key));
     let disagree: Vec<bool> = disagree.collect();
     let rows = stores.iter().filter(|it| it.is_up || !it.durable.entries.is_empty()).map(|it| {
-        let cell = |at: usize| key_cell(it.durable, &keys[at], owners[at].contains(&it.id), disagree[at]);
+        let cell = |at: usize| {
+            stored_versions_table_cell(it.durable, &keys[at], owners[at].contains(&it.id), disagree[at])
+        };
         TableRow::for_actor(it.id, (0..keys.len()).map(cell))
     });
     Table { columns: keys.to_vec(), rows: rows.collect() }
@@ -136,7 +143,12 @@ fn replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &K
 /// Builds the table cell that shows what one node stores for `key`: its own entry, then each hinted handoff with an arrow to its
 /// intended owner. `is_replica` says whether the node is one of the key's replicas, and `replicas_differ` whether those replicas
 /// hold different versions.
-fn key_cell(durable: &Durable, key: &Key, is_replica: bool, replicas_differ: bool) -> TableEntry {
+fn stored_versions_table_cell(
+    durable: &Durable,
+    key: &Key,
+    is_replica: bool,
+    replicas_differ: bool,
+) -> TableEntry {
     let own = durable.entries.get(key);
     let hints: Vec<_> = durable.hints_for_key(key).collect();
     let mut text = own.map_or_else(String::new, |entry| entry.to_string());

@@ -2,8 +2,10 @@
 
 use super::ring::key_ring_position;
 use super::version::TOMBSTONE_TEXT;
-use super::{ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersion, VersionSet, client, view};
-use crate::whiteboard_helpers::{RequestTimeline, is_violation_focused, lookback_period};
+use super::{
+    ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersionInfo, VersionSet, client, view,
+};
+use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, is_showing_violation_of};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
@@ -11,7 +13,7 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
 
 /// The key whose versions and requests the whiteboard shows, and where and when an old version of it reappeared, if one did.
-struct FocusedKey {
+struct DisplayedKey {
     key: Key,
     /// The node that stored a deleted or overwritten version of the key again, and when it did so. `None` unless the whiteboard
     /// is showing that violation.
@@ -21,20 +23,21 @@ struct FocusedKey {
 pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let has_background_load = cluster.settings.load != super::settings::Workload::ManualOnly;
     let mut requests = RequestTimeline::new(past, has_background_load);
-    let focus = find_resurrected_version(past, &mut requests).unwrap_or_else(|| {
+    let focus = focus_on_resurrected_key(past, &mut requests).unwrap_or_else(|| {
         let key = mark_lost_write(cluster, past, &mut requests)
             .or_else(|| Some(requests.mark_stale_read(Span::ZERO)?.key));
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
         let usual = if has_background_load { keys().min() } else { keys().next_back() };
         let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
-        FocusedKey { key, resurrected_at: None }
+        DisplayedKey { key, resurrected_at: None }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
 
     let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);
-    let lanes = owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_background_load));
+    let lanes =
+        owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_background_load));
     let title = format!("Requests for key “{}”", focus.key);
     let panels = vec![
         draw_versions_panel(cluster, &owners, &focus),
@@ -46,10 +49,10 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
 
 /// Returns when `invariant` was violated, or `None` if the whiteboard is not showing a violation of it.
 fn violated_at(past: &TraceSoFar<'_>, invariant: Invariant) -> Option<Time> {
-    Some(past.violation().filter(|_| is_violation_focused(past, invariant.name()))?.at)
+    Some(past.violation().filter(|_| is_showing_violation_of(past, invariant.name()))?.at)
 }
 
-fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimeline) -> Option<FocusedKey> {
+fn focus_on_resurrected_key(past: &TraceSoFar<'_>, requests: &mut RequestTimeline) -> Option<DisplayedKey> {
     let at = violated_at(past, Invariant::NoResurrectedVersion)?;
     past.facts::<Fact>((at, at)).find_map(|(_, node, fact)| {
         let Fact::Stored { key, text } = fact else { return None };
@@ -57,7 +60,7 @@ fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
             "Old data came back: replica {node} stores “{text}” again, although it had seen that version deleted or \
              overwritten."
         ));
-        Some(FocusedKey { key: key.clone(), resurrected_at: Some((node, at)) })
+        Some(DisplayedKey { key: key.clone(), resurrected_at: Some((node, at)) })
     })
 }
 
@@ -70,11 +73,13 @@ fn mark_lost_write(
 ) -> Option<Key> {
     let until = violated_at(past, Invariant::AckedWriteSurvives)?;
     let conflicts = cluster.settings.conflicts;
-    past.facts::<Fact>((lookback_period(past).0, until)).rev().find_map(|(at, client, fact)| {
+    past.facts::<Fact>((anomaly_search_period(past).0, until)).rev().find_map(|(at, client, fact)| {
         let Fact::Answered { text, key, learned, .. } = fact else { return None };
-        let ResponseVersion::Wrote(dot) = *learned else { return None };
-        let stores = view::node_stores(cluster);
-        if stores.iter().any(|it| it.durable.entry_with_hints(key, conflicts).combined_clock().contains(dot))
+        let ResponseVersionInfo::Wrote(dot) = *learned else { return None };
+        let stores = view::node_storage_views(cluster);
+        if stores
+            .iter()
+            .any(|it| it.durable.versions_including_hints(key, conflicts).combined_clock().contains(dot))
         {
             return None;
         }
@@ -89,15 +94,16 @@ fn mark_lost_write(
 
 /// Draws a table of the focused key's versions, with a row for each of its replicas (`owners`) and then for each other node that
 /// holds a version.
-fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &FocusedKey) -> Panel {
+fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &DisplayedKey) -> Panel {
     let (settings, key) = (cluster.settings, &focus.key);
     let shows_timestamps = settings.conflicts != ConflictResolution::KeepSiblings;
     let heading = if shows_timestamps { "value, timestamp" } else { "value, vector clock" };
-    let (mut grid, stores) = (Grid::with_columns("", [heading]), view::node_stores(cluster));
+    let (mut grid, stores) = (Grid::with_columns("", [heading]), view::node_storage_views(cluster));
     let others = stores.iter().map(|store| store.id).filter(|id| !owners.contains(id));
     for id in owners.iter().copied().chain(others) {
         let Some(store) = stores.iter().find(|it| it.id == id).map(|it| it.durable) else { continue };
-        let (entry, is_owner) = (store.entry_with_hints(key, settings.conflicts), owners.contains(&id));
+        let (entry, is_owner) =
+            (store.versions_including_hints(key, settings.conflicts), owners.contains(&id));
         if entry.is_empty() && !is_owner {
             continue;
         }
@@ -107,7 +113,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
             (_, Some((owner, _))) => (format!("\nhint for {owner}"), InTransition),
             _ => (String::new(), Plain),
         };
-        let mut cell = entry_cell(&entry, shows_timestamps);
+        let mut cell = stored_versions_diagram_item(&entry, shows_timestamps);
         if focus.resurrected_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
             cell.style = Violation;
         }
@@ -122,7 +128,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
     panel
 }
 
-fn entry_cell(entry: &VersionSet, shows_timestamps: bool) -> DiagramItem {
+fn stored_versions_diagram_item(entry: &VersionSet, shows_timestamps: bool) -> DiagramItem {
     let item = match entry.versions() {
         [] => return DiagramItem::new("nothing", Faint),
         [one] => {
@@ -149,7 +155,7 @@ fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> 
 fn replica_lane(
     past: &TraceSoFar<'_>,
     id: ActorId,
-    focus: &FocusedKey,
+    focus: &DisplayedKey,
     period: (Time, Time),
     has_background_load: bool,
 ) -> Lane {

@@ -1,7 +1,7 @@
 //! A broker: its replicas of all partitions, its disk, and the metadata from the controller. For each partition it acts as the
 //! leader ([`super::leader`]) or as a follower ([`super::follower`]).
 
-use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinator};
+use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
 use super::leader_state::LeaderState;
 use super::metadata::PartitionMetadata;
 use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message};
@@ -45,15 +45,15 @@ pub struct Broker {
     pub(super) incarnation: u32,
     pub(super) metadata: Arc<ClusterMetadata>,
     /// The current logs, including writes that are not yet durable.
-    working_state: Durable,
+    state_including_unsynced_writes: Durable,
     pub(super) replica_by_partition: SortedMap<u16, PartitionReplica>,
     /// Pending fsyncs, each with its partition and the log end offset that it will make durable.
-    pending_syncs: VecDeque<(SyncId, u16, u64)>,
+    offsets_awaiting_fsync: VecDeque<(SyncId, u16, u64)>,
     /// The ID of the broker's latest fetch request.
     pub(super) last_fetch_id: u64,
     /// The in-memory state of the group and transaction coordinator, used only while this broker has that role by leading the
     /// internal partition 0.
-    pub(super) volatile_coordinator: VolatileCoordinator,
+    pub(super) volatile_coordinator_state: VolatileCoordinatorState,
 }
 
 impl Broker {
@@ -70,11 +70,11 @@ impl Broker {
             id: context.me(),
             incarnation: recovery.starts,
             metadata: Arc::default(),
-            working_state: durable.clone(),
+            state_including_unsynced_writes: durable.clone(),
             replica_by_partition: context.settings().stored_partition_numbers().map(replica).collect(),
-            pending_syncs: VecDeque::new(),
+            offsets_awaiting_fsync: VecDeque::new(),
             last_fetch_id: recovery.first_request_number(),
-            volatile_coordinator: VolatileCoordinator::default(),
+            volatile_coordinator_state: VolatileCoordinatorState::default(),
         };
         if recovery.starts == 0 {
             broker.on_metadata(ClusterMetadata::initial(context.settings()).into(), context);
@@ -133,20 +133,20 @@ impl Broker {
     // --- storage ---
 
     pub fn partition_log(&self, partition: u16) -> PartitionLog {
-        self.working_state.partition_log(partition)
+        self.state_including_unsynced_writes.partition_log(partition)
     }
 
     pub(super) fn log_end_offset(&self, partition: u16) -> u64 {
-        self.working_state.logs.get(&partition).map_or(0, |log| log.records.end_offset())
+        self.state_including_unsynced_writes.logs.get(&partition).map_or(0, |log| log.records.end_offset())
     }
 
     /// Writes to a partition's log and starts an fsync, unless the settings leave records in the page cache.
     pub(super) fn write_to_log(&mut self, partition: u16, write: DiskRecord, context: &mut Context<'_>) {
-        self.working_state.apply(&write);
+        self.state_including_unsynced_writes.apply(&write);
         context.write(write);
         let end = self.log_end_offset(partition);
         if context.settings().syncs_each_record() {
-            self.pending_syncs.push_back((context.sync(), partition, end));
+            self.offsets_awaiting_fsync.push_back((context.sync(), partition, end));
         } else if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
             replica.durable = end;
         }
@@ -160,7 +160,7 @@ impl Broker {
         let Some(replica) = replica.filter(|_| lost > 0) else { return };
         replica.watermark = replica.watermark.min(end_offset);
         replica.durable = replica.durable.min(end_offset);
-        for (.., end) in self.pending_syncs.iter_mut().filter(|(_, of, _)| *of == partition) {
+        for (.., end) in self.offsets_awaiting_fsync.iter_mut().filter(|(_, of, _)| *of == partition) {
             *end = end_offset.min(*end);
         }
         self.write_to_log(partition, DiskRecord::Cut { partition, end: end_offset }, context);
@@ -169,7 +169,9 @@ impl Broker {
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
         let mut grown: Vec<u16> = Vec::new();
-        while let Some((_, partition, end)) = self.pending_syncs.pop_front_if(|(sync, ..)| *sync <= done) {
+        while let Some((_, partition, end)) =
+            self.offsets_awaiting_fsync.pop_front_if(|(sync, ..)| *sync <= done)
+        {
             if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
                 replica.durable = end;
             }
@@ -181,7 +183,7 @@ impl Broker {
 
     /// Sends `message` once all pending fsyncs have completed.
     pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        context.send_when_synced(self.pending_syncs.back().map(|(sync, ..)| *sync), to, message);
+        context.send_when_synced(self.offsets_awaiting_fsync.back().map(|(sync, ..)| *sync), to, message);
     }
 
     /// Saves the high watermarks to disk. This happens only periodically, so they are stale after a restart.
@@ -189,7 +191,7 @@ impl Broker {
         context.set_timer(Timer::CheckpointWatermarks, context.settings().checkpoint);
         for (partition, replica) in &self.replica_by_partition {
             let write = DiskRecord::Checkpoint { partition: *partition, watermark: replica.watermark };
-            self.working_state.apply(&write);
+            self.state_including_unsynced_writes.apply(&write);
             context.write(write);
         }
         context.sync();
@@ -254,7 +256,8 @@ impl Broker {
     /// Takes on the broker's new role after a partition's leader or epoch has changed.
     fn on_leader_change(&mut self, partition: u16, metadata: &PartitionMetadata, context: &mut Context<'_>) {
         let (end, epoch, role) = (self.log_end_offset(partition), metadata.epoch, self.display_role());
-        let checkpoint = self.working_state.logs.get(&partition).map_or(0, |log| log.watermark);
+        let checkpoint =
+            self.state_including_unsynced_writes.logs.get(&partition).map_or(0, |log| log.watermark);
         let Some(replica) = self.replica_by_partition.get_mut(&partition) else { return };
         if let PartitionRole::Leader(leader) = std::mem::take(&mut replica.role) {
             // The waiting producers' records may or may not survive. Only the new leader can tell.
@@ -265,7 +268,7 @@ impl Broker {
         }
         context.cancel_timer(Timer::Fetch(partition));
         if partition == COORDINATOR_PARTITION {
-            self.volatile_coordinator = VolatileCoordinator::default();
+            self.volatile_coordinator_state = VolatileCoordinatorState::default();
         }
         match metadata.leader {
             Some(leader) if leader == self.id => {

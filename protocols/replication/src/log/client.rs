@@ -10,9 +10,9 @@
 use super::coordinator::COORDINATOR_PARTITION;
 use super::fact::{ACKS_ZERO_RESPONSE, ObservedRecord, SentRecord};
 use super::metadata::preferred_leader;
-use super::names::current_wording;
+use super::names::modernize_legacy_label;
 use super::{Acks, BrokerRequest, BrokerResponse, Context, Fact, Message, ProducerSequence, Settings, Timer};
-use sim::client::{UniqueValues, excerpt, next_node};
+use sim::client::{UniqueValueGenerator, excerpt, next_node};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -81,20 +81,20 @@ pub struct ClientState {
     transactional_sequences: ProducerSequenceState,
     transaction: Option<OpenTransaction>,
     /// The ID of the request that awaits a response, and the partition to whose leader it is sent.
-    pending_id_and_partition: (u64, u16),
+    pending_request_id_with_partition: (u64, u16),
     pending_request: Option<BrokerRequest>,
     /// The broker to which the next retry goes, if the latest error response named a leader or called for retrying the same
     /// broker. With `None`, the client tries the next broker in turn.
     retry_target: Option<ActorId>,
     /// The next offset to read in each partition.
     pub positions: SortedMap<u16, u64>,
-    value_generator: UniqueValues,
+    value_generator: UniqueValueGenerator,
 }
 
 impl ClientState {
     /// Makes `request` the pending request, with a new ID, and returns the broker to send it to.
     fn begin_request(&mut self, partition: u16, request: BrokerRequest, settings: &Settings) -> ActorId {
-        self.pending_id_and_partition = (self.pending_id_and_partition.0 + 1, partition);
+        self.pending_request_id_with_partition = (self.pending_request_id_with_partition.0 + 1, partition);
         (self.pending_request, self.retry_target) = (Some(request), None);
         let known = self.known_leader_by_partition.get(&partition).copied();
         known.unwrap_or_else(|| preferred_leader(partition, settings.brokers))
@@ -156,7 +156,7 @@ impl Requests for ClientState {
             ClientOperation::Poll(offset) => {
                 let offset = offset.or(self.positions.get(&partition).copied()).unwrap_or(0);
                 let ask = BrokerRequest::Poll { offset, waits: false };
-                let label = current_wording(&ask.label()).into_owned();
+                let label = modernize_legacy_label(&ask.label()).into_owned();
                 let id = context.invoke_operation("poll", &key, [Value::from(offset)], label);
                 (id, self.begin_request(partition, ask, context.settings()))
             }
@@ -164,13 +164,14 @@ impl Requests for ClientState {
                 let partitions =
                     (0..).map(|at| request.partition_for_record(at, context.settings().partitions));
                 let steps = partitions.zip(values.iter().cloned().map(Value::Text));
-                let steps =
-                    Value::List(steps.map(|(partition, sent)| history_send_entry(partition, sent)).collect());
-                let label = current_wording(&request.label()).into_owned();
+                let steps = Value::List(
+                    steps.map(|(partition, sent)| jepsen_send_micro_op(partition, sent)).collect(),
+                );
+                let label = modernize_legacy_label(&request.label()).into_owned();
                 let id = context.invoke_operation("txn", "", [steps], label);
                 let ask = BrokerRequest::BeginTransaction;
                 let node = self.begin_request(COORDINATOR_PARTITION, ask, context.settings());
-                let begin_request_id = self.pending_id_and_partition.0;
+                let begin_request_id = self.pending_request_id_with_partition.0;
                 self.transaction = Some(OpenTransaction { begin_request_id, acked_offsets: Vec::new() });
                 (id, node)
             }
@@ -179,11 +180,12 @@ impl Requests for ClientState {
 
     fn send(
         &mut self,
-        pending: &mut OpenRequest<PartitionRequest>,
+        pending: &mut OutstandingRequest<PartitionRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
-        let (ask, (request_id, partition)) = (self.pending_request.clone()?, self.pending_id_and_partition);
+        let (ask, (request_id, partition)) =
+            (self.pending_request.clone()?, self.pending_request_id_with_partition);
         let text = ask.label().into();
         if is_retry {
             let next = next_node(pending.node, context.settings().brokers);
@@ -208,7 +210,7 @@ impl Requests for ClientState {
     }
 
     /// Abandons a request. Its record may already be in the log, or still be in flight.
-    fn gave_up(&mut self, pending: &OpenRequest<PartitionRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OutstandingRequest<PartitionRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
         if matches!(pending.request.what, ClientOperation::Send(_)) {
             // The sequence may now have a gap, so bump the producer epoch.
@@ -220,7 +222,9 @@ impl Requests for ClientState {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         use BrokerResponse::{NotEnoughReplicas, NotLeader, OutOfOrderSequence, TransactionPending};
         let Message::Reply { number, answer } = message else { return };
-        if client.open_request().is_none() || number != client.memory.pending_id_and_partition.0 {
+        if client.outstanding_request().is_none()
+            || number != client.memory.pending_request_id_with_partition.0
+        {
             return context.note_decision(|| format!("ignores a late response to request {number}"));
         }
         match answer {
@@ -248,7 +252,7 @@ fn on_error_response(
     answer: &BrokerResponse,
     context: &mut Context<'_>,
 ) {
-    let Some(pending) = client.open_request() else { return };
+    let Some(pending) = client.outstanding_request() else { return };
     let (answer_label, text) = (answer.label().into(), pending.request.label().into());
     context.report_fact(Fact::Refused { text, answer: answer_label, node: from });
     let memory = &mut client.memory;
@@ -276,10 +280,10 @@ fn on_send_or_poll_response(
     answer: BrokerResponse,
     context: &mut Context<'_>,
 ) {
-    let Some(pending) = client.open_request().cloned() else { return };
+    let Some(pending) = client.outstanding_request().cloned() else { return };
     let (text, answer_label) = (pending.request.label().into(), answer.label().into());
     let memory = &mut client.memory;
-    let (number, partition) = memory.pending_id_and_partition;
+    let (number, partition) = memory.pending_request_id_with_partition;
     memory.known_leader_by_partition.insert(partition, from);
     let mut learned = None;
     let failed = matches!(answer, BrokerResponse::NoSuch { .. });
@@ -313,11 +317,11 @@ fn on_transaction_response(
     answer: &BrokerResponse,
     context: &mut Context<'_>,
 ) {
-    let Some(pending) = client.open_request().cloned() else { return };
+    let Some(pending) = client.outstanding_request().cloned() else { return };
     let ClientOperation::Transact(values) = &pending.request.what else { return };
     let partitions = context.settings().partitions;
     let memory = &mut client.memory;
-    let (number, partition) = memory.pending_id_and_partition;
+    let (number, partition) = memory.pending_request_id_with_partition;
     memory.known_leader_by_partition.insert(partition, from);
     let Some(transaction) = &mut memory.transaction else { return };
     match *answer {
@@ -333,7 +337,7 @@ fn on_transaction_response(
             let committed = matches!(answer, BrokerResponse::Ended { committed: true });
             let places = values.iter().zip(&transaction.acked_offsets).map(|(value, (partition, offset))| {
                 let sent = [Value::from(*offset), Value::Text(Arc::clone(value))];
-                history_send_entry(*partition, Value::List(sent.into()))
+                jepsen_send_micro_op(*partition, Value::List(sent.into()))
             });
             let outcome = if committed { OperationOutcome::Ok } else { OperationOutcome::Failed };
             let output = committed.then(|| Value::List(places.collect()));
@@ -370,14 +374,14 @@ fn send_transaction_request(
 
 /// Builds the entry for one record of a transaction in Jepsen's history format, such as `[send p1 milk]`. `sent` is the record's
 /// value in an invocation, and `[offset value]` in a result.
-fn history_send_entry(partition: u16, sent: Value) -> Value {
+fn jepsen_send_micro_op(partition: u16, sent: Value) -> Value {
     Value::List([Value::from("send"), Value::from(&*format!("p{partition}")), sent].into())
 }
 
 /// Completes sends with acks=0 immediately, because they never get a response.
 pub(super) fn complete_acks_zero_sends(client: &mut LogClient, context: &mut Context<'_>) {
     while let Some(BrokerRequest::Send { acks: Acks::None, .. }) = &client.memory.pending_request
-        && let Some(pending) = client.open_request().cloned()
+        && let Some(pending) = client.outstanding_request().cloned()
     {
         client.memory.pending_request = None;
         let (text, answer) = (pending.request.label().into(), ACKS_ZERO_RESPONSE.into());

@@ -7,7 +7,7 @@ use super::coordinator::COORDINATOR_PARTITION;
 use super::metadata::preferred_leader;
 use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer};
 use sim::client::next_node;
-use sim::kit::strip_incarnation;
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ pub struct ConsumerPartitionProgress {
 struct PendingRequest {
     request_id: u64,
     /// The partition whose leader receives the request.
-    routing_partition: u16,
+    destination_partition: u16,
     request: BrokerRequest,
     /// True if the broker redirected the request to another broker.
     was_redirected: bool,
@@ -45,7 +45,7 @@ pub struct Consumer {
     /// True if the consumer will rejoin the group once it has no record in progress.
     must_rejoin_group: bool,
     /// The number of consecutive unanswered heartbeats.
-    unanswered_heartbeat_count: u64,
+    consecutive_unanswered_heartbeats: u64,
     pub tasks: SortedMap<u16, ConsumerPartitionProgress>,
 }
 
@@ -76,20 +76,29 @@ impl Consumer {
     fn start_request(&mut self, partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
         self.last_request_id += 1;
         let (request_id, is_poll) = (self.last_request_id, matches!(request, BrokerRequest::Poll { .. }));
-        let routing_partition = if is_poll { partition } else { COORDINATOR_PARTITION };
-        let pending = PendingRequest { request_id, routing_partition, request, was_redirected: false };
+        let destination_partition = if is_poll { partition } else { COORDINATOR_PARTITION };
+        let pending = PendingRequest { request_id, destination_partition, request, was_redirected: false };
         self.pending_requests.insert(partition, pending);
         self.send_pending_request(partition, context);
     }
 
     fn send_pending_request(&self, partition: u16, context: &mut Context<'_>) {
         let Some(pending) = self.pending_requests.get(&partition).cloned() else { return };
-        self.send_to_leader(pending.routing_partition, pending.request_id, pending.request, context);
+        self.send_to_leader(pending.destination_partition, pending.request_id, pending.request, context);
         context.set_timer(Timer::Ask(partition), context.settings().timeout);
     }
 
-    fn send_to_leader(&self, partition: u16, request_id: u64, request: BrokerRequest, context: &mut Context<'_>) {
-        context.send(self.presumed_leader(partition, context), Message::Request { number: request_id, partition, ask: request });
+    fn send_to_leader(
+        &self,
+        partition: u16,
+        request_id: u64,
+        request: BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
+        context.send(
+            self.presumed_leader(partition, context),
+            Message::Request { number: request_id, partition, ask: request },
+        );
     }
 
     fn presumed_leader(&self, partition: u16, context: &Context<'_>) -> ActorId {
@@ -101,7 +110,7 @@ impl Consumer {
     /// redirect, to the next broker in turn.
     fn retry_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
         let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
-        let partition = open.routing_partition;
+        let partition = open.destination_partition;
         if !std::mem::take(&mut open.was_redirected) {
             self.guess_next_leader(partition, context);
         }
@@ -120,9 +129,9 @@ impl Consumer {
         if self.generation == 0 || self.pending_requests.contains_key(&COORDINATOR_PARTITION) {
             return;
         }
-        self.unanswered_heartbeat_count += 1;
-        if self.unanswered_heartbeat_count > context.settings().timeout.0 / heartbeat.max(1) {
-            self.unanswered_heartbeat_count = 0;
+        self.consecutive_unanswered_heartbeats += 1;
+        if self.consecutive_unanswered_heartbeats > context.settings().timeout.0 / heartbeat.max(1) {
+            self.consecutive_unanswered_heartbeats = 0;
             self.guess_next_leader(COORDINATOR_PARTITION, context);
         }
         let ask = BrokerRequest::Alive { generation: self.generation };
@@ -131,19 +140,25 @@ impl Consumer {
 
     // --- responses ---
 
-    fn on_response(&mut self, from: ActorId, request_id: u64, answer: BrokerResponse, context: &mut Context<'_>) {
+    fn on_response(
+        &mut self,
+        from: ActorId,
+        request_id: u64,
+        answer: BrokerResponse,
+        context: &mut Context<'_>,
+    ) {
         let pending = self.pending_requests.iter().find(|(_, open)| open.request_id == request_id);
         let subject_partition = pending.map(|(partition, _)| *partition);
         match (answer, subject_partition) {
             (BrokerResponse::NoChanges, Some(partition)) => self.poll_partition(partition, context),
-            (BrokerResponse::NoChanges, None) => self.unanswered_heartbeat_count = 0,
+            (BrokerResponse::NoChanges, None) => self.consecutive_unanswered_heartbeats = 0,
             (BrokerResponse::Over { generation }, subject_partition) => {
                 // The record in progress now belongs to another consumer.
                 if let Some(partition) = subject_partition {
                     self.release_partition(partition, context);
                 }
                 if generation == self.generation {
-                    self.unanswered_heartbeat_count = 0;
+                    self.consecutive_unanswered_heartbeats = 0;
                     self.prepare_to_rejoin(context);
                 }
             }
@@ -155,7 +170,7 @@ impl Consumer {
                 let mut wait = context.settings().fetch;
                 if let Some(other) = leader.filter(|leader| *leader != from) {
                     (open.was_redirected, wait) = (true, Span::millis(2));
-                    self.known_leader_by_partition.insert(open.routing_partition, other);
+                    self.known_leader_by_partition.insert(open.destination_partition, other);
                 }
                 context.set_timer(Timer::Ask(subject_partition), wait);
             }
@@ -163,7 +178,7 @@ impl Consumer {
                 self.on_joined(generation, &share, context)
             }
             (BrokerResponse::Found { offset, value, .. }, Some(partition)) => {
-                self.clear_request(partition, context);
+                self.clear_pending_request(partition, context);
                 let Some(task) = self.tasks.get_mut(&partition) else { return };
                 task.record = Some((offset, value));
                 if context.settings().potholes.commit_before_work {
@@ -177,7 +192,7 @@ impl Consumer {
                 }
             }
             (BrokerResponse::OffsetCommitted, Some(partition)) => {
-                self.clear_request(partition, context);
+                self.clear_pending_request(partition, context);
                 if context.settings().potholes.commit_before_work {
                     context.set_timer(Timer::Work(partition), context.settings().handling);
                 } else {
@@ -185,16 +200,16 @@ impl Consumer {
                 }
             }
             (BrokerResponse::NotEnoughReplicas, Some(_)) => context.note_decision(|| {
-                let number = strip_incarnation(request_id);
+                let number = strip_incarnation_bits(request_id);
                 format!("will retry request {number}, because too few replicas are in sync")
             }),
             _ => context.note_decision(|| {
-                format!("ignores a late response to request {}", strip_incarnation(request_id))
+                format!("ignores a late response to request {}", strip_incarnation_bits(request_id))
             }),
         }
     }
 
-    fn clear_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
+    fn clear_pending_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
         self.pending_requests.remove(&subject_partition);
         context.cancel_timer(Timer::Ask(subject_partition));
     }
@@ -202,8 +217,9 @@ impl Consumer {
     // --- group membership ---
 
     fn on_joined(&mut self, generation: u64, assignment: &[(u16, u64)], context: &mut Context<'_>) {
-        self.clear_request(COORDINATOR_PARTITION, context);
-        (self.generation, self.must_rejoin_group, self.unanswered_heartbeat_count) = (generation, false, 0);
+        self.clear_pending_request(COORDINATOR_PARTITION, context);
+        (self.generation, self.must_rejoin_group, self.consecutive_unanswered_heartbeats) =
+            (generation, false, 0);
         let idle_at = |next| ConsumerPartitionProgress { next, record: None };
         self.tasks = assignment.iter().map(|&(partition, next)| (partition, idle_at(next))).collect();
         let label = super::message::format_assignment(assignment);
@@ -227,7 +243,7 @@ impl Consumer {
     }
 
     fn release_partition(&mut self, partition: u16, context: &mut Context<'_>) {
-        self.clear_request(partition, context);
+        self.clear_pending_request(partition, context);
         context.cancel_timer(Timer::Work(partition));
         self.tasks.remove(&partition);
     }

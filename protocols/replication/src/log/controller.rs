@@ -41,7 +41,7 @@ impl Controller {
             Event::Message { from, message: Message::Propose { partition, version, in_sync } } => {
                 let mut metadata = ClusterMetadata::clone(&self.metadata);
                 if metadata.apply_isr_proposal(from, partition, version, &in_sync) {
-                    self.elect_and_publish(metadata, context);
+                    self.publish_metadata_with_elected_leaders(metadata, context);
                 } else {
                     context.rule("isr", || {
                         format!(
@@ -68,12 +68,12 @@ impl Controller {
 
     /// Executes the `elect` command, or reports why it has no effect.
     fn on_elect_command(&mut self, broker: ActorId, context: &mut Context<'_>) {
-        if let Some(reason) = self.metadata.election_refusal_reason(broker) {
+        if let Some(reason) = self.metadata.why_node_cannot_be_elected(broker) {
             return context.report_fact(Fact::Declined { reason: reason.into() });
         }
         let mut metadata = ClusterMetadata::clone(&self.metadata);
         metadata.elect_preferred_leader(broker);
-        self.elect_and_publish(metadata, context);
+        self.publish_metadata_with_elected_leaders(metadata, context);
     }
 
     /// Handles a broker's heartbeat. A restarted broker has lost its leader state, so it is fenced first, which makes the next
@@ -93,7 +93,7 @@ impl Controller {
             }
             metadata.brokers.insert(from, BrokerRegistration { life: incarnation, fenced: false });
             context.report_fact(Fact::Registered { node: from });
-            self.elect_and_publish(metadata, context);
+            self.publish_metadata_with_elected_leaders(metadata, context);
         } else if version < self.metadata.version && now.since(self.last_broadcast_at) > settle_time {
             // The metadata update was probably lost, so resend it.
             self.send_metadata(from, context);
@@ -110,11 +110,15 @@ impl Controller {
                 metadata.fence_broker(*broker);
             }
         }
-        self.elect_and_publish(metadata, context);
+        self.publish_metadata_with_elected_leaders(metadata, context);
     }
 
     /// Elects leaders for leaderless partitions, persists the new metadata, and broadcasts it once it is durable.
-    fn elect_and_publish(&mut self, mut metadata: ClusterMetadata, context: &mut Context<'_>) {
+    fn publish_metadata_with_elected_leaders(
+        &mut self,
+        mut metadata: ClusterMetadata,
+        context: &mut Context<'_>,
+    ) {
         metadata.elect_missing_leaders(context.settings().potholes.unclean_election);
         if metadata == *self.metadata {
             return;
@@ -128,14 +132,14 @@ impl Controller {
                     context.report_fact(Fact::Elected { partition, leader, epoch: new.epoch, clean });
                     context.rule("elect", || {
                         let reason = if clean { "because it is in" } else { "although it is not in" };
-                        let isr = join_and(old.in_sync.iter());
+                        let isr = join_as_prose_list(old.in_sync.iter());
                         format!("elects {leader} to lead p{partition}, {reason} the ISR ({isr})")
                     });
                 }
                 None if old.leader.is_some() => {
                     context.report_fact(Fact::Leaderless { partition });
                     context.rule("elect", || {
-                        let isr = join_and(new.in_sync.iter());
+                        let isr = join_as_prose_list(new.in_sync.iter());
                         format!("leaves p{partition} offline, because no broker in its ISR ({isr}) is live")
                     });
                 }

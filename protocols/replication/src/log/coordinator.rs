@@ -3,13 +3,13 @@
 //! Its entire state is the latest record of an internal log, p0, which is replicated like any other partition. The leader of p0
 //! is the coordinator. It responds only after the state behind a response is committed, so its successor has that state too.
 
-use super::leader::{DeferredKind, DeferredRequest};
+use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
 use crate::caller::Caller;
-use sim::kit::join_or;
+use sim::kit::join_or_fallback;
 use std::sync::Arc;
 
-pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinator};
+pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinatorState};
 
 impl CoordinatorSnapshot {
     /// Returns the state in the last record before offset `end_offset`, or the default state if there is none.
@@ -31,7 +31,7 @@ impl CoordinatorSnapshot {
         let status =
             |end: Option<bool>| end.map_or("open", |commit| if commit { "committed" } else { "aborted" });
         let transactions = unmarked.map(|(producer, it)| format!("{producer} {}", status(it.end)));
-        join_or(group.into_iter().chain(offsets).chain(transactions), ", ", "nothing open")
+        join_or_fallback(group.into_iter().chain(offsets).chain(transactions), ", ", "nothing open")
     }
 }
 
@@ -43,7 +43,11 @@ impl Broker {
     }
 
     /// Appends `state` to the coordinator's log. Returns false, without appending, if too few replicas are in sync.
-    pub(super) fn try_log_snapshot(&mut self, state: CoordinatorSnapshot, context: &mut Context<'_>) -> bool {
+    pub(super) fn try_append_coordinator_snapshot(
+        &mut self,
+        state: CoordinatorSnapshot,
+        context: &mut Context<'_>,
+    ) -> bool {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             context.note_decision(|| {
                 "cannot persist the coordinator's state, because too few replicas are in sync".to_owned()
@@ -62,7 +66,7 @@ impl Broker {
         if let Some(leader) = self.leader_state_mut(COORDINATOR_PARTITION) {
             // A producer has one pending request at a time, but a consumer may have several.
             leader.waiting.retain(|it| it.client != client || (!client.is_client() && it.number != number));
-            let wants = DeferredKind::Answer(answer);
+            let wants = DeferredResponseCondition::Answer(answer);
             leader.waiting.push(DeferredRequest { client, number, upto, wants });
         }
         self.advance_watermark(COORDINATOR_PARTITION, context);

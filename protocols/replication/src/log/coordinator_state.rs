@@ -16,7 +16,7 @@ pub struct CoordinatorSnapshot {
 /// The state that the group and transaction coordinator keeps only in memory. It is reset whenever the coordinator's internal log
 /// (partition 0) gets a new leader.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct VolatileCoordinator {
+pub struct VolatileCoordinatorState {
     pub members: MemberSessions,
     /// Which partitions have confirmed each transaction's commit or abort marker, and when each open transaction's timeout
     /// started.
@@ -52,7 +52,7 @@ pub struct Transaction {
     pub(super) begin_request_id: u64,
     pub epoch: u64,
     /// The epoch that the producer will use for its next transaction. It equals `epoch` while this transaction is open.
-    pub(super) next_epoch: u64,
+    pub(super) next_producer_epoch: u64,
     /// `Some(true)` if committed, `Some(false)` if aborted, and `None` while open.
     pub end: Option<bool>,
     /// True once every partition has confirmed that it wrote the transaction's commit or abort marker.
@@ -67,7 +67,7 @@ pub struct TransactionMarkerProgress {
     pub(super) confirmed_partitions: SortedMap<ActorId, SortedSet<u16>>,
     /// For transaction timeouts: the request that began each producer's latest transaction, and when this coordinator first saw
     /// it.
-    pub(super) transaction_starts: SortedMap<ActorId, (u64, Time)>,
+    pub(super) transaction_timeout_starts: SortedMap<ActorId, (u64, Time)>,
 }
 
 /// A transaction marker, which tells a partition the outcome of a transaction.

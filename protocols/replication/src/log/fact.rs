@@ -1,6 +1,6 @@
 //! Facts that brokers, the controller and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::names::current_wording;
+use super::names::modernize_legacy_label;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -76,7 +76,7 @@ pub enum Fact {
     #[says("partition p{partition} has no leader, because none of its in-sync replicas is available")]
     #[matters]
     Leaderless { partition: u16 },
-    #[says("{me} sets the in-sync replicas of partition p{partition} to {}", join_and(in_sync.iter()))]
+    #[says("{me} sets the in-sync replicas of partition p{partition} to {}", join_as_prose_list(in_sync.iter()))]
     #[values(partition, in_sync.len() as u64, join_node_ids(&**in_sync), (*partition == 1).then_some(in_sync.len() as u64))]
     #[matters]
     InSync { partition: u16, in_sync: Arc<SortedSet<ActorId>> },
@@ -85,7 +85,7 @@ pub enum Fact {
     Fenced { node: ActorId },
     #[says("{me} receives a heartbeat from broker {node} and unfences it")]
     Registered { node: ActorId },
-    #[says("{me} sends the request “{}” to {node}", current_wording(text))]
+    #[says("{me} sends the request “{}” to {node}", modernize_legacy_label(text))]
     #[values(text, node)]
     Asked {
         text: Arc<str>,
@@ -93,24 +93,24 @@ pub enum Fact {
         /// The IDs that identify the record being produced, or `None` if the request does not send a record.
         sends: Option<SentRecord>,
     },
-    #[says("{me} resends the request “{}” to {node}", current_wording(text))]
+    #[says("{me} resends the request “{}” to {node}", modernize_legacy_label(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{node} rejects {me}'s request “{}” with the error “{}”",
-        current_wording(text),
-        current_wording(answer)
+        modernize_legacy_label(text),
+        modernize_legacy_label(answer)
     )]
     Refused { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} {}", describe_response(text, answer, *node, learned.as_ref()))]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, learned: Option<ObservedRecord> },
-    #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", modernize_legacy_label(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The coordinator completed a rebalance, which started the consumer group's generation number `generation` with these
     /// `members`.
-    #[says("{me} starts generation {generation} of the consumer group with {}", if members.is_empty() { "no members".to_owned() } else { join_and(members.iter()) })]
+    #[says("{me} starts generation {generation} of the consumer group with {}", if members.is_empty() { "no members".to_owned() } else { join_as_prose_list(members.iter()) })]
     #[values(generation, members.len() as u64, join_node_ids(&**members))]
     #[matters]
     Generation { generation: u64, members: Arc<SortedSet<ActorId>> },
@@ -134,7 +134,7 @@ pub enum Fact {
     Done { value: Arc<str>, partition: u16, offset: u64, from: u64 },
     /// A producer learned from the coordinator, `node`, whether its transaction committed. `text` and `answer` are the labels of
     /// the operation and the response, and `began` is the ID of the request that began the transaction.
-    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_and(text.split(' ').skip(1)))]
+    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_as_prose_list(text.split(' ').skip(1)))]
     #[values(text, answer, node)]
     #[matters]
     Transacted { text: Arc<str>, answer: Arc<str>, node: ActorId, began: u64, committed: bool },
@@ -165,7 +165,7 @@ fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<
             format!("treats “{request}” as complete without waiting for {node} (acks=0)")
         }
         None => {
-            let (answer, request) = (current_wording(answer), current_wording(request));
+            let (answer, request) = (modernize_legacy_label(answer), modernize_legacy_label(request));
             format!("receives “{answer}” from {node} in response to “{request}”")
         }
     }
@@ -174,7 +174,7 @@ fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<
 /// Rewrites a consumer's partition assignment, as formatted by [`super::message::format_assignment`], into a list for users to
 /// read. The original text cannot change, because it is part of the trace hash.
 fn describe_assignment(assignment: &str) -> String {
-    join_and(assignment.split(", ").map(current_wording))
+    join_as_prose_list(assignment.split(", ").map(modernize_legacy_label))
 }
 
 /// Stands in for the response to a record that is sent with `acks=0`.

@@ -2,12 +2,12 @@
 
 use super::measure::is_acknowledged_send;
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureMethod};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::kit::{Experiment, Samples};
 use sim::prelude::*;
 
 /// The names of the figure's two series, for the lowest and the highest producer latency.
-const SERIES_NAMES: &[&str] = &["shortest", "longest"];
+const LATENCY_SERIES_NAMES: &[&str] = &["shortest", "longest"];
 /// The values of `acks`, in the order of the x axis.
 const ACKS_SETTING_VALUES: [&str; 3] = ["0", "1", "all"];
 
@@ -23,13 +23,13 @@ sim::figures! {
         x: Axis::categories("acks", &ACKS_SETTING_VALUES),
         y: Axis::linear("time until acknowledged", "ms"),
         published: &[bars!("shortest" => 0.0, 20.0, 40.0), bars!("longest" => 0.0, 20.0, 60.0)],
-        ours: FigureMethod::Computed { names: SERIES_NAMES, parts: 3, part: measure_latency_range },
+        ours: FigureReproductionMethod::Computed { names: LATENCY_SERIES_NAMES, parts: 3, part: measure_produce_latency_extremes },
         tolerance: "within 1 %",
     }
 }
 
 /// Measures the lowest and highest produce latency, in ms, over one minute under the `acks` setting that `acks_index` selects.
-fn measure_latency_range(acks_index: u32) -> Vec<CurvePoint> {
+fn measure_produce_latency_extremes(acks_index: u32) -> Vec<CurvePoint> {
     let acks = ACKS_SETTING_VALUES.get(acks_index as usize).copied().unwrap_or("all");
     let trace = Experiment::new(&super::LAB)
         .set("latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s")
@@ -47,14 +47,14 @@ mod tests {
     #[test]
     fn ack_latency_matches_the_number_of_hops() {
         for part in 0..3 {
-            let ours = measure_latency_range(part);
+            let ours = measure_produce_latency_extremes(part);
             for (curve, x, y) in ours {
                 let (_, derived) = FIGURES[0].published[curve].points[part as usize];
                 let allowed = if curve == 0 { 0.001 } else { derived / 100.0 + 0.001 };
                 assert!(
                     (y - derived).abs() <= allowed,
                     "{} at {x}: {y} ms, not {derived}",
-                    SERIES_NAMES[curve]
+                    LATENCY_SERIES_NAMES[curve]
                 );
             }
         }

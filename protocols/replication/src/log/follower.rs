@@ -1,7 +1,7 @@
 //! The follower's side of a broker. It fetches the leader's records and truncates any that diverge (KRP 3.2).
 
 use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer};
-use sim::kit::strip_incarnation;
+use sim::kit::strip_incarnation_bits;
 
 impl Broker {
     /// Requests the records after the follower's log end. A fetch acknowledges all earlier records as durable, so it is sent only
@@ -28,7 +28,8 @@ impl Broker {
         let role = self.replica_by_partition.get(&partition).map(|replica| &replica.role);
         let is_pending = matches!(role, Some(PartitionRole::Follower { asked, .. }) if *asked == id);
         if !is_pending {
-            context.note_decision(|| format!("ignores a late response to fetch {}", strip_incarnation(id)));
+            context
+                .note_decision(|| format!("ignores a late response to fetch {}", strip_incarnation_bits(id)));
         }
         is_pending
     }

@@ -28,12 +28,17 @@ impl ConsumerGroup {
 
 impl Broker {
     /// Handles a consumer's JoinGroup request, heartbeat or offset commit.
-    pub(super) fn on_group_request(&mut self, caller: Caller, request: &BrokerRequest, context: &mut Context<'_>) {
+    pub(super) fn on_group_request(
+        &mut self,
+        caller: Caller,
+        request: &BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
         use BrokerRequest::{Alive, Commit, JoinGroup};
         let Caller { client: from, request_id } = caller;
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
-        let sessions = &mut self.volatile_coordinator.members;
+        let sessions = &mut self.volatile_coordinator_state.members;
         sessions.last_heard_time_by_member.insert(from, now);
         let is_stable = sessions.rebalance_started_at.is_none();
         let is_current = |generation| generation == group.generation && group.members.contains_key(&from);
@@ -53,7 +58,7 @@ impl Broker {
                 // A delayed duplicate of an earlier commit has no effect.
                 if offset > *known {
                     *known = offset;
-                    if !self.try_log_snapshot(next, context) {
+                    if !self.try_append_coordinator_snapshot(next, context) {
                         return;
                     }
                     context.report_fact(Fact::Committed { partition, offset, node: from });
@@ -76,7 +81,7 @@ impl Broker {
     /// rebalance has lasted longer than a session timeout, it goes ahead with only the consumers that have joined.
     fn try_complete_rebalance(&mut self, context: &mut Context<'_>) {
         let (now, session) = (context.monotonic_time(), context.settings().session);
-        let (state, sessions) = (self.coordinator_state(), &self.volatile_coordinator.members);
+        let (state, sessions) = (self.coordinator_state(), &self.volatile_coordinator_state.members);
         let (last_heard, joined) =
             (&sessions.last_heard_time_by_member, &sessions.join_request_id_by_consumer);
         let is_live = |member: &&ActorId| last_heard.get(member).is_some_and(|at| now.since(*at) <= session);
@@ -91,17 +96,17 @@ impl Broker {
         next.group.members = members.clone();
         let group = next.group.clone();
         // If too few replicas are in sync, try again at the next periodic check.
-        if !self.try_log_snapshot(next, context) {
+        if !self.try_append_coordinator_snapshot(next, context) {
             return;
         }
-        self.volatile_coordinator.members.join_request_id_by_consumer.clear();
-        self.volatile_coordinator.members.rebalance_started_at = None;
+        self.volatile_coordinator_state.members.join_request_id_by_consumer.clear();
+        self.volatile_coordinator_state.members.rebalance_started_at = None;
         let names: SortedSet<ActorId> = members.keys().copied().collect();
         context.report_fact(Fact::Generation { generation: group.generation, members: names.into() });
         context.rule("rebalance", || {
             let reason =
                 if all { "every live member has joined" } else { "the other members did not rejoin in time" };
-            format!("completes the rebalance with {}, because {reason}", join_and(members.keys()))
+            format!("completes the rebalance with {}, because {reason}", join_as_prose_list(members.keys()))
         });
         for (&client, &request_id) in &members {
             let share = group.assignment_response(client, context.settings().partitions);
@@ -112,7 +117,7 @@ impl Broker {
     /// Starts a rebalance if a member's session has expired, so that the others take over its partitions.
     pub(super) fn expire_member_sessions(&mut self, context: &mut Context<'_>) {
         let (now, session) = (context.monotonic_time(), context.settings().session);
-        let (state, sessions) = (self.coordinator_state(), &mut self.volatile_coordinator.members);
+        let (state, sessions) = (self.coordinator_state(), &mut self.volatile_coordinator_state.members);
         for member in state.group.members.keys().filter(|_| sessions.rebalance_started_at.is_none()) {
             // A new coordinator gives every member a full session timeout.
             if now.since(*sessions.last_heard_time_by_member.entry(*member).or_insert(now)) > session {

@@ -42,7 +42,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 
 /// Returns the faults that the lab tolerates and that random fault injection (chaos) may use. Losing synced data is excluded,
 /// because a broker would remain an in-sync replica without its records.
-fn tolerated_faults() -> ToleratedFaults {
+fn base_tolerated_faults() -> ToleratedFaults {
     ToleratedFaults::standard()
         .with_max_drift_ppb(100_000_000)
         .with(&[FaultClass::Verb("elect {node}"), FaultClass::Verb("cut @leader for 1s")])
@@ -53,7 +53,11 @@ fn tolerated_faults() -> ToleratedFaults {
 /// in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
-    tolerated_faults().without(if settings.fsync == FsyncPolicy::AtCheckpoint { &loses_cache } else { &[] })
+    base_tolerated_faults().without(if settings.fsync == FsyncPolicy::AtCheckpoint {
+        &loses_cache
+    } else {
+        &[]
+    })
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
@@ -106,7 +110,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     if effective.think != settings.think {
         notes.note_if_overridden("think", "one_epoch", "clients use think_time=10ms");
     }
-    notes.into_sentences()
+    notes.into_notes()
 }
 
 /// Returns the guarantees claimed under `settings`. With acks=1 or acks=0, acknowledged records may be lost, and retries may
@@ -126,7 +130,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     }
     let enough = settings.acks != Acks::All || settings.min_insync <= settings.brokers;
     if enough && settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated_faults()));
+        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &base_tolerated_faults()));
     }
     claims
 }

@@ -9,7 +9,7 @@ use crate::caller::Caller;
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub use super::leader_state::{DeferredKind, DeferredRequest, FollowerProgress, LeaderState};
+pub use super::leader_state::{DeferredRequest, DeferredResponseCondition, FollowerProgress, LeaderState};
 
 impl LeaderState {
     pub fn new(epoch_start_offset: u64, followers: impl Iterator<Item = ActorId>, now: Time) -> Self {
@@ -17,8 +17,8 @@ impl LeaderState {
             incarnation: 0,
             end: None,
             last_caught_up_at: now,
-            last_fetch_and_log_end: (now, epoch_start_offset),
-            parked_fetch: None,
+            leader_end_at_last_fetch: (now, epoch_start_offset),
+            fetch_awaiting_new_data: None,
         };
         let followers = followers.map(|other| (other, progress.clone())).collect();
         Self { epoch_start_offset, others: followers, ..Self::default() }
@@ -26,15 +26,20 @@ impl LeaderState {
 
     /// Queues `caller`'s request until its response can be sent. `condition` says what the request waits for, and `awaited_offset` is the log
     /// offset that this depends on. It replaces any request already queued for that client, such as an earlier attempt.
-    fn defer_response(&mut self, caller: Caller, awaited_offset: u64, condition: DeferredKind) {
+    fn defer_response(&mut self, caller: Caller, awaited_offset: u64, condition: DeferredResponseCondition) {
         self.waiting.retain(|waiting| waiting.client != caller.client);
-        self.waiting.push(DeferredRequest { client: caller.client, number: caller.request_id, upto: awaited_offset, wants: condition });
+        self.waiting.push(DeferredRequest {
+            client: caller.client,
+            number: caller.request_id,
+            upto: awaited_offset,
+            wants: condition,
+        });
     }
 
     /// Returns the last stable offset, where consumers must stop: the start of the earliest open transaction, or else the high
     /// watermark.
     fn last_stable_offset(&mut self, records: &PartitionLog, watermark: u64) -> u64 {
-        let from = self.transactions_scanned_up_to;
+        let from = self.open_transaction_scan_offset;
         for (offset, record) in (from..watermark).zip(records.range(from, watermark)) {
             if let Some(producer) = record.transactional_producer() {
                 self.open_transaction_offsets.entry(producer).or_insert(offset);
@@ -42,7 +47,7 @@ impl LeaderState {
                 self.open_transaction_offsets.remove(&producer);
             }
         }
-        self.transactions_scanned_up_to = self.transactions_scanned_up_to.max(watermark);
+        self.open_transaction_scan_offset = self.open_transaction_scan_offset.max(watermark);
         self.open_transaction_offsets.values().copied().min().unwrap_or(watermark)
     }
 }
@@ -78,7 +83,13 @@ impl Broker {
 
     /// Serves a poll from the committed records only, because later ones may still be truncated. If no record is available and
     /// `request` is a long poll, defers the response until one is.
-    fn on_poll(&mut self, caller: Caller, partition: u16, request: &BrokerRequest, context: &mut Context<'_>) {
+    fn on_poll(
+        &mut self,
+        caller: Caller,
+        partition: u16,
+        request: &BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
         let &BrokerRequest::Poll { offset, waits: is_long_poll } = request else { return };
         let client = caller.client;
         let (records, watermark) = (self.partition_log(partition), self.high_watermark(partition));
@@ -91,7 +102,9 @@ impl Broker {
                 });
                 BrokerResponse::from_polled_record(found)
             }
-            None if is_long_poll => return leader.defer_response(caller, offset, DeferredKind::Record),
+            None if is_long_poll => {
+                return leader.defer_response(caller, offset, DeferredResponseCondition::Record);
+            }
             None => {
                 context.rule("poll", || format!("has no record for {client} from offset {offset}, because the last stable offset is {stable}"));
                 BrokerResponse::NoVisibleRecord
@@ -100,7 +113,13 @@ impl Broker {
         reply_to_caller(caller, answer, context);
     }
 
-    fn on_produce(&mut self, caller: Caller, partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
+    fn on_produce(
+        &mut self,
+        caller: Caller,
+        partition: u16,
+        request: BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
         let BrokerRequest::Send { value, sequence, acks } = request else { return };
         let client = caller.client;
         if acks == Acks::All && self.is_below_min_insync(partition, context) {
@@ -138,7 +157,7 @@ impl Broker {
             }
         };
         if let Some(leader) = self.leader_state_mut(partition).filter(|_| acks != Acks::None) {
-            leader.defer_response(caller, offset + 1, DeferredKind::Ok(acks));
+            leader.defer_response(caller, offset + 1, DeferredResponseCondition::Ok(acks));
         }
         self.advance_watermark(partition, context);
     }
@@ -188,11 +207,11 @@ impl Broker {
         // The follower is caught up as of now, or as of its previous fetch.
         if end >= records.end_offset() {
             progress.last_caught_up_at = now;
-        } else if end >= progress.last_fetch_and_log_end.1 {
-            progress.last_caught_up_at = progress.last_caught_up_at.max(progress.last_fetch_and_log_end.0);
+        } else if end >= progress.leader_end_at_last_fetch.1 {
+            progress.last_caught_up_at = progress.last_caught_up_at.max(progress.leader_end_at_last_fetch.0);
         }
-        progress.last_fetch_and_log_end = (now, records.end_offset());
-        progress.parked_fetch = Some((number, end, watermark));
+        progress.leader_end_at_last_fetch = (now, records.end_offset());
+        progress.fetch_awaiting_new_data = Some((number, end, watermark));
         self.maybe_expand_isr(from, partition, context);
         self.advance_watermark(partition, context);
     }
@@ -217,14 +236,17 @@ impl Broker {
             None => 0,
         };
         let reached = members.iter().map(end).min().unwrap_or(0);
-        let may_grow = metadata.in_sync.len() >= usize::from(context.settings().min_insync_for_watermark());
+        let may_grow =
+            metadata.in_sync.len() >= usize::from(context.settings().min_isr_to_advance_watermark());
         let grows = may_grow && reached > replica.watermark;
         if grows {
             replica.watermark = reached;
             context.report_fact(Fact::Watermark { partition, offset: reached });
             if partition != COORDINATOR_PARTITION {
                 context.rule("watermark", || {
-                    let ends = join_and(members.iter().map(|member| format!("{} on {member}", end(member))));
+                    let ends = join_as_prose_list(
+                        members.iter().map(|member| format!("{} on {member}", end(member))),
+                    );
                     format!(
                         "sets the high watermark to {reached}, the lowest log end offset in the ISR ({ends})"
                     )
@@ -238,16 +260,18 @@ impl Broker {
         leader.waiting.retain(|DeferredRequest { client, number, upto, wants }| {
             let unsafe_to_ack = *upto <= watermark && !enough;
             let answer = match wants {
-                DeferredKind::Ok(Acks::All) if unsafe_to_ack => Some(NotEnoughReplicas),
-                DeferredKind::Answer(it) if unsafe_to_ack && it.confirms_write() => Some(NotEnoughReplicas),
-                DeferredKind::Ok(acks) => {
+                DeferredResponseCondition::Ok(Acks::All) if unsafe_to_ack => Some(NotEnoughReplicas),
+                DeferredResponseCondition::Answer(it) if unsafe_to_ack && it.confirms_write() => {
+                    Some(NotEnoughReplicas)
+                }
+                DeferredResponseCondition::Ok(acks) => {
                     let kept = if *acks == Acks::All { watermark } else { durable };
                     (*upto <= kept).then(|| Stored { offset: upto.saturating_sub(1) })
                 }
-                DeferredKind::Record => {
+                DeferredResponseCondition::Record => {
                     records.first_readable_record(*upto, stable).map(BrokerResponse::from_polled_record)
                 }
-                DeferredKind::Answer(answer) => (*upto <= watermark).then(|| answer.clone()),
+                DeferredResponseCondition::Answer(answer) => (*upto <= watermark).then(|| answer.clone()),
             };
             let Some(answer) = answer else { return true };
             context.send(*client, Message::Reply { number: *number, answer });
@@ -257,7 +281,7 @@ impl Broker {
             let news = |(_, end, known): &mut (u64, u64, u64)| {
                 *end < records.end_offset() || watermark.min(*end) > *known
             };
-            if let Some((number, end, _)) = progress.parked_fetch.take_if(news) {
+            if let Some((number, end, _)) = progress.fetch_awaiting_new_data.take_if(news) {
                 let records = records.range(end, end.saturating_add(batch)).cloned().collect();
                 context.send(*other, Message::Records { partition, epoch, number, records, watermark });
             }
@@ -308,7 +332,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
             let stay: SortedSet<ActorId> = it.in_sync.iter().copied().filter(|id| !is_late(id)).collect();
             if leader.proposed.is_none() && stay.len() < it.in_sync.len() {
                 context.rule("isr", || {
-                    let late = join_and(it.in_sync.iter().filter(|id| !stay.contains(id)));
+                    let late = join_as_prose_list(it.in_sync.iter().filter(|id| !stay.contains(id)));
                     format!("wants {late} out of the ISR of p{number}, for not catching up within {lag}")
                 });
                 leader.proposed = Some(map.incarnations_of(stay.iter()).into());
@@ -321,7 +345,9 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     pub(super) fn expire_long_polls(&mut self, context: &mut Context<'_>) {
         for replica in self.replica_by_partition.values_mut() {
             let PartitionRole::Leader(leader) = &mut replica.role else { continue };
-            for poll in leader.waiting.extract_if(.., |it| matches!(it.wants, DeferredKind::Record)) {
+            for poll in
+                leader.waiting.extract_if(.., |it| matches!(it.wants, DeferredResponseCondition::Record))
+            {
                 let answer = BrokerResponse::NoChanges;
                 context.send(poll.client, Message::Reply { number: poll.number, answer });
             }
@@ -333,7 +359,7 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
         let Some(leader) = self.leader_state_mut(partition) else { return };
         let Some(in_sync) = leader.proposed.clone() else { return };
         context.rule("isr", || {
-            let replicas = join_and(in_sync.keys());
+            let replicas = join_as_prose_list(in_sync.keys());
             format!("asks the controller to set the in-sync replicas of partition p{partition} to {replicas}")
         });
         context.send(context.settings().controller_id(), Message::Propose { partition, version, in_sync });

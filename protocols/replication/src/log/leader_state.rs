@@ -14,9 +14,9 @@ pub struct FollowerProgress {
     /// The latest time at which the follower was known to have the leader's entire log.
     pub(super) last_caught_up_at: Time,
     /// The time of the follower's latest fetch, and the leader's log end offset at that time.
-    pub(super) last_fetch_and_log_end: (Time, u64),
+    pub(super) leader_end_at_last_fetch: (Time, u64),
     /// The fetch that is waiting for new data: its ID, its offset and the follower's high watermark.
-    pub(super) parked_fetch: Option<(u64, u64, u64)>,
+    pub(super) fetch_awaiting_new_data: Option<(u64, u64, u64)>,
 }
 
 /// A request whose response is deferred, normally until the records below `upto` are committed.
@@ -26,15 +26,15 @@ pub struct DeferredRequest {
     /// The ID of the client's request.
     pub number: u64,
     /// The log offset that the response depends on. For a long poll, it is the first offset to read. For other requests, the
-    /// records below it must be stored first, as [`DeferredKind`] describes.
+    /// records below it must be stored first, as [`DeferredResponseCondition`] describes.
     pub upto: u64,
-    pub wants: DeferredKind,
+    pub wants: DeferredResponseCondition,
 }
 
 /// What a request whose response the leader has deferred is waiting for: a record's acknowledgement, a record to read, or the
 /// commit that lets a prepared response be sent.
 #[derive(Clone, Debug, Serialize)]
-pub enum DeferredKind {
+pub enum DeferredResponseCondition {
     /// A producer waits for the acknowledgement of its record, whose offset is one below [`DeferredRequest::upto`]. With acks=all
     /// the record must be committed, and with acks=1 only the leader's disk must have it.
     Ok(Acks),
@@ -59,5 +59,5 @@ pub struct LeaderState {
     /// For each producer whose transaction is open at the high watermark, the offset of its first record.
     pub(super) open_transaction_offsets: SortedMap<ActorId, u64>,
     /// The offset up to which the log has been scanned for open transactions.
-    pub(super) transactions_scanned_up_to: u64,
+    pub(super) open_transaction_scan_offset: u64,
 }

@@ -14,7 +14,7 @@ struct ReconstructedReplica {
     current_epoch: u64,
     /// The latest epoch in which this replica led or copied records from the leader. Its log is a prefix of the log of that
     /// epoch's leader.
-    matching_leader_epoch: u64,
+    log_source_epoch: u64,
 }
 
 #[derive(Default)]
@@ -22,7 +22,7 @@ struct ReconstructedPartition {
     replicas: SortedMap<ActorId, ReconstructedReplica>,
     /// For each leader epoch, the log that its leader started with, as `(earlier_epoch, length)`: the first `length` records of
     /// the log of `earlier_epoch`'s leader.
-    initial_log_by_epoch: SortedMap<u64, (u64, u64)>,
+    inherited_log_prefix_by_epoch: SortedMap<u64, (u64, u64)>,
     /// The epoch, offset and value of every record that a leader appended.
     appended_records: Vec<(u64, u64, Value)>,
 }
@@ -32,10 +32,12 @@ impl ReconstructedPartition {
     /// latest leader.
     fn surviving_values(self) -> impl Iterator<Item = Value> {
         let mut ends = BTreeMap::new();
-        let mut next = self.initial_log_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
+        let mut next =
+            self.inherited_log_prefix_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
         while let Some((epoch, end)) = next {
             ends.insert(epoch, end);
-            let earlier = self.initial_log_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
+            let earlier =
+                self.inherited_log_prefix_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
             next = earlier.map(|(source, length)| (*source, end.min(*length)));
         }
         let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);
@@ -57,14 +59,14 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
         let replica = partition.replicas.entry(broker).or_default();
         match fact {
             Leads { epoch, end, .. } => {
-                partition.initial_log_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
-                *replica = ReconstructedReplica { current_epoch: *epoch, matching_leader_epoch: *epoch };
+                partition.inherited_log_prefix_by_epoch.insert(*epoch, (replica.log_source_epoch, *end));
+                *replica = ReconstructedReplica { current_epoch: *epoch, log_source_epoch: *epoch };
             }
             Follows { epoch, .. } => replica.current_epoch = *epoch,
             Appended { value, offset, .. } => {
                 partition.appended_records.push((replica.current_epoch, *offset, Value::Text(value.clone())))
             }
-            Copied { .. } => replica.matching_leader_epoch = replica.current_epoch,
+            Copied { .. } => replica.log_source_epoch = replica.current_epoch,
             _ => {}
         }
     }

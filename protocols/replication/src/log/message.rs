@@ -2,9 +2,9 @@
 
 use super::coordinator_state::{COORDINATOR_PARTITION, TransactionMarker};
 use super::fact::join_node_ids;
-use super::names::current_wording;
+use super::names::modernize_legacy_label;
 use super::{Acks, ClusterMetadata, ProducerSequence, Record};
-use sim::kit::strip_incarnation;
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -114,7 +114,7 @@ impl BrokerResponse {
                     join_with(share.iter().map(|(partition, _)| format!("p{partition}")), " ")
                 )
             }
-            _ => current_wording(&self.label()).into_owned(),
+            _ => modernize_legacy_label(&self.label()).into_owned(),
         }
     }
 
@@ -125,7 +125,8 @@ impl BrokerResponse {
             Self::Found { offset, value, .. } => format!("offset {offset} holds {value}"),
             Self::NotEnoughReplicas => "too few replicas are in sync".to_owned(),
             Self::Joined { generation, share } => {
-                let assigned = join_and(format_assignment(share).split(", ").map(current_wording));
+                let assigned =
+                    join_as_prose_list(format_assignment(share).split(", ").map(modernize_legacy_label));
                 format!("the consumer is assigned {assigned} in generation {generation}")
             }
             Self::OffsetCommitted => "the offset is committed".to_owned(),
@@ -160,12 +161,12 @@ impl BrokerResponse {
 pub enum Message {
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {}: {}", strip_incarnation(*number), ask.describe(*partition))]
+    #[detail("request {}: {}", strip_incarnation_bits(*number), ask.describe(*partition))]
     #[asks]
     #[routine(ask.routine())]
     Request { number: u64, partition: u16, ask: BrokerRequest },
     #[says("{}", answer.short_label())]
-    #[detail("response to request {}: {}", strip_incarnation(*number), answer.describe())]
+    #[detail("response to request {}: {}", strip_incarnation_bits(*number), answer.describe())]
     #[routine(answer.routine())]
     Reply { number: u64, answer: BrokerResponse },
     /// A follower has durably stored the records below `end` and requests more. `last` is the epoch of its last record, which the
@@ -173,7 +174,7 @@ pub enum Message {
     #[says("Fetch {end}")]
     #[detail(
         "fetch {} in epoch {epoch}, for partition p{partition} from offset {end}{}",
-        strip_incarnation(*number), describe_last_epoch(*last)
+        strip_incarnation_bits(*number), describe_last_epoch(*last)
     )]
     #[asks]
     #[routine]
@@ -181,7 +182,7 @@ pub enum Message {
     #[says("{}", if *partition == COORDINATOR_PARTITION && !records.is_empty() { "coordinator state".to_owned() } else { summarize_records(records) })]
     #[detail(
         "response to fetch {} for partition p{partition}, with {} and high watermark {watermark}",
-        strip_incarnation(*number), describe_records(records, *partition)
+        strip_incarnation_bits(*number), describe_records(records, *partition)
     )]
     #[routine(records.is_empty() || *partition == COORDINATOR_PARTITION)]
     #[bytes(60 + 40 * records.len() as u32)]
@@ -192,7 +193,7 @@ pub enum Message {
     #[detail(
         "response to fetch {} for partition p{partition}: the logs diverge, and the leader's epoch {last} \
          ends at offset {end}",
-        strip_incarnation(*number)
+        strip_incarnation_bits(*number)
     )]
     Differs { partition: u16, epoch: u64, number: u64, last: u64, end: u64 },
     /// A broker's heartbeat, with its incarnation (`life`) and the version of its metadata.
@@ -204,7 +205,7 @@ pub enum Message {
     /// A leader asks the controller to make `in_sync` the partition's in-sync replicas (ISR), giving each member's incarnation
     /// number. `version` is the version of the partition's metadata on which the proposal is based.
     #[says("ISR {}", join_node_ids(in_sync.keys()))]
-    #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_and(in_sync.keys()))]
+    #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_as_prose_list(in_sync.keys()))]
     #[asks]
     Propose { partition: u16, version: u64, in_sync: Arc<SortedMap<ActorId, u32>> },
     #[says("metadata v{}", it.version)]
@@ -226,7 +227,7 @@ fn summarize_records(records: &[Record]) -> String {
 
 pub(super) fn format_assignment(assignment: &[(u16, u64)]) -> String {
     let partitions = assignment.iter().map(|(partition, offset)| format!("p{partition} from {offset}"));
-    join_or(partitions, ", ", "no partition is free")
+    join_or_fallback(partitions, ", ", "no partition is free")
 }
 
 fn describe_metadata(metadata: &ClusterMetadata) -> String {

@@ -116,7 +116,7 @@ impl ClusterMetadata {
     }
 
     /// Returns the reason why [`ClusterMetadata::elect_preferred_leader`] would have no effect for `node`, or `None` if it would have one.
-    pub fn election_refusal_reason(&self, node: ActorId) -> Option<String> {
+    pub fn why_node_cannot_be_elected(&self, node: ActorId) -> Option<String> {
         let mut others = self.partitions.values().filter(|it| it.leader != Some(node)).peekable();
         let reason = if !self.brokers.contains_key(&node) {
             "is not a broker, and only brokers can lead a partition"

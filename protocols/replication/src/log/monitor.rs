@@ -9,7 +9,7 @@
 
 use super::coordinator::COORDINATOR_PARTITION;
 use super::fact::ObservedRecord;
-use super::processing_checker::{ConsumerProcessingChecker, first_visible_offset};
+use super::processing_checker::{ConsumerProcessingChecker, first_consumer_visible_offset};
 use super::replication_checker::{ReplicatedBeforeAckChecker, WriteKind};
 use super::{Acks, Actor, Fact, Invariant, KafkaLogLab, PartitionLog, Record, RecordContent, Settings};
 use sim::prelude::*;
@@ -29,9 +29,9 @@ struct PartitionHistory {
     /// The request ID of each producer's latest committed record.
     last_committed_request_ids: SortedMap<ActorId, u64>,
     /// For each broker, the offset up to which its log has been compared with `committed_records`.
-    verified_end_by_broker: SortedMap<ActorId, u64>,
+    compared_end_offset_by_broker: SortedMap<ActorId, u64>,
     /// For each offset that clients have learned about: the record there, and when a client first learned of it.
-    first_observations: ChunkedVec<Option<(RequestKey, Time)>>,
+    first_client_observation_by_offset: ChunkedVec<Option<(RequestKey, Time)>>,
     /// How many in-sync replicas (ISR) the partition had when the controller last reported them.
     isr_size: u64,
     /// For each committed offset, whether consumers should see the record: it is in no transaction, or in a committed one.
@@ -39,7 +39,7 @@ struct PartitionHistory {
     /// The records of each producer's open transaction in this partition, with their offsets.
     open_transaction_records: SortedMap<ActorId, Vec<(RequestKey, u64)>>,
     /// For each producer, the ID of the request that began its latest transaction to have ended in this partition.
-    last_ended_transactions: SortedMap<ActorId, u64>,
+    last_ended_transaction_by_producer: SortedMap<ActorId, u64>,
     processing_checker: ConsumerProcessingChecker,
 }
 
@@ -47,7 +47,7 @@ struct PartitionHistory {
 pub struct Monitor {
     partitions: SortedMap<u16, PartitionHistory>,
     /// The send time of each record whose offset no client has learned yet.
-    unobserved_send_times: SortedMap<RequestKey, Time>,
+    send_times_awaiting_offset: SortedMap<RequestKey, Time>,
     transactions: TransactionTracker,
     ack_checker: ReplicatedBeforeAckChecker,
     settings: Settings,
@@ -59,7 +59,7 @@ struct TransactionTracker {
     /// Maps each transactional record (its producer and request ID) to the ID of the request that began its transaction.
     transaction_id_by_record: SortedMap<RequestKey, u64>,
     /// Whether each transaction committed, according to the first partition or producer that learned the outcome.
-    transaction_outcomes: SortedMap<RequestKey, bool>,
+    is_committed_by_transaction: SortedMap<RequestKey, bool>,
 }
 
 impl sim::Monitor<KafkaLogLab> for Monitor {
@@ -67,7 +67,7 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
         let history = PartitionHistory { isr_size: settings.brokers.into(), ..PartitionHistory::default() };
         Self {
             partitions: settings.stored_partition_numbers().map(|number| (number, history.clone())).collect(),
-            unobserved_send_times: SortedMap::new(),
+            send_times_awaiting_offset: SortedMap::new(),
             transactions: TransactionTracker::default(),
             ack_checker: ReplicatedBeforeAckChecker::default(),
             settings: settings.clone(),
@@ -103,9 +103,10 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
                 self.check_fact(at, actor, fact, log, report);
             }
             // The broker may have lost the tail of its log.
-            MonitorEvent::Started => {
-                self.partitions.values_mut().for_each(|it| _ = it.verified_end_by_broker.remove(&actor))
-            }
+            MonitorEvent::Started => self
+                .partitions
+                .values_mut()
+                .for_each(|it| _ = it.compared_end_offset_by_broker.remove(&actor)),
             _ => {}
         }
     }
@@ -151,13 +152,18 @@ impl Monitor {
                 let required = if waits_for_all { self.settings.min_insync } else { 0 };
                 self.ack_checker.on_request_sent(actor, required);
                 let Some(sent) = sends else { return };
-                self.unobserved_send_times.insert((actor, sent.request_id), at);
+                self.send_times_awaiting_offset.insert((actor, sent.request_id), at);
                 if let Some(transaction) = sent.transaction {
                     self.transactions.transaction_id_by_record.insert((actor, sent.request_id), transaction);
                 }
             }
             Fact::Transacted { began, committed, .. } => {
-                self.transactions.check_outcome((actor, *began), *committed, "the producer", report);
+                self.transactions.check_transaction_outcome_consistent(
+                    (actor, *began),
+                    *committed,
+                    "the producer",
+                    report,
+                );
                 if *committed {
                     self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
                 }
@@ -177,13 +183,13 @@ impl Monitor {
                 let ObservedRecord { partition, offset, producer_and_request: key, .. } = *observed;
                 let history = self.partitions.entry(partition).or_default();
                 if observed.is_produce_ack {
-                    history.on_acknowledged(observed, *node, report);
+                    history.on_record_acknowledged(observed, *node, report);
                     self.ack_checker.check_ack(actor, WriteKind::Record, key.1, report);
                 } else {
                     history.check_read_committed(actor, (partition, offset), |it| it.by == key, report);
                 }
-                let sent = self.unobserved_send_times.remove(&key);
-                history.check_linearizable(at, actor, observed, sent, report);
+                let sent = self.send_times_awaiting_offset.remove(&key);
+                history.check_observed_record_linearizable(at, actor, observed, sent, report);
             }
             Fact::Watermark { partition, offset } => {
                 let history = self.partitions.entry(*partition).or_default();
@@ -194,7 +200,7 @@ impl Monitor {
                 report.goal_reached(Invariant::SometimesLogTruncation);
                 let history = self.partitions.entry(*partition).or_default();
                 history
-                    .verified_end_by_broker
+                    .compared_end_offset_by_broker
                     .entry(actor)
                     .and_modify(|verified| *verified = *end.min(verified));
             }
@@ -228,7 +234,12 @@ impl PartitionHistory {
 
     /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
     /// that record, even if another broker or an earlier epoch acknowledged it.
-    fn on_acknowledged(&mut self, observed: &ObservedRecord, broker: ActorId, report: &mut MonitorReport) {
+    fn on_record_acknowledged(
+        &mut self,
+        observed: &ObservedRecord,
+        broker: ActorId,
+        report: &mut MonitorReport,
+    ) {
         let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *observed;
         self.acked_records.push((offset, request_key));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
@@ -243,7 +254,7 @@ impl PartitionHistory {
 
     /// Checks linearizability when a client learns which record is at an offset. `sent_at` is the record's send time, if no client
     /// had learned of it before.
-    fn check_linearizable(
+    fn check_observed_record_linearizable(
         &mut self,
         at: Time,
         client: ActorId,
@@ -252,8 +263,8 @@ impl PartitionHistory {
         report: &mut MonitorReport,
     ) {
         let ObservedRecord { partition, poll_start_offset, offset, producer_and_request, .. } = *observed;
-        self.first_observations.pad_to(offset + 1);
-        let passed = first_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
+        self.first_client_observation_by_offset.pad_to(offset + 1);
+        let passed = first_consumer_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
         let mut broken = |how: &str| {
             let sentence =
                 format!("the response to {client} for offset {offset} of partition p{partition} {how}");
@@ -262,7 +273,7 @@ impl PartitionHistory {
         if let Some(passed) = passed {
             broken(&format!("skips the record at offset {passed}"));
         }
-        match (self.first_observations.get(offset).copied().flatten(), sent_at) {
+        match (self.first_client_observation_by_offset.get(offset).copied().flatten(), sent_at) {
             (Some((known, _)), _) if known != producer_and_request => {
                 broken("contradicts an earlier response, which had a different record at that offset")
             }
@@ -271,11 +282,13 @@ impl PartitionHistory {
                 broken("contradicts an earlier response, which had the same record at a different offset")
             }
             (None, Some(sent_at)) => {
-                let later = self.first_observations.range(offset + 1, self.first_observations.len());
+                let later = self
+                    .first_client_observation_by_offset
+                    .range(offset + 1, self.first_client_observation_by_offset.len());
                 if later.flatten().any(|(_, since)| *since < sent_at) {
                     broken("contains a record that was sent after a higher offset had already been written");
                 }
-                self.first_observations.set(offset, Some((producer_and_request, at)));
+                self.first_client_observation_by_offset.set(offset, Some((producer_and_request, at)));
             }
         }
     }
@@ -290,7 +303,7 @@ impl PartitionHistory {
         transactions: &mut TransactionTracker,
         report: &mut MonitorReport,
     ) {
-        let from = self.verified_end_by_broker.get(&broker).copied().unwrap_or(0);
+        let from = self.compared_end_offset_by_broker.get(&broker).copied().unwrap_or(0);
         for offset in from..watermark {
             let Some(record) = log.get(offset) else { continue };
             match self.committed_records.get(offset) {
@@ -309,7 +322,7 @@ impl PartitionHistory {
                 None => self.on_record_committed(partition, offset, record, transactions, report),
             }
         }
-        self.verified_end_by_broker.insert(broker, from.max(watermark));
+        self.compared_end_offset_by_broker.insert(broker, from.max(watermark));
     }
 
     fn on_record_committed(
@@ -342,8 +355,8 @@ impl PartitionHistory {
                 self.is_offset_visible.set(*at, committed);
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
                 report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
-                self.last_ended_transactions.insert(producer, transaction);
-                transactions.check_outcome(
+                self.last_ended_transaction_by_producer.insert(producer, transaction);
+                transactions.check_transaction_outcome_consistent(
                     (producer, transaction),
                     committed,
                     &format!("partition p{partition}"),
@@ -352,7 +365,7 @@ impl PartitionHistory {
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
-            let ended = self.last_ended_transactions.get(&client);
+            let ended = self.last_ended_transaction_by_producer.get(&client);
             if transaction.is_some() && transaction <= ended {
                 let sentence = format!(
                     "{client}'s record {} reached offset {offset} of partition p{partition} after its \
@@ -389,20 +402,21 @@ impl PartitionHistory {
 impl TransactionTracker {
     /// Reports an atomicity violation if `committed` contradicts the first outcome reported for a transaction. `key` is the
     /// producer and the ID of its begin request. `observer` names who learned this outcome, such as “partition p1”.
-    fn check_outcome(
+    fn check_transaction_outcome_consistent(
         &mut self,
         key: RequestKey,
         committed: bool,
         observer: &str,
         report: &mut MonitorReport,
     ) {
-        let known = *self.transaction_outcomes.entry(key).or_insert(committed);
+        let known = *self.is_committed_by_transaction.entry(key).or_insert(committed);
         report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });
             format!("{}'s transaction was {first}, but {observer} was told that it was {second}", key.0)
         });
         // Forget transactions that ended long ago, which will not be reported again.
-        self.transaction_outcomes.retain(|(producer, began), _| *producer != key.0 || began + 100 > key.1);
+        self.is_committed_by_transaction
+            .retain(|(producer, began), _| *producer != key.0 || began + 100 > key.1);
     }
 }
 
@@ -473,7 +487,13 @@ mod tests {
         let mut state = CoordinatorSnapshot::default();
         state.transactions.insert(
             C1,
-            Transaction { begin_request_id: 1, epoch: 1, next_epoch: 2, end: Some(true), marked: false },
+            Transaction {
+                begin_request_id: 1,
+                epoch: 1,
+                next_producer_epoch: 2,
+                end: Some(true),
+                marked: false,
+            },
         );
         let log =
             &[Record { epoch: 1, by: (N1, 0), sequence: None, content: RecordContent::State(state.into()) }]

@@ -6,54 +6,54 @@ use sim::names::{DisplayNames, Name};
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
-    Name::setting("brokers", "Brokers").with_real_system_setting("Kafka: default.replication.factor"),
-    Name::setting("partitions", "Partitions").with_real_system_setting("Kafka: num.partitions"),
+    Name::setting("brokers", "Brokers").with_real_world_equivalent("Kafka: default.replication.factor"),
+    Name::setting("partitions", "Partitions").with_real_world_equivalent("Kafka: num.partitions"),
     Name::setting("consumers", "Consumers in the group"),
     Name::setting("handling", "Processing time per record").with_alias("record_processing_time"),
-    Name::setting("acks", "Producer acks").with_real_system_setting("Kafka: acks"),
+    Name::setting("acks", "Producer acks").with_real_world_equivalent("Kafka: acks"),
     Name::choice("acks=all", "all in-sync replicas"),
     Name::choice("acks=1", "leader only"),
     Name::choice("acks=0", "none"),
     Name::setting("min_insync", "Minimum in-sync replicas")
-        .with_real_system_setting("Kafka: min.insync.replicas"),
+        .with_real_world_equivalent("Kafka: min.insync.replicas"),
     Name::switch("strict_min_insync", "Strict min-ISR rule", "Without strict min-ISR", "With strict min-ISR"),
-    Name::setting("fsync", "Fsync policy").with_real_system_setting("Kafka: flush.messages"),
+    Name::setting("fsync", "Fsync policy").with_real_world_equivalent("Kafka: flush.messages"),
     Name::choice("fsync=record", "after every record"),
     Name::choice("fsync=checkpoint", "at each checkpoint"),
     Name::setting("lag", "Maximum follower lag")
         .with_alias("max_replica_lag")
-        .with_real_system_setting("Kafka: replica.lag.time.max.ms"),
+        .with_real_world_equivalent("Kafka: replica.lag.time.max.ms"),
     Name::setting("fetch", "Maximum fetch wait")
         .with_alias("fetch_wait")
-        .with_real_system_setting("Kafka: replica.fetch.wait.max.ms"),
+        .with_real_world_equivalent("Kafka: replica.fetch.wait.max.ms"),
     Name::setting("batch", "Fetch batch size")
-        .with_real_system_setting("Kafka: replica.fetch.max.bytes, in bytes"),
+        .with_real_world_equivalent("Kafka: replica.fetch.max.bytes, in bytes"),
     Name::setting("heartbeat", "Heartbeat interval")
         .with_alias("heartbeat_interval")
-        .with_real_system_setting("Kafka: broker.heartbeat.interval.ms and heartbeat.interval.ms"),
+        .with_real_world_equivalent("Kafka: broker.heartbeat.interval.ms and heartbeat.interval.ms"),
     Name::setting("session", "Session timeout")
         .with_alias("session_timeout")
-        .with_real_system_setting("Kafka: broker.session.timeout.ms and session.timeout.ms"),
+        .with_real_world_equivalent("Kafka: broker.session.timeout.ms and session.timeout.ms"),
     Name::setting("checkpoint", "Checkpoint interval")
         .with_alias("checkpoint_interval")
-        .with_real_system_setting("Kafka: replica.high.watermark.checkpoint.interval.ms"),
+        .with_real_world_equivalent("Kafka: replica.high.watermark.checkpoint.interval.ms"),
     Name::setting("transactions", "Share of transactions"),
-    Name::setting("timeout", "Client retry timeout").with_real_system_setting("Kafka: request.timeout.ms"),
+    Name::setting("timeout", "Client retry timeout").with_real_world_equivalent("Kafka: request.timeout.ms"),
     Name::setting("give_up", "Client deadline")
         .with_alias("client_deadline")
-        .with_real_system_setting("Kafka: delivery.timeout.ms"),
+        .with_real_world_equivalent("Kafka: delivery.timeout.ms"),
     // Potholes
     Name::pothole("cut_to_watermark", "Truncate by leader epoch", "Truncate to the high watermark")
         .with_alias("truncate_to_watermark"),
     Name::pothole("join_at_watermark", "Rejoin the ISR when caught up", "Rejoin the ISR too early"),
     Name::pothole("unclean_election", "Clean elections only", "With unclean elections")
-        .with_real_system_setting("Kafka: unclean.leader.election.enable"),
+        .with_real_world_equivalent("Kafka: unclean.leader.election.enable"),
     Name::pothole("no_flush", "Acknowledge after fsync", "Acknowledge before fsync"),
     Name::pothole("cut_to_leaders_end", "Truncate until the logs match", "Truncate only once")
         .with_alias("truncate_once"),
     Name::pothole("no_sequences", "With idempotence", "Without idempotence")
         .with_alias("no_idempotence")
-        .with_real_system_setting("Kafka: enable.idempotence=false"),
+        .with_real_world_equivalent("Kafka: enable.idempotence=false"),
     Name::pothole("commit_before_work", "Commit after processing", "Commit before processing")
         .with_alias("commit_before_processing"),
     Name::pothole("one_epoch", "One epoch per transaction", "One epoch for all transactions"),
@@ -69,7 +69,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("transaction-atomicity"),
     Name::guarantee("nothing skipped", "At-least-once processing", "Record never processed")
         .with_alias("at-least-once")
-        .with_headline_from_sentence(),
+        .with_headline_from_violation_text(),
     Name::guarantee(
         "replicated before acknowledged",
         "Minimum replication",
@@ -78,7 +78,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     .with_alias("minimum-replication"),
     Name::guarantee("processed once", "At-most-once processing", "Record processed twice")
         .with_alias("at-most-once")
-        .with_headline_from_sentence(),
+        .with_headline_from_violation_text(),
     // Coverage goals
     Name::goal("one copy is in sync", "Only one replica is in sync"),
     Name::goal("a log is cut", "A log is truncated"),
@@ -224,9 +224,9 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 
 /// Translates a label from an earlier release, which stays unchanged because it is part of the trace hash, into the wording that
 /// users now see. A single word is returned as it is, because it may be a record's value.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
+pub(super) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
     if text.contains(' ') {
-        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
+        DisplayNames::new(DISPLAY_NAMES).modernize_legacy_label(text)
     } else {
         Cow::Borrowed(text)
     }

@@ -7,25 +7,29 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(super) struct ConsumerProcessingChecker {
     /// The consumer that first processed each offset, and the value that it found there.
-    first_consumer_by_offset: ChunkedVec<Option<(ActorId, Arc<str>)>>,
+    first_processing_by_offset: ChunkedVec<Option<(ActorId, Arc<str>)>>,
     /// The consumer that processed a record most recently.
-    last_consumer: Option<ActorId>,
+    last_processing_consumer: Option<ActorId>,
     /// The consumer, if any, that has committed an offset past a record that it is still processing. That record does not count
     /// as skipped while the consumer may yet finish it.
-    early_committer: Option<ActorId>,
+    consumer_committed_before_processing: Option<ActorId>,
     /// The furthest offset at which a consumer has resumed after a rebalance.
-    max_resume_offset: u64,
+    max_offset_after_rebalance: u64,
 }
 
 /// Returns the first offset in `from..to` whose record consumers should see. `is_offset_visible` has an entry for each committed offset.
-pub(super) fn first_visible_offset(is_offset_visible: &ChunkedVec<bool>, from: u64, to: u64) -> Option<u64> {
+pub(super) fn first_consumer_visible_offset(
+    is_offset_visible: &ChunkedVec<bool>,
+    from: u64,
+    to: u64,
+) -> Option<u64> {
     (from..to).find(|offset| is_offset_visible.get(*offset) == Some(&true))
 }
 
 impl ConsumerProcessingChecker {
     /// The offset after the furthest record that has been processed.
     fn processed_end_offset(&self) -> u64 {
-        self.first_consumer_by_offset.len()
+        self.first_processing_by_offset.len()
     }
 
     /// Reports skipped or repeated records after `consumer` has processed `value` at `offset`, which it found by polling from the
@@ -45,32 +49,32 @@ impl ConsumerProcessingChecker {
             report
                 .violation(Invariant::NoRecordSkipped, format!("offset {offset} was never processed: {how}"));
         };
-        if let Some(passed) = first_visible_offset(is_offset_visible, from, offset) {
+        if let Some(passed) = first_consumer_visible_offset(is_offset_visible, from, offset) {
             skipped(passed, format!("{} without first processing offset {passed}", describe()));
         } else if from > end {
             skipped(end, format!("{}, so the group has skipped the earlier record", describe()));
         }
-        let previous = self.last_consumer.replace(consumer);
+        let previous = self.last_processing_consumer.replace(consumer);
         report.goal_reached_if(
             previous.is_some_and(|it| it != consumer),
             Invariant::SometimesPartitionReassigned,
         );
-        self.first_consumer_by_offset.pad_to(offset + 1);
-        if let Some(Some((first, earlier))) = self.first_consumer_by_offset.get(offset)
+        self.first_processing_by_offset.pad_to(offset + 1);
+        if let Some(Some((first, earlier))) = self.first_processing_by_offset.get(offset)
             && earlier == value
         {
             let how = format!("{}, although {first} had already done so", describe());
             let sentence = format!("offset {offset} was processed twice: {how}");
             report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
         } else {
-            self.first_consumer_by_offset.set(offset, Some((consumer, Arc::clone(value))));
+            self.first_processing_by_offset.set(offset, Some((consumer, Arc::clone(value))));
         }
     }
 
     /// Records that the coordinator accepted a consumer's offset commit.
     pub fn on_offset_committed(&mut self, consumer: ActorId, offset: u64) {
         if offset > self.processed_end_offset() {
-            self.early_committer = Some(consumer);
+            self.consumer_committed_before_processing = Some(consumer);
         }
     }
 
@@ -84,11 +88,11 @@ impl ConsumerProcessingChecker {
         is_offset_visible: &ChunkedVec<bool>,
         report: &mut MonitorReport,
     ) {
-        self.early_committer.take_if(|holder| *holder == consumer);
-        self.max_resume_offset = self.max_resume_offset.max(resume_offset.unwrap_or(0));
-        let (end, resumed) = (self.processed_end_offset(), self.max_resume_offset);
-        if self.early_committer.is_none()
-            && let Some(passed) = first_visible_offset(is_offset_visible, end, resumed)
+        self.consumer_committed_before_processing.take_if(|holder| *holder == consumer);
+        self.max_offset_after_rebalance = self.max_offset_after_rebalance.max(resume_offset.unwrap_or(0));
+        let (end, resumed) = (self.processed_end_offset(), self.max_offset_after_rebalance);
+        if self.consumer_committed_before_processing.is_none()
+            && let Some(passed) = first_consumer_visible_offset(is_offset_visible, end, resumed)
         {
             let sentence = format!(
                 "offset {passed} was never processed: the consumer group skipped it by resuming at offset {resumed} of \

@@ -57,7 +57,7 @@ impl Record {
         }
     }
 
-    fn sequence_if_from(&self, producer: ActorId, in_transaction: bool) -> Option<ProducerSequence> {
+    fn sequence_for_producer(&self, producer: ActorId, in_transaction: bool) -> Option<ProducerSequence> {
         self.sequence.filter(|it| self.by.0 == producer && it.in_transaction == in_transaction)
     }
 
@@ -139,7 +139,7 @@ impl PartitionLog {
     /// Returns the offsets and sequence numbers of a producer's latest records in its latest epoch, newest first.
     fn latest_sequences_of(&self, producer: ActorId, in_transaction: bool) -> LatestSequences {
         let mut latest = LatestSequences::new();
-        let own = |offset| Some((offset, self.get(offset)?.sequence_if_from(producer, in_transaction)?));
+        let own = |offset| Some((offset, self.get(offset)?.sequence_for_producer(producer, in_transaction)?));
         for (offset, sequence) in (0..self.end_offset()).rev().filter_map(own) {
             if latest.first().is_some_and(|(_, newest)| newest.epoch != sequence.epoch) {
                 break;

@@ -7,16 +7,16 @@ use sim::prelude::*;
 
 /// The brokers that have stored one write.
 #[derive(Clone, Debug, Default)]
-struct WriteHolders {
+struct BrokersStoringWrite {
     /// The ID of the client's request that identifies the write: the one that sent the record or, for a commit, the one that
     /// began the transaction.
     write_request_id: u64,
     brokers: SortedSet<ActorId>,
 }
 
-impl WriteHolders {
+impl BrokersStoringWrite {
     /// Records that `broker` has a write. Only a client's latest write is tracked, because it has one pending request at a time.
-    fn add_holder(&mut self, write_request_id: u64, broker: ActorId) {
+    fn record_stored_on_broker(&mut self, write_request_id: u64, broker: ActorId) {
         if write_request_id > self.write_request_id {
             *self = Self { write_request_id, brokers: SortedSet::default() };
         }
@@ -35,7 +35,7 @@ pub(super) enum WriteKind {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplicatedBeforeAckChecker {
-    holders_by_write: SortedMap<(ActorId, WriteKind), WriteHolders>,
+    storing_brokers_by_write: SortedMap<(ActorId, WriteKind), BrokersStoringWrite>,
     /// How many brokers must store each client's pending request.
     required_replicas_by_client: SortedMap<ActorId, u16>,
 }
@@ -57,7 +57,8 @@ impl ReplicatedBeforeAckChecker {
         for record in log.range(log.end_offset().saturating_sub(count), log.end_offset()) {
             let (sender, request_id) = record.by;
             if sender.is_client() {
-                self.holders_mut(sender, WriteKind::Record).add_holder(request_id, broker);
+                self.brokers_storing_write_mut(sender, WriteKind::Record)
+                    .record_stored_on_broker(request_id, broker);
             }
         }
     }
@@ -66,19 +67,20 @@ impl ReplicatedBeforeAckChecker {
     pub fn on_commit_decisions_stored(&mut self, broker: ActorId, log: &PartitionLog) {
         let state = CoordinatorSnapshot::latest_before_offset(log, log.end_offset());
         for (producer, it) in state.transactions.iter().filter(|(_, it)| it.end == Some(true)) {
-            self.holders_mut(*producer, WriteKind::TransactionCommit).add_holder(it.begin_request_id, broker);
+            self.brokers_storing_write_mut(*producer, WriteKind::TransactionCommit)
+                .record_stored_on_broker(it.begin_request_id, broker);
         }
     }
 
-    fn holders_mut(&mut self, client: ActorId, kind: WriteKind) -> &mut WriteHolders {
-        self.holders_by_write.entry((client, kind)).or_default()
+    fn brokers_storing_write_mut(&mut self, client: ActorId, kind: WriteKind) -> &mut BrokersStoringWrite {
+        self.storing_brokers_by_write.entry((client, kind)).or_default()
     }
 
     /// Checks an acknowledgement that a client received, and reports a violation if too few brokers have stored the write.
     pub fn check_ack(&self, client: ActorId, kind: WriteKind, request_id: u64, report: &mut MonitorReport) {
         let Some(&required) = self.required_replicas_by_client.get(&client) else { return };
         let stored =
-            self.holders_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
+            self.storing_brokers_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
         let count = stored.map_or(0, |stored| stored.brokers.len() as u64);
         let what = if kind == WriteKind::Record { "a record" } else { "a transaction commit" };
         report.violation_if(count < required.into(), Invariant::ReplicatedBeforeAck, || {

@@ -258,7 +258,7 @@ impl Settings {
 
     /// Returns how many replicas must be in sync for the high watermark to advance: `min_insync` if `strict_min_insync` is on,
     /// and otherwise 1. As in Kafka, it is capped at the number of brokers.
-    pub fn min_insync_for_watermark(&self) -> u16 {
+    pub fn min_isr_to_advance_watermark(&self) -> u16 {
         if self.strict_min_insync { self.min_insync.min(self.brokers) } else { 1 }
     }
 

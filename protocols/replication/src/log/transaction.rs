@@ -8,7 +8,7 @@
 //! transaction therefore cannot be mistaken for part of the next one.
 
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
-use super::leader::{DeferredKind, DeferredRequest};
+use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, RecordContent};
 use crate::caller::Caller;
 use sim::ActorId;
@@ -19,7 +19,7 @@ impl Transaction {
     /// Returns a copy of this transaction that is marked as aborted. An abort by the coordinator always gives the producer's next
     /// transaction a new producer epoch.
     fn into_aborted(self) -> Self {
-        Self { next_epoch: self.epoch + 1, end: Some(false), ..self }
+        Self { next_producer_epoch: self.epoch + 1, end: Some(false), ..self }
     }
 }
 
@@ -42,24 +42,30 @@ impl Broker {
             (BeginTransaction, Some(last)) if last.begin_request_id > begin_request_id => return,
             // The producer gave up on its previous transaction, so abort it.
             (BeginTransaction, Some(last)) if last.end.is_none() => {
-                self.try_log_outcome(from, last.into_aborted(), context);
+                self.try_append_transaction_outcome(from, last.into_aborted(), context);
                 BrokerResponse::TransactionPending
             }
             (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
             (BeginTransaction, last) => {
-                let epoch = last.map_or(1, |last| last.next_epoch);
-                let begun =
-                    Transaction { begin_request_id, epoch, next_epoch: epoch, end: None, marked: false };
-                if !self.try_log_transaction(from, begun, context) {
+                let epoch = last.map_or(1, |last| last.next_producer_epoch);
+                let begun = Transaction {
+                    begin_request_id,
+                    epoch,
+                    next_producer_epoch: epoch,
+                    end: None,
+                    marked: false,
+                };
+                if !self.try_append_transaction_state(from, begun, context) {
                     return;
                 }
                 BrokerResponse::Begun { epoch }
             }
             (&End { epoch, commit }, Some(last)) if last.epoch == epoch => {
                 if last.end.is_none() {
-                    let next_epoch = if context.settings().potholes.one_epoch { epoch } else { epoch + 1 };
-                    let ended = Transaction { next_epoch, end: Some(commit), ..last };
-                    if !self.try_log_outcome(from, ended, context) {
+                    let next_producer_epoch =
+                        if context.settings().potholes.one_epoch { epoch } else { epoch + 1 };
+                    let ended = Transaction { next_producer_epoch, end: Some(commit), ..last };
+                    if !self.try_append_transaction_outcome(from, ended, context) {
                         return;
                     }
                 }
@@ -76,7 +82,7 @@ impl Broker {
 
     /// Appends a snapshot to the coordinator's log in which `latest` is `producer`'s latest transaction. Returns false, without
     /// appending, if too few replicas are in sync.
-    fn try_log_transaction(
+    fn try_append_transaction_state(
         &mut self,
         producer: ActorId,
         latest: Transaction,
@@ -84,19 +90,24 @@ impl Broker {
     ) -> bool {
         let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
         state.transactions.insert(producer, latest);
-        self.try_log_snapshot(state, context)
+        self.try_append_coordinator_snapshot(state, context)
     }
 
     /// Logs a transaction's outcome, which is final once that record is committed. Returns false if too few replicas are in sync
     /// to log it.
-    fn try_log_outcome(&mut self, producer: ActorId, ended: Transaction, context: &mut Context<'_>) -> bool {
-        let (next_epoch, committed) = (ended.next_epoch, ended.end == Some(true));
-        if !self.try_log_transaction(producer, Transaction { marked: false, ..ended }, context) {
+    fn try_append_transaction_outcome(
+        &mut self,
+        producer: ActorId,
+        ended: Transaction,
+        context: &mut Context<'_>,
+    ) -> bool {
+        let (next_producer_epoch, committed) = (ended.next_producer_epoch, ended.end == Some(true));
+        if !self.try_append_transaction_state(producer, Transaction { marked: false, ..ended }, context) {
             return false;
         }
-        self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
+        self.volatile_coordinator_state.marking.confirmed_partitions.remove(&producer);
         context.report_fact(Fact::Decided { producer, committed });
-        context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_epoch}", ended.epoch));
+        context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_producer_epoch}", ended.epoch));
         self.advance_watermark(COORDINATOR_PARTITION, context);
         true
     }
@@ -112,14 +123,15 @@ impl Broker {
         let (log, end) =
             (self.partition_log(COORDINATOR_PARTITION), self.high_watermark(COORDINATOR_PARTITION));
         let decided = CoordinatorSnapshot::latest_before_offset(&log, end);
-        let markers = &mut self.volatile_coordinator.marking.confirmed_partitions;
+        let markers = &mut self.volatile_coordinator_state.marking.confirmed_partitions;
         for (&producer, it) in decided.transactions.iter().filter(|(_, it)| !it.marked) {
             let Some(committed) = it.end else { continue };
             if !resend_unconfirmed && markers.contains_key(&producer) {
                 continue;
             }
             let marked = markers.entry(producer).or_default();
-            let marker = TransactionMarker { producer, epoch: it.epoch, next: it.next_epoch, committed };
+            let marker =
+                TransactionMarker { producer, epoch: it.epoch, next: it.next_producer_epoch, committed };
             for (partition, it) in self.metadata.topic_partitions().filter(|(it, _)| !marked.contains(it)) {
                 let Some(leader) = it.leader else { continue };
                 context.send(
@@ -139,14 +151,15 @@ impl Broker {
         if latest.epoch != epoch || latest.end != Some(committed) || latest.marked {
             return;
         }
-        let marked = self.volatile_coordinator.marking.confirmed_partitions.entry(producer).or_default();
+        let marked =
+            self.volatile_coordinator_state.marking.confirmed_partitions.entry(producer).or_default();
         marked.insert(partition);
         if marked.len() == usize::from(context.settings().partitions) {
-            if self.try_log_transaction(producer, Transaction { marked: true, ..latest }, context) {
+            if self.try_append_transaction_state(producer, Transaction { marked: true, ..latest }, context) {
                 self.advance_watermark(COORDINATOR_PARTITION, context);
             } else {
                 // Resend the markers until their completion can be logged.
-                self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
+                self.volatile_coordinator_state.marking.confirmed_partitions.remove(&producer);
             }
         }
     }
@@ -156,13 +169,13 @@ impl Broker {
     pub(super) fn abort_expired_transactions(&mut self, context: &mut Context<'_>) {
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         for (producer, open) in state.transactions.iter().filter(|(_, it)| it.end.is_none()) {
-            let starts = &mut self.volatile_coordinator.marking.transaction_starts;
+            let starts = &mut self.volatile_coordinator_state.marking.transaction_timeout_starts;
             let since = starts.entry(*producer).or_insert((open.begin_request_id, now));
             if since.0 != open.begin_request_id {
                 *since = (open.begin_request_id, now);
             }
             if now.since(since.1) > context.settings().give_up {
-                self.try_log_outcome(*producer, open.into_aborted(), context);
+                self.try_append_transaction_outcome(*producer, open.into_aborted(), context);
             }
         }
         self.send_transaction_markers(true, context);
@@ -197,8 +210,8 @@ impl Broker {
         if let Some(leader) = self.leader_state_mut(partition) {
             let answer = BrokerResponse::Marked { partition, marker };
             let mut awaited = leader.waiting.iter().filter(|it| it.client == from).map(|it| &it.wants);
-            if !awaited.any(|it| matches!(it, DeferredKind::Answer(other) if *other == answer)) {
-                let wants = DeferredKind::Answer(answer);
+            if !awaited.any(|it| matches!(it, DeferredResponseCondition::Answer(other) if *other == answer)) {
+                let wants = DeferredResponseCondition::Answer(answer);
                 leader.waiting.push(DeferredRequest { client: from, number: 0, upto, wants });
             }
         }

@@ -31,7 +31,9 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         }
         Some(Actor::Consumer(consumer)) => describe_consumer(consumer, view),
         Some(Actor::Client(client)) => {
-            client.fill_view(view, |request| super::names::current_wording(&request.label()).into_owned());
+            client.fill_view(view, |request| {
+                super::names::modernize_legacy_label(&request.label()).into_owned()
+            });
             for (partition, next) in &client.memory.positions {
                 let position = format!("offset {next} of p{partition}");
                 view.add_field("next", "next offset to read", position, "answered");
@@ -47,7 +49,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
 }
 
 fn describe_cluster_metadata(metadata: &ClusterMetadata, view: &mut ActorView) {
-    let fenced = join_and(metadata.brokers.keys().filter(|broker| !metadata.is_live(**broker)));
+    let fenced = join_as_prose_list(metadata.brokers.keys().filter(|broker| !metadata.is_live(**broker)));
     if !fenced.is_empty() {
         view.subline = format!("Fenced brokers: {fenced}");
     }
@@ -64,7 +66,11 @@ fn describe_cluster_metadata(metadata: &ClusterMetadata, view: &mut ActorView) {
 
 /// Formats a per-partition value, prefixed with the partition's name if there are several.
 fn with_partition_prefix(partition: u16, metadata: &ClusterMetadata, value: impl Display) -> String {
-    if metadata.topic_partitions().count() == 1 { value.to_string() } else { format!("p{partition}: {value}") }
+    if metadata.topic_partitions().count() == 1 {
+        value.to_string()
+    } else {
+        format!("p{partition}: {value}")
+    }
 }
 
 fn describe_broker(broker: &Broker, view: &mut ActorView) {
@@ -136,9 +142,9 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
     view.headline = match works.is_empty() {
         true if consumer.generation == 0 => "Consumer waiting to join the group".to_owned(),
         true => "Idle consumer with no partition assigned".to_owned(),
-        false => format!("Consumer {}", join_and(&works)),
+        false => format!("Consumer {}", join_as_prose_list(&works)),
     };
-    let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
+    let partitions = join_as_prose_list(consumer.tasks.keys().map(|partition| format!("p{partition}")));
     view.badge = if works.is_empty() { "idle".to_owned() } else { format!("owns {partitions}") };
 }
 
@@ -237,7 +243,12 @@ fn replica_status_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     StatePanel::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
 }
 
-fn replica_cell(id: ActorId, partition: u16, state: &PartitionMetadata, broker: Option<&Broker>) -> TableEntry {
+fn replica_cell(
+    id: ActorId,
+    partition: u16,
+    state: &PartitionMetadata,
+    broker: Option<&Broker>,
+) -> TableEntry {
     let (what, tone) = match (state.leader == Some(id), state.in_sync.contains(&id)) {
         (true, _) => ("leader", Emphasis::Leader),
         (false, true) => ("in sync", Emphasis::Plain),

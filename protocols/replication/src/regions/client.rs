@@ -7,7 +7,7 @@ use crate::chain::client::{ClientRequest, parse_request};
 use crate::chain::message::ClientOperation;
 use crate::chain::settings::DEFAULT_KEY;
 use crate::chain::write_log::WriteId;
-use sim::client::UniqueValues;
+use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ const REQUESTS_UNTIL_GATEWAY_RESET: u8 = 8;
 /// 3 in Europe for an EU-only row, so wrapping at 7 × 3 lets retries cycle through either without skipping one.
 const GATEWAY_ROTATION_PERIOD: u8 = 21;
 
-type SentRequest = OpenRequest<ClientRequest>;
+type SentRequest = OutstandingRequest<ClientRequest>;
 
 /// A client's own state: which gateway (the node it sends requests to) it uses, and its source of unique values.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -33,7 +33,7 @@ pub struct ClientState {
     /// The number of new requests left until the client switches back to its nearest gateway (the node that it sends requests
     /// to). A timeout makes the client try another gateway and restarts this countdown.
     requests_until_gateway_reset: u8,
-    write_value_generator: UniqueValues,
+    write_value_generator: UniqueValueGenerator,
 }
 
 impl ClientState {
@@ -112,7 +112,7 @@ impl Requests for ClientState {
 
     fn on_message(client: &mut Client<Self>, _: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { asker, answer, node } = message else { return };
-        let Some(pending) = client.take_request_if_current(asker.number, context) else { return };
+        let Some(pending) = client.take_request_for_response(asker.number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());
         let is_open = RangeId::of_key(pending.request.ask.key()) == RangeId::AnyRegion;
         let no_write = WriteId::default();

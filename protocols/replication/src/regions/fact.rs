@@ -3,7 +3,7 @@
 use super::{RangeId, Region};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteId;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -102,7 +102,7 @@ pub enum Fact {
     /// A client received `answer` from `node` for the request labelled `text`. The ID of an acknowledged write is in
     /// `eu_only_write` if its row must stay in Europe, and in `wrote` otherwise; an unused ID is all zeros. There are two fields
     /// because those two kinds of row have separate logs, whose IDs overlap.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_result(&super::names::reword_response_label(answer)))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&super::names::reword_response_label(answer)))]
     #[values(text, answer, node, wrote.place, wrote.config, eu_only_write.place, eu_only_write.config)]
     #[matters]
     Answered {

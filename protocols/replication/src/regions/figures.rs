@@ -1,7 +1,7 @@
 //! A figure of write latency by replica placement and by the client's region.
 
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureMethod};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::kit::Experiment;
 use sim::prelude::*;
 
@@ -20,7 +20,7 @@ sim::figures! {
         x: Axis::categories("client's region", &["east", "west", "Europe"]),
         y: Axis::linear("write latency", "ms"),
         published: &[bars!(SURVIVES_ZONE_FAILURE_LABEL => 0.0, 66.0, 60.0), bars!(SURVIVES_REGION_FAILURE_LABEL => 60.0, 126.0, 120.0)],
-        ours: FigureMethod::Computed { names: &[SURVIVES_ZONE_FAILURE_LABEL, SURVIVES_REGION_FAILURE_LABEL], parts: 6, part: measure_write_latency_point },
+        ours: FigureReproductionMethod::Computed { names: &[SURVIVES_ZONE_FAILURE_LABEL, SURVIVES_REGION_FAILURE_LABEL], parts: 6, part: measure_write_latency_point },
         tolerance: "within 0.01 ms",
     }
 }

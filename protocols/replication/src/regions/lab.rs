@@ -115,7 +115,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
              without waiting for another zone.",
         );
     }
-    notes.into_sentences()
+    notes.into_notes()
 }
 
 #[cfg(test)]

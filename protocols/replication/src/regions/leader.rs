@@ -130,7 +130,7 @@ impl Replica {
     ) {
         use ClientOperation::{Get, Put};
         let RequestOrigin { client, number, .. } = origin;
-        let reply = match (operation, self.log().last_write_of(client)) {
+        let reply = match (operation, self.log().last_request_id_with_position(client)) {
             (Get { key }, _) => ReadResult { key: Arc::clone(key) },
             (Put { .. }, Some((newest, _))) if newest > number => {
                 return context.rule("write", || {

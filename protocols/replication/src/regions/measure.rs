@@ -46,7 +46,7 @@ fn count_lost_writes(trace: &Trace, range: RangeId) -> u64 {
         }
         Fact::Answered { wrote, eu_only_write, .. } => {
             let id = if range == RangeId::AnyRegion { wrote } else { eu_only_write };
-            u64::from(id.place > 0 && detector.record_ack_and_check_lost(*id))
+            u64::from(id.place > 0 && detector.record_ack_detecting_loss(*id))
         }
         _ => 0,
     });

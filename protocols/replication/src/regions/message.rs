@@ -1,7 +1,7 @@
 //! Messages for client requests and their forwarding, log replication, and leader election.
 
 use super::RangeId;
-use crate::chain::message::{ClientOperation, summarize_values};
+use crate::chain::message::{ClientOperation, summarize_written_values};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -56,7 +56,7 @@ pub enum Message {
     /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no
     /// entries, it is a heartbeat. `committed` is the leader's commit position, `sent` is the send time on its clock,
     /// and `closed` says up to which position the follower may serve reads.
-    #[says("{}", summarize_values(updates))]
+    #[says("{}", summarize_written_values(updates))]
     #[detail("carries {} for the {} rows after log position {}; the commit position is {committed}", crate::chain::message::describe_updates(updates), rows.display_name(), after.place)]
     #[asks]
     #[routine(updates.is_empty())]

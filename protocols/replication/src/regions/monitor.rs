@@ -80,7 +80,7 @@ impl Monitor {
             }
             Fact::Answered { text, node, wrote, eu_only_write, .. } => {
                 let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
-                (id.place > 0 && self.loss_detector(range).record_ack_and_check_lost(id)).then(|| {
+                (id.place > 0 && self.loss_detector(range).record_ack_detecting_loss(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })
             }

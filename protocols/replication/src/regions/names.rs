@@ -8,7 +8,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("copies", "Replica placement")
         .with_alias("placement")
-        .with_real_system_setting("CockroachDB: SURVIVE ZONE FAILURE or SURVIVE REGION FAILURE"),
+        .with_real_world_equivalent("CockroachDB: SURVIVE ZONE FAILURE or SURVIVE REGION FAILURE"),
     Name::choice("copies=regions", "across regions"),
     Name::choice("copies=zones", "across zones"),
     Name::choice("copies=standby", "asynchronous standbys"),
@@ -17,10 +17,10 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("reads=home", "the leader").with_alias("leader"),
     Name::setting("max_age", "Maximum staleness")
         .with_alias("max_staleness")
-        .with_real_system_setting("CockroachDB: with_max_staleness()"),
+        .with_real_world_equivalent("CockroachDB: with_max_staleness()"),
     Name::setting("close_after", "Closed timestamp lag")
         .with_alias("closed_timestamp_lag")
-        .with_real_system_setting("CockroachDB: kv.closed_timestamp.target_duration"),
+        .with_real_world_equivalent("CockroachDB: kv.closed_timestamp.target_duration"),
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat_interval"),
     Name::setting("patience", "Election timeout").with_alias("election_timeout"),
     Name::setting("drift_limit", "Maximum clock drift"),
@@ -33,7 +33,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("unbounded_staleness"),
     Name::pothole("readers_everywhere", "EU replicas only in Europe", "EU replicas in every region")
         .with_alias("non_voters_everywhere")
-        .with_real_system_setting("CockroachDB: PLACEMENT DEFAULT"),
+        .with_real_world_equivalent("CockroachDB: PLACEMENT DEFAULT"),
     Name::pothole("keys_in_global_map", "EU keys stay in Europe", "EU keys in global metadata")
         .with_alias("keys_in_global_metadata"),
     Name::pothole("repair_abroad", "Replicas rebuilt only in Europe", "Replicas rebuilt in any region"),

@@ -4,7 +4,7 @@ use super::leader::reply_via_gateway;
 use super::message::{ClientResponse, Message, RequestOrigin};
 use super::{Context, DiskRecord, Durable, Event, Fact, RangeId, Replica, Timer};
 use crate::chain::message::ClientOperation;
-use sim::client::random_among;
+use sim::client::random_actor_among;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -115,7 +115,7 @@ impl Node {
         }
         let mut others = context.settings().voter_nodes(range).to_vec();
         others.retain(|voter| *voter != me);
-        let voter = random_among(&others, context.new_rng());
+        let voter = random_actor_among(&others, context.new_rng());
         let origin = RequestOrigin { through: from.through.or(Some(me)), ..from };
         context.rule("forward", || match leader {
             Some(leader) => format!("forwards {client}'s request to the leader, {leader}"),

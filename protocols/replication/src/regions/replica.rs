@@ -307,7 +307,7 @@ impl Replica {
         }
         let promises = self.own_election.take().map(|bid| bid.votes_received).unwrap_or_default();
         context.rule("elect", || {
-            let voters = join_and(promises.keys());
+            let voters = join_as_prose_list(promises.keys());
             format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
         });
         let recency = |(fits, log): &(Epoch, Snapshot)| (*fits, log.last_write_id().place);
@@ -440,7 +440,7 @@ impl Replica {
         self.commit_position = self.commit_position.max(position.min(self.log_end()));
         let known = self.closed_timestamp;
         self.closed_timestamp = closed.filter(|new| known.is_none_or(|old| old.since < new.since)).or(known);
-        if self.log().is_worth_compacting(self.commit_position) {
+        if self.log().has_enough_entries_to_compact(self.commit_position) {
             self.apply_and_persist(RangeDiskRecord::Fold(self.commit_position), context);
         }
     }

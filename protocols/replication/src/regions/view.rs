@@ -97,7 +97,7 @@ pub(super) fn newest_leader<'a>(
 /// Returns how stale `replica` can be: the time, on node `id`'s clock, since the moment up to which it is known to have
 /// every write. Returns `None` if the node is down or no such moment is known yet.
 pub(super) fn replica_staleness(cluster: &ClusterState<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
-    Some(cluster.monotonic_and_wall_time(id)?.0.since(replica.closed_timestamp()?.since))
+    Some(cluster.clock_readings(id)?.0.since(replica.closed_timestamp()?.since))
 }
 
 // --- state panels ---
@@ -115,7 +115,7 @@ pub(super) fn state_panels(cluster: &ClusterState<'_>) -> Vec<StatePanel> {
 fn data_loss_and_outage_gauges(cluster: &ClusterState<'_>) -> StatePanel {
     let open_replica = |id| live_replica(cluster, id, RangeId::AnyRegion);
     let all = || all_node_ids().filter_map(|id| Some((id, open_replica(id)?)));
-    let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
+    let ago = |id, at| cluster.clock_readings(id).map_or(Span::ZERO, |(now, _)| now.since(at));
     let leader = newest_leader(cluster, RangeId::AnyRegion);
     let mut gauges = Vec::new();
     if let Some((leader, replica)) = leader {

@@ -1,7 +1,7 @@
 //! A service's in-memory cache of values read from the store. It is soft state: a crash loses it, and it is refilled on demand.
 //!
 //! A cold cache sends all its traffic to the store, which was never sized for that load. To prevent a stampede, misses on the
-//! same key share one read ([`Cache::join_waiters`]), and a bulkhead limits the number of reads in flight ([`Cache::pop_pending_read`]). Cache hits
+//! same key share one read ([`Cache::coalesce_store_read`]), and a bulkhead limits the number of reads in flight ([`Cache::pop_key_awaiting_store_read`]). Cache hits
 //! are served as usual in the meantime.
 
 use super::{ItemKey, ReceivedRequest};
@@ -48,7 +48,7 @@ impl Cache {
     }
 
     /// Makes `request` wait for its key to be read. Returns true if another request was already waiting for that key.
-    pub fn join_waiters(&mut self, request: ReceivedRequest) -> bool {
+    pub fn coalesce_store_read(&mut self, request: ReceivedRequest) -> bool {
         let waiters = self.waiters_by_key.entry(request.key).or_default();
         waiters.push(request);
         if waiters.len() == 1 {
@@ -58,7 +58,7 @@ impl Cache {
     }
 
     /// Removes and returns the next key to read from the store.
-    pub fn pop_pending_read(&mut self) -> Option<ItemKey> {
+    pub fn pop_key_awaiting_store_read(&mut self) -> Option<ItemKey> {
         self.keys_awaiting_store_read.pop_front()
     }
 

@@ -71,15 +71,15 @@ pub struct OutboundCallManager {
     first_call_id_since_restart: u64,
     open_calls: SortedMap<u64, OutboundCall>,
     retry_budget: RetryBudget,
-    callee_guards: SortedMap<ActorId, CalleeOverloadGuard>,
+    callee_overload_guards: SortedMap<ActorId, CalleeOverloadGuard>,
 }
 
 impl OutboundCallManager {
     pub fn new(recovery: RecoveryInfo) -> Self {
         let next_call_id = recovery.first_request_number();
         let first_call_id_since_restart = next_call_id;
-        let (open_calls, retry_budget, callee_guards) = Default::default();
-        Self { next_call_id, first_call_id_since_restart, open_calls, retry_budget, callee_guards }
+        let (open_calls, retry_budget, callee_overload_guards) = Default::default();
+        Self { next_call_id, first_call_id_since_restart, open_calls, retry_budget, callee_overload_guards }
     }
 
     /// The number of calls in progress.
@@ -93,7 +93,7 @@ impl OutboundCallManager {
     }
 
     /// The key and attempt count of the oldest call in progress.
-    pub fn oldest_call_summary(&self) -> Option<(ItemKey, u32)> {
+    pub fn oldest_call_key_with_attempts(&self) -> Option<(ItemKey, u32)> {
         self.open_calls.values().next().map(|call| (call.key, call.attempt_count))
     }
 
@@ -107,8 +107,8 @@ impl OutboundCallManager {
     }
 
     /// The circuit breaker or throttle for each node called so far.
-    pub fn callee_guards(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> {
-        self.callee_guards.iter().map(|(callee, gate)| (*callee, gate))
+    pub fn callee_overload_guards(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> {
+        self.callee_overload_guards.iter().map(|(callee, gate)| (*callee, gate))
     }
 
     /// Starts a call for `key` with a deadline `time_limit` from now, and returns `None`. If circuit breakers or throttles block
@@ -138,7 +138,7 @@ impl OutboundCallManager {
         if !self.try_send_attempt(call_id, context) {
             return self.finish_call(call_id, ResponseStatus::DownstreamFailed, context);
         }
-        let (_, callee_count) = context.settings().callee_id_start_and_len(context.me());
+        let (_, callee_count) = context.settings().first_callee_number_with_count(context.me());
         if callee_count > 1 && context.settings().hedge > Span::ZERO {
             context.set_timer(Timer::Hedge(call_id), context.settings().hedge);
         }
@@ -149,14 +149,14 @@ impl OutboundCallManager {
     /// Returns false if nothing was sent.
     fn try_send_attempt(&mut self, call_id: u64, context: &mut Context<'_>) -> bool {
         let Some(call) = self.open_calls.get_mut(&call_id) else { return false };
-        let (first, count) = context.settings().callee_id_start_and_len(context.me());
+        let (first, count) = context.settings().first_callee_number_with_count(context.me());
         let now = context.monotonic_time();
         let start = (call_id + u64::from(call.attempt_count)) % u64::from(count.max(1));
         let mut draw = context.new_rng();
         let rotated = (0..u64::from(count)).map(|step| ((start + step) % u64::from(count)) as u16);
         let is_unused = |id: &ActorId| call.attempts_in_flight.iter().all(|other| other.target != *id);
         let mut candidates = rotated.map(|index| ActorId::node(first + index)).filter(is_unused);
-        let (guards, settings) = (&mut self.callee_guards, context.settings());
+        let (guards, settings) = (&mut self.callee_overload_guards, context.settings());
         let mut admit = |id| guards.entry(id).or_default().try_admit(now, settings, &mut draw);
         let target = candidates.find_map(|id| Some((id, admit(id)?)));
         let key = call.key;
@@ -214,13 +214,17 @@ impl OutboundCallManager {
             if attempt > 1 {
                 context.report_fact(Fact::Helped { attempt, hedged: !call.attempts_in_flight.is_empty() });
             }
-            self.update_guard(from, generation, true, context);
+            self.record_outcome_in_overload_guard(from, generation, true, context);
             return self.finish_call(call_id, ResponseStatus::Ok, context);
         }
         call.last_error = answer;
         generation.as_ref()?;
-        self.update_guard(from, generation, false, context);
-        if self.schedule_retry(call_id, context) { None } else { self.fail_if_exhausted(call_id, context) }
+        self.record_outcome_in_overload_guard(from, generation, false, context);
+        if self.try_schedule_retry(call_id, context) {
+            None
+        } else {
+            self.fail_if_no_attempts_remain(call_id, context)
+        }
     }
 
     /// Handles an attempt's timeout, and returns the call's result if that ends the call.
@@ -231,10 +235,14 @@ impl OutboundCallManager {
         let call = self.open_calls.get_mut(&call_id)?;
         let for_cache = call.purpose == CallPurpose::CacheFill;
         for late in std::mem::take(&mut call.attempts_in_flight) {
-            self.update_guard(late.target, Some(late.breaker_generation), false, context);
+            self.record_outcome_in_overload_guard(late.target, Some(late.breaker_generation), false, context);
         }
-        let keeps_waiting = self.schedule_retry(call_id, context) || !for_cache;
-        if keeps_waiting { None } else { self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context) }
+        let keeps_waiting = self.try_schedule_retry(call_id, context) || !for_cache;
+        if keeps_waiting {
+            None
+        } else {
+            self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)
+        }
     }
 
     /// Sends the retry whose backoff has elapsed. Returns the call's result if the retry is blocked and that ends the call.
@@ -244,7 +252,7 @@ impl OutboundCallManager {
             return None;
         }
         self.retry_budget.refund_retry();
-        self.fail_if_exhausted(call_id, context)
+        self.fail_if_no_attempts_remain(call_id, context)
     }
 
     /// Sends a hedged request to another callee if the first attempt is still in flight and the retry budget allows it.
@@ -277,7 +285,7 @@ impl OutboundCallManager {
     }
 
     /// Schedules a retry after a backoff if the attempt limit, deadline and budget allow it. Returns true if a retry is pending.
-    fn schedule_retry(&mut self, call_id: u64, context: &mut Context<'_>) -> bool {
+    fn try_schedule_retry(&mut self, call_id: u64, context: &mut Context<'_>) -> bool {
         let now = context.monotonic_time();
         let Some(call) = self.open_calls.get_mut(&call_id) else { return false };
         if call.is_backing_off {
@@ -320,13 +328,22 @@ impl OutboundCallManager {
     }
 
     /// Fails the call with its last error, unless an attempt is still in flight or a retry is pending.
-    fn fail_if_exhausted(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
+    fn fail_if_no_attempts_remain(
+        &mut self,
+        call_id: u64,
+        context: &mut Context<'_>,
+    ) -> Option<FinishedCall> {
         let call = self.open_calls.get(&call_id)?;
         let is_exhausted = call.attempts_in_flight.is_empty() && !call.is_backing_off;
         if is_exhausted { self.finish_call(call_id, call.last_error, context) } else { None }
     }
 
-    fn finish_call(&mut self, id: u64, answer: ResponseStatus, context: &mut Context<'_>) -> Option<FinishedCall> {
+    fn finish_call(
+        &mut self,
+        id: u64,
+        answer: ResponseStatus,
+        context: &mut Context<'_>,
+    ) -> Option<FinishedCall> {
         let call = self.open_calls.remove(&id)?;
         for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Due(id)] {
             context.cancel_timer(timer);
@@ -338,9 +355,15 @@ impl OutboundCallManager {
     /// Records an attempt's success or failure in the circuit breaker or throttle for the callee `to`, and reports a fact if the
     /// breaker opens or closes. `generation` is the breaker's generation when the attempt was sent, or `None` if the attempt had
     /// already timed out.
-    fn update_guard(&mut self, to: ActorId, generation: Option<u32>, is_ok: bool, context: &mut Context<'_>) {
+    fn record_outcome_in_overload_guard(
+        &mut self,
+        to: ActorId,
+        generation: Option<u32>,
+        is_ok: bool,
+        context: &mut Context<'_>,
+    ) {
         let now = context.monotonic_time();
-        let gate = self.callee_guards.entry(to).or_default();
+        let gate = self.callee_overload_guards.entry(to).or_default();
         let before = *gate;
         let transition = gate.record_outcome(generation, is_ok, now, context.settings());
         let has_changed = transition != BreakerTransition::Unchanged;
@@ -354,7 +377,9 @@ impl OutboundCallManager {
 
     /// The state of the circuit breaker for `callee`.
     pub fn breaker_state(&self, callee: ActorId) -> BreakerState {
-        self.callee_guards.get(&callee).map_or(BreakerState::Closed, CalleeOverloadGuard::breaker_state)
+        self.callee_overload_guards
+            .get(&callee)
+            .map_or(BreakerState::Closed, CalleeOverloadGuard::breaker_state)
     }
 }
 

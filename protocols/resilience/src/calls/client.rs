@@ -12,19 +12,19 @@ const OUTCOME_WINDOW_LEN: u32 = 32;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct RecentCallOutcomes {
     /// One bit per call, newest in the lowest bit, set if the call completed in time.
-    success_bits: u32,
+    recent_success_bitmap: u32,
     outcome_count: u32,
 }
 
 impl RecentCallOutcomes {
     fn record(&mut self, is_success: bool) {
-        self.success_bits = self.success_bits << 1 | u32::from(is_success);
+        self.recent_success_bitmap = self.recent_success_bitmap << 1 | u32::from(is_success);
         self.outcome_count = (self.outcome_count + 1).min(OUTCOME_WINDOW_LEN);
     }
 
     /// Returns the number of recent calls that completed in time, and the number of calls in the window.
     pub fn success_and_total_counts(&self) -> (u32, u32) {
-        (self.success_bits.count_ones(), self.outcome_count)
+        (self.recent_success_bitmap.count_ones(), self.outcome_count)
     }
 }
 
@@ -39,7 +39,7 @@ pub struct Client {
 impl Client {
     /// Creates the client and, if load is on, schedules each device's first call at a random time.
     pub fn start(context: &mut Context<'_>) -> Self {
-        schedule_device_calls(context.settings().period, context);
+        schedule_background_calls(context.settings().period, context);
         let outbound_calls = OutboundCallManager::new(RecoveryInfo::default());
         Self { outbound_calls, load_surge_factor: 1, recent_outcomes: RecentCallOutcomes::default() }
     }
@@ -75,13 +75,13 @@ impl Client {
                 let done = self.outbound_calls.on_reply(from, call, attempt, answer, context);
                 self.on_call_finished(done, context);
             }
-            Message::ReconnectRequired => self.reschedule_after_reconnect(context),
+            Message::ReconnectRequired => self.reschedule_calls_after_reconnect(context),
             Message::Request { .. } => {}
         }
     }
 
     /// Reschedules every device's next call after the front end has restarted and dropped the connection.
-    fn reschedule_after_reconnect(&mut self, context: &mut Context<'_>) {
+    fn reschedule_calls_after_reconnect(&mut self, context: &mut Context<'_>) {
         if !context.settings().load {
             return;
         }
@@ -136,7 +136,10 @@ impl Client {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
         context.set_timer(Timer::SurgeEnd, duration);
-        schedule_device_calls(Span(context.settings().period.0 / u64::from(self.load_surge_factor)), context);
+        schedule_background_calls(
+            Span(context.settings().period.0 / u64::from(self.load_surge_factor)),
+            context,
+        );
     }
 
     fn on_call_finished(&mut self, result: Option<FinishedCall>, context: &mut Context<'_>) {
@@ -154,7 +157,7 @@ impl Client {
 
 /// Schedules the next call of each of the client's devices at a random time within `period` from now. Does nothing if the
 /// background workload (the `load` setting) is off.
-fn schedule_device_calls(period: Span, context: &mut Context<'_>) {
+fn schedule_background_calls(period: Span, context: &mut Context<'_>) {
     if context.settings().load {
         let mut draw = context.new_rng();
         for device in 0..context.settings().devices {

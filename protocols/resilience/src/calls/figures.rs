@@ -1,7 +1,7 @@
 //! Figures of overload, retries and tail latency. Most come from runs of this lab; `tail_latency_points` and `backoff_jitter_points` use small models.
 
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{Span, bars};
@@ -26,7 +26,7 @@ sim::figures! {
             name: "one retry",
             points: &[(100.0, 100.0), (140.0, 100.0), (160.0, 0.0), (280.0, 0.0)],
         }],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["one retry", "no retry"],
             parts: (OFFERED_LOADS_PER_SECOND.len() * 2) as u32,
             part: metastable_failure_points,
@@ -42,7 +42,7 @@ sim::figures! {
         x: Axis::categories("retry policy", RETRY_POLICY_LABELS),
         y: Axis::linear("requests per call", ""),
         published: &[bars!("requests" => 3.0, 1.1, 64.0)],
-        ours: FigureMethod::Computed { names: &["requests"], parts: RETRY_POLICY_LABELS.len() as u32, part: retry_amplification_points },
+        ours: FigureReproductionMethod::Computed { names: &["requests"], parts: RETRY_POLICY_LABELS.len() as u32, part: retry_amplification_points },
         tolerance: "within 3 %, and exact for the three nested layers",
     }
 
@@ -57,7 +57,7 @@ sim::figures! {
             name: "three attempts",
             points: &[(10.0, 1.11), (30.0, 1.39), (50.0, 1.75), (70.0, 2.19), (90.0, 2.71)],
         }],
-        ours: FigureMethod::Computed { names: &["three attempts"], parts: 5, part: attempts_per_call_points },
+        ours: FigureReproductionMethod::Computed { names: &["three attempts"], parts: 5, part: attempts_per_call_points },
         tolerance: "within 5 %",
     }
 
@@ -74,7 +74,7 @@ sim::figures! {
             ReferenceCurve { name: "one in 100", points: &[(1.0, 1.0), (100.0, 63.4)] },
             ReferenceCurve { name: "one in 10,000", points: &[(2_000.0, 18.13)] },
         ],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["one in 100", "one in 10,000"],
             parts: FAN_OUT_DEGREES.len() as u32,
             part: tail_latency_points,
@@ -92,7 +92,7 @@ sim::figures! {
         x: Axis::linear("clients", ""),
         y: Axis::linear("calls", ""),
         published: &[],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["no back-off", "exponential", "equal jitter", "full jitter", "decorrelated"],
             parts: (CONTENDING_CLIENT_COUNTS.len() * BACKOFF_STRATEGY_COUNT) as u32,
             part: backoff_jitter_points,
@@ -164,14 +164,14 @@ fn attempts_per_call_points(loss_rate_index: u32) -> Vec<CurvePoint> {
 const FAN_OUT_DEGREES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
 /// The fewest requests that are simulated for each point of the tail latency figure. Each request fans out to a number of
 /// servers.
-const MIN_SAMPLED_REQUESTS: u64 = 4_000;
+const MIN_REQUESTS_PER_POINT: u64 = 4_000;
 /// The fewest calls to individual servers that are simulated for each point of the tail latency figure. A small fan-out thus gets
 /// more requests, which it needs because few of them are slow.
-const MIN_SAMPLED_SERVER_CALLS: u64 = 400_000;
+const MIN_SERVER_CALLS_PER_POINT: u64 = 400_000;
 
 fn tail_latency_points(fan_out_index: u32) -> Vec<CurvePoint> {
     let fan = FAN_OUT_DEGREES[fan_out_index as usize % FAN_OUT_DEGREES.len()];
-    let requests = MIN_SAMPLED_REQUESTS.max(MIN_SAMPLED_SERVER_CALLS / u64::from(fan));
+    let requests = MIN_REQUESTS_PER_POINT.max(MIN_SERVER_CALLS_PER_POINT / u64::from(fan));
     let share = |one_in: u64| {
         let slow = (0..requests).filter(|request| {
             let mut draw = KeyedRng::new(1, RandomPurpose::MessageLatency, one_in, *request, u64::from(fan));
@@ -197,7 +197,8 @@ fn backoff_jitter_points(point_index: u32) -> Vec<CurvePoint> {
     let (index, sizes) = (point_index as usize, CONTENDING_CLIENT_COUNTS);
     let strategy = index % BACKOFF_STRATEGY_COUNT;
     let clients = sizes[index / BACKOFF_STRATEGY_COUNT % sizes.len()];
-    let calls: u64 = (0..RUNS_PER_POINT).map(|run| count_contended_calls(strategy, clients, run)).sum();
+    let calls: u64 =
+        (0..RUNS_PER_POINT).map(|run| count_optimistic_locking_requests(strategy, clients, run)).sum();
     vec![(strategy, f64::from(clients), calls as f64 / RUNS_PER_POINT as f64)]
 }
 
@@ -214,9 +215,10 @@ enum OptimisticLockingRequest {
 /// Simulates `client_count` clients that all update the same row once under optimistic concurrency control, backing off after each
 /// conflict as `strategy_index` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
 /// succeeded.
-fn count_contended_calls(strategy_index: usize, client_count: u32, seed: u64) -> u64 {
+fn count_optimistic_locking_requests(strategy_index: usize, client_count: u32, seed: u64) -> u64 {
     use OptimisticLockingRequest::{Read, WriteIfVersion};
-    let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy_index as u64, u64::from(client_count), 0);
+    let mut draw =
+        KeyedRng::new(seed, RandomPurpose::Workload, strategy_index as u64, u64::from(client_count), 0);
     let first_read = |client| Reverse((network_delay_micros(&mut draw), client, Read));
     let mut moves: BinaryHeap<_> = (0..client_count).map(first_read).collect();
     let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); client_count as usize];
@@ -249,7 +251,12 @@ fn network_delay_micros(rng: &mut KeyedRng) -> u64 {
 
 /// Returns the wait in microseconds after `attempt` failed writes. `strategy_index` is 0 for no backoff, 1 for exponential backoff, and
 /// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous_wait_micros`, the last wait.
-fn backoff_micros(strategy_index: usize, attempt: u32, previous_wait_micros: &mut u64, rng: &mut KeyedRng) -> u64 {
+fn backoff_micros(
+    strategy_index: usize,
+    attempt: u32,
+    previous_wait_micros: &mut u64,
+    rng: &mut KeyedRng,
+) -> u64 {
     let ceiling = (BACKOFF_BASE_MICROS << attempt.min(20)).min(BACKOFF_CAP_MICROS);
     match strategy_index {
         0 => 0,
@@ -257,7 +264,8 @@ fn backoff_micros(strategy_index: usize, attempt: u32, previous_wait_micros: &mu
         2 => ceiling / 2 + rng.random_below(ceiling / 2),
         3 => rng.random_below(ceiling),
         _ => {
-            *previous_wait_micros = rng.random_between(BACKOFF_BASE_MICROS, *previous_wait_micros * 3).min(BACKOFF_CAP_MICROS);
+            *previous_wait_micros =
+                rng.random_between(BACKOFF_BASE_MICROS, *previous_wait_micros * 3).min(BACKOFF_CAP_MICROS);
             *previous_wait_micros
         }
     }
@@ -270,7 +278,7 @@ mod tests {
     /// Returns (curve name, x, published y, our y) for each published point of a figure.
     fn compare_with_published(id: &str) -> Vec<(&'static str, f64, f64, f64)> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureMethod::Computed { names, parts, part } = figure.ours else {
+        let FigureReproductionMethod::Computed { names, parts, part } = figure.ours else {
             panic!("{id} is not computed")
         };
         let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();

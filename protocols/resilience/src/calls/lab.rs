@@ -40,13 +40,13 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 ///
 /// No goodput is guaranteed during a fault, but a fault must have no lasting effect. Goodput returns within
 /// [`Settings::goodput_recovery_time`] after all faults heal, and every client gets a response within
-/// [`Settings::client_recovery_time`], provided that there is enough capacity for the load ([`Settings::can_handle_normal_load`]).
+/// [`Settings::max_response_time_after_healing`], provided that there is enough capacity for the load ([`Settings::can_handle_normal_load`]).
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = Vec::new();
     if settings.can_handle_normal_load() {
-        claims.push(GuaranteeClaim::liveness(settings.client_recovery_time(), false, faults));
+        claims.push(GuaranteeClaim::liveness(settings.max_response_time_after_healing(), false, faults));
         claims.push(always(Invariant::GoodputRecovers));
     }
     claims.extend([Invariant::RetriesWithinBudget, Invariant::NoExpiredRequestServed].map(always));

@@ -10,7 +10,7 @@ sim::measures! {
     let latencies = sorted_latency_nanos(trace, end);
 
     /// Calls per second that completed before their deadline.
-    goodput in "1/s" = trace.count_outcomes(OperationOutcome::Ok) / end.seconds();
+    goodput in "1/s" = trace.count_operations_with_outcome(OperationOutcome::Ok) / end.seconds();
     /// The percentage of finished calls that completed before their deadline.
     good in "%" = call_success_percent(trace, Time::ZERO);
     /// The success rate of calls that started in the last quarter of the run.
@@ -24,11 +24,11 @@ sim::measures! {
     /// The percentage of time that the services were busy, whether or not their work was useful.
     busy in "%" = service_utilisation_percent(trace, end);
     /// Requests from devices to the front end, per call.
-    front_attempts = layer_requests_per_call(trace, ActorId::is_client);
+    front_attempts = mean_requests_per_client_call(trace, ActorId::is_client);
     /// Requests from the front end to services, per call.
-    service_attempts = layer_requests_per_call(trace, |sender| sender == FRONT_END_NODE);
+    service_attempts = mean_requests_per_client_call(trace, |sender| sender == FRONT_END_NODE);
     /// Requests from services to the store, per call.
-    store_reads = layer_requests_per_call(trace, |sender| sender.is_node() && sender != FRONT_END_NODE);
+    store_reads = mean_requests_per_client_call(trace, |sender| sender.is_node() && sender != FRONT_END_NODE);
 }
 
 /// The percentage of finished calls that succeeded, among those that started at or after `from`.
@@ -54,7 +54,7 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
 
 /// Returns the mean number of request messages per client call, including retries. Only messages whose sender satisfies
 /// `is_sender_in_layer` count.
-fn layer_requests_per_call(trace: &Trace, is_sender_in_layer: fn(ActorId) -> bool) -> f64 {
+fn mean_requests_per_client_call(trace: &Trace, is_sender_in_layer: fn(ActorId) -> bool) -> f64 {
     let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && is_sender_in_layer(arrow.from));
     requests.count() as f64 / trace.story.operations.len() as f64
 }

@@ -56,7 +56,7 @@ use message::{ItemKey, Message, ResponseStatus};
 use node::{Node, Tier};
 use overload_protection::BreakerState;
 use server::ReceivedRequest;
-use settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
+use settings::{FRONT_END_NODE, INITIAL_RETRIES_IN_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 
 /// The lab about retries and overload, in which clients call a front end, caching services and a store.

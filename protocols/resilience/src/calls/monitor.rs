@@ -4,7 +4,7 @@
 //! cache being emptied. Only calls that started after that point count. The check runs under all settings; the lab's claims say
 //! whether goodput is also guaranteed.
 
-use super::{Actor, Fact, INITIAL_RETRY_BUDGET, Invariant, OverloadLab, Settings, Tier};
+use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, OverloadLab, Settings, Tier};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
@@ -15,18 +15,18 @@ const MIN_GOODPUT_SAMPLES: u32 = 20;
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
-    front_queue_limit: u32,
+    front_end_queue_limit: u32,
     service_queue_limit: u32,
     goodput_recovery_time: Span,
     breaker_cooldown: Span,
-    device_call_deadline: Span,
+    end_to_end_call_deadline: Span,
     /// The retries allowed per hundred calls.
     retry_budget_percent: u64,
     /// When each (caller, callee) circuit breaker opened, on the caller's clock.
     breaker_opened_at: SortedMap<(ActorId, ActorId), Time>,
     health: ClusterHealth,
     /// The time of the last disturbance that was not a fault: a surge starting or ending, or a cache being emptied.
-    last_disturbance_at: Time,
+    last_surge_or_flush_at: Time,
     /// The clients that are currently in a surge.
     surging_clients: SortedSet<ActorId>,
     /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
@@ -34,18 +34,18 @@ pub struct Monitor {
     post_recovery_outcomes: SuccessRateWindow,
     /// The outcomes of the most recent calls, including those made during faults. They are used to notice that goodput has
     /// collapsed and then recovered.
-    all_recent_outcomes: SuccessRateWindow,
+    recent_outcomes_including_faults: SuccessRateWindow,
     has_goodput_collapsed: bool,
 }
 
 impl sim::Monitor<OverloadLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
-            front_queue_limit: Tier::FrontEnd.serving_config(settings).limit,
-            service_queue_limit: Tier::Service.serving_config(settings).limit,
+            front_end_queue_limit: Tier::FrontEnd.request_processing_config(settings).limit,
+            service_queue_limit: Tier::Service.request_processing_config(settings).limit,
             goodput_recovery_time: settings.goodput_recovery_time(),
             breaker_cooldown: settings.open_for,
-            device_call_deadline: settings.deadline,
+            end_to_end_call_deadline: settings.deadline,
             retry_budget_percent: settings.budget,
             ..Self::default()
         }
@@ -67,8 +67,8 @@ impl sim::Monitor<OverloadLab> for Monitor {
         match fact {
             Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
             Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
-            Fact::Queue { waiting, held } => self.check_queue(id, state, waiting + held, report),
-            Fact::Fetches { .. } => check_store_reads(id, state, report),
+            Fact::Queue { waiting, held } => self.check_queueing_limits(id, state, waiting + held, report),
+            Fact::Fetches { .. } => check_concurrent_store_reads(id, state, report),
             Fact::Retries { .. } | Fact::HedgedRequestSent => self.check_retry_budget(id, state, report),
             Fact::ServedLate { whom } => {
                 let sentence = format!("{id} served a request from {whom} after its deadline had passed");
@@ -77,14 +77,14 @@ impl sim::Monitor<OverloadLab> for Monitor {
             Fact::Breaker { target, open } => self.on_breaker_change(id, *target, *open, report),
             Fact::CacheEmptied => {
                 report.goal_reached_if(at > Time::ZERO, Invariant::SometimesCacheLoss);
-                self.record_disturbance(at);
+                self.record_surge_or_cache_flush(at);
             }
             Fact::Surge { times } => {
                 match times {
                     2.. => self.surging_clients.insert(id),
                     _ => self.surging_clients.remove(&id),
                 };
-                self.record_disturbance(at);
+                self.record_surge_or_cache_flush(at);
             }
             _ => {}
         }
@@ -98,10 +98,16 @@ impl sim::Monitor<OverloadLab> for Monitor {
 impl Monitor {
     /// Reports a violation if `backlog`, the number of requests waiting at node `id`, exceeds its queue limit, or if the request
     /// that it is serving was queued for longer than the client's deadline. The store is not checked.
-    fn check_queue(&self, id: ActorId, state: Option<&Actor>, backlog: u32, report: &mut MonitorReport) {
+    fn check_queueing_limits(
+        &self,
+        id: ActorId,
+        state: Option<&Actor>,
+        backlog: u32,
+        report: &mut MonitorReport,
+    ) {
         let Some(node) = state.and_then(Actor::node) else { return };
         let limit = match node.tier() {
-            Tier::FrontEnd => self.front_queue_limit,
+            Tier::FrontEnd => self.front_end_queue_limit,
             Tier::Service => self.service_queue_limit,
             Tier::Store => return,
         };
@@ -109,8 +115,9 @@ impl Monitor {
             format!("{backlog} requests are waiting at {id}, which is more than its queue limit")
         });
         // No device waits longer than its deadline, whether or not the node was told of that deadline.
-        let current = node.request_processor().current_sender_and_wait();
-        if let Some((sender, waited)) = current.filter(|(_, waited)| *waited > self.device_call_deadline) {
+        let current = node.request_processor().served_sender_with_queueing_delay();
+        if let Some((sender, waited)) = current.filter(|(_, waited)| *waited > self.end_to_end_call_deadline)
+        {
             let waited = waited.rounded();
             let sentence = format!(
                 "{id} served a request from {sender} that had been queued for {waited}, after the \
@@ -125,7 +132,8 @@ impl Monitor {
     fn check_retry_budget(&self, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(caller) = state.map(Actor::outbound_calls) else { return };
         let retries = caller.retry_budget().retry_count();
-        let allowed = INITIAL_RETRY_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100;
+        let allowed =
+            INITIAL_RETRIES_IN_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100;
         report.violation_if(retries > allowed, Invariant::RetriesWithinBudget, || {
             format!("{who} made {retries} retries, more than its retry budget allows")
         });
@@ -143,16 +151,18 @@ impl Monitor {
         }
     }
 
-    fn record_disturbance(&mut self, at: Time) {
-        self.last_disturbance_at = at;
+    fn record_surge_or_cache_flush(&mut self, at: Time) {
+        self.last_surge_or_flush_at = at;
         self.post_recovery_outcomes = SuccessRateWindow::default();
     }
 
     /// Records the outcome of a client's call that ended at `at` and took `latency`. Reports a violation if fewer than 80 % of
     /// recent calls succeed even though the system has had time to recover from the last fault, surge or cache loss.
     fn on_call_ended(&mut self, at: Time, latency: Span, is_success: bool, report: &mut MonitorReport) {
-        self.all_recent_outcomes.record(is_success);
-        let is_below = |percent| self.all_recent_outcomes.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES);
+        self.recent_outcomes_including_faults.record(is_success);
+        let is_below = |percent| {
+            self.recent_outcomes_including_faults.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES)
+        };
         if is_below(25) {
             self.has_goodput_collapsed = true;
         } else if self.has_goodput_collapsed && !is_below(90) {
@@ -160,7 +170,7 @@ impl Monitor {
             report.goal_reached(Invariant::SometimesGoodputRecovery);
         }
         let Some(healed) = self.health.healthy_since() else { return };
-        let since = healed.max(self.last_disturbance_at);
+        let since = healed.max(self.last_surge_or_flush_at);
         if !self.surging_clients.is_empty() || since + self.goodput_recovery_time + latency > at {
             return;
         }
@@ -176,7 +186,7 @@ impl Monitor {
 
 /// Reports a violation if the service `actor_id` has two store reads of the same key in flight, or more reads in flight than its
 /// concurrency limit (bulkhead) allows.
-fn check_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
+fn check_concurrent_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
     let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() == Tier::Service) else { return };
     let (calls, mut seen) = (node.outbound_calls(), SortedSet::new());
     if let Some(twice) = calls.open_call_keys().find(|key| !seen.insert(*key)) {

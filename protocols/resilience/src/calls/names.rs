@@ -8,31 +8,31 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("devices", "Devices per client"),
     Name::setting("period", "Request interval").with_alias("request_interval"),
     Name::setting("keys", "Keys"),
-    Name::setting("deadline", "Call deadline").with_real_system_setting("gRPC: deadline"),
+    Name::setting("deadline", "Call deadline").with_real_world_equivalent("gRPC: deadline"),
     Name::setting("timeout", "Device timeout"),
-    Name::setting("front_timeout", "Front-end timeout").with_real_system_setting("Envoy: per_try_timeout"),
+    Name::setting("front_timeout", "Front-end timeout").with_real_world_equivalent("Envoy: per_try_timeout"),
     Name::setting("store_timeout", "Store timeout"),
     Name::setting("attempts", "Maximum attempts")
         .with_alias("max_attempts")
-        .with_real_system_setting("gRPC: maxAttempts"),
+        .with_real_world_equivalent("gRPC: maxAttempts"),
     Name::setting("retrying", "Layers that retry"),
     Name::setting("budget", "Retry budget")
         .with_alias("retry_budget")
-        .with_real_system_setting("Finagle: percentCanRetry in RetryBudget"),
-    Name::setting("backoff", "Initial backoff").with_real_system_setting("gRPC: initialBackoff"),
-    Name::setting("backoff_max", "Maximum backoff").with_real_system_setting("gRPC: maxBackoff"),
+        .with_real_world_equivalent("Finagle: percentCanRetry in RetryBudget"),
+    Name::setting("backoff", "Initial backoff").with_real_world_equivalent("gRPC: initialBackoff"),
+    Name::setting("backoff_max", "Maximum backoff").with_real_world_equivalent("gRPC: maxBackoff"),
     Name::setting("hedge", "Hedging delay")
         .with_alias("hedge_delay")
-        .with_real_system_setting("gRPC: hedgingDelay"),
+        .with_real_world_equivalent("gRPC: hedgingDelay"),
     Name::setting("guard", "Overload protection"),
     Name::setting("open_for", "Circuit breaker open time")
         .with_alias("breaker_open_time")
-        .with_real_system_setting("Resilience4j: waitDurationInOpenState"),
+        .with_real_world_equivalent("Resilience4j: waitDurationInOpenState"),
     Name::setting("queue", "Queue limit").with_alias("queue_limit"),
     Name::setting("order", "Queue discipline"),
     Name::setting("fetches", "Bulkhead size")
         .with_alias("bulkhead")
-        .with_real_system_setting("Resilience4j: maxConcurrentCalls"),
+        .with_real_world_equivalent("Resilience4j: maxConcurrentCalls"),
     Name::setting("cached", "Cache TTL").with_alias("cache_ttl"),
     Name::setting("front_work", "Front-end processing time").with_alias("front_time"),
     Name::setting("work", "Service processing time").with_alias("service_time"),

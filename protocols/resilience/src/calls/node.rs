@@ -3,7 +3,7 @@
 use super::cache::Cache;
 use super::caller::{CallPurpose, FinishedCall, OutboundCallManager};
 use super::client::{UserCommand, parse_command};
-use super::server::{ReceivedRequest, RequestProcessor, ServingConfig, build_received_request};
+use super::server::{ReceivedRequest, RequestProcessingConfig, RequestProcessor, build_received_request};
 use super::settings::{FRONT_END_NODE, QueueDiscipline, Settings};
 use super::{Context, Event, Fact, ItemKey, Message, ResponseStatus, Timer};
 use sim::prelude::*;
@@ -20,7 +20,7 @@ impl Tier {
     }
 
     /// The processing costs and queueing policy of this tier.
-    pub fn serving_config(self, settings: &Settings) -> ServingConfig {
+    pub fn request_processing_config(self, settings: &Settings) -> RequestProcessingConfig {
         let (queue, order) = (settings.queue, settings.order);
         let (work, refusal, limit, order) = match self {
             Tier::FrontEnd => (settings.front_work, Span::ZERO, queue.saturating_mul(4), order),
@@ -28,7 +28,7 @@ impl Tier {
             // The store models an off-the-shelf product: it serves in arrival order and ignores deadlines.
             Tier::Store => (settings.store_work, Span::ZERO, STORE_QUEUE_LIMIT, QueueDiscipline::Fifo),
         };
-        ServingConfig { work, refusal, limit, looks: self != Tier::Store, order }
+        RequestProcessingConfig { work, refusal, limit, looks: self != Tier::Store, order }
     }
 }
 
@@ -98,7 +98,7 @@ impl Node {
     }
 
     /// Returns the number of incoming requests that this node has processed but cannot answer until the next tier responds.
-    pub fn awaiting_callee_count(&self) -> u32 {
+    pub fn requests_awaiting_callee_count(&self) -> u32 {
         match self.tier {
             Tier::FrontEnd => self.outbound_calls.open_call_count(),
             // Without coalescing, each waiting request is a separate call.
@@ -122,8 +122,13 @@ impl Node {
         match message {
             Message::Request { call, attempt, key, left } => {
                 let job = build_received_request(from, call, attempt, key, left, context);
-                let policy = self.tier.serving_config(context.settings());
-                self.request_processor.enqueue_or_shed(job, self.awaiting_callee_count(), &policy, context);
+                let policy = self.tier.request_processing_config(context.settings());
+                self.request_processor.enqueue_or_shed(
+                    job,
+                    self.requests_awaiting_callee_count(),
+                    &policy,
+                    context,
+                );
             }
             Message::Reply { call, attempt, key, answer } => {
                 // A response that is too late for its call can still fill the cache, unless coalescing is off.
@@ -169,8 +174,9 @@ impl Node {
 
     /// Starts on the next queued request if idle, and reports changes in queue length and busy state.
     fn serve_next_request(&mut self, context: &mut Context<'_>) {
-        self.request_processor.serve_next_if_idle(&self.tier.serving_config(context.settings()), context);
-        self.request_processor.report_backlog(self.awaiting_callee_count(), context);
+        self.request_processor
+            .serve_next_if_idle(&self.tier.request_processing_config(context.settings()), context);
+        self.request_processor.report_backlog_if_changed(self.requests_awaiting_callee_count(), context);
         if self.tier == Tier::Service {
             self.request_processor.report_busy_state(context);
         }
@@ -201,7 +207,7 @@ impl Node {
                 self.on_call_finished(done, context);
             }
             Tier::Service => {
-                if self.cache.join_waiters(job) {
+                if self.cache.coalesce_store_read(job) {
                     context.rule("cache", || {
                         format!("misses {key} and waits for the read that another request began")
                     });
@@ -217,8 +223,17 @@ impl Node {
 
     /// Starts a call to the next tier for the key that `request` asks for, with the same deadline. Returns the failed call
     /// at once if circuit breakers or throttles block every callee, and otherwise `None`.
-    fn forward_to_next_tier(&mut self, request: ReceivedRequest, context: &mut Context<'_>) -> Option<FinishedCall> {
-        self.outbound_calls.start_call(CallPurpose::Job(request), request.key, request.time_left(context), context)
+    fn forward_to_next_tier(
+        &mut self,
+        request: ReceivedRequest,
+        context: &mut Context<'_>,
+    ) -> Option<FinishedCall> {
+        self.outbound_calls.start_call(
+            CallPurpose::Job(request),
+            request.key,
+            request.time_left(context),
+            context,
+        )
     }
 
     /// Starts store reads for the keys that missed the cache, oldest first, until the limit on concurrent reads (the bulkhead) is
@@ -226,13 +241,13 @@ impl Node {
     fn start_store_reads(&mut self, context: &mut Context<'_>) {
         self.bulkhead_limit = self.bulkhead_limit.max(context.settings().fetches);
         while self.outbound_calls.open_call_count() < context.settings().fetches {
-            let Some(key) = self.cache.pop_pending_read() else { break };
+            let Some(key) = self.cache.pop_key_awaiting_store_read() else { break };
             let settings = context.settings();
             let time = settings.store_timeout * u64::from(settings.max_attempts_for(context.me()));
             let done = self.outbound_calls.start_call(CallPurpose::CacheFill, key, time, context);
             self.report_store_read(key, context);
             if let Some(done) = done {
-                self.reply_to_waiters(&done, context);
+                self.reply_to_store_read_waiters(&done, context);
             }
         }
     }
@@ -253,7 +268,7 @@ impl Node {
                 job.reply(done.answer, context);
             }
             CallPurpose::CacheFill => {
-                self.reply_to_waiters(&done, context);
+                self.reply_to_store_read_waiters(&done, context);
                 self.start_store_reads(context);
             }
             CallPurpose::Wish(_) => {}
@@ -261,7 +276,7 @@ impl Node {
     }
 
     /// Replies to all requests that were waiting for a finished store read.
-    fn reply_to_waiters(&mut self, store_read: &FinishedCall, context: &mut Context<'_>) {
+    fn reply_to_store_read_waiters(&mut self, store_read: &FinishedCall, context: &mut Context<'_>) {
         let is_ok = store_read.answer == ResponseStatus::Ok;
         let answer = if is_ok { ResponseStatus::Ok } else { ResponseStatus::DownstreamFailed };
         for job in self.cache.take_waiters(store_read.key) {

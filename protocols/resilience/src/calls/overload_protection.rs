@@ -5,59 +5,59 @@
 //! Nygard's (“Release It!”, 2007): once open, it closes only when a trial call succeeds. Responses to requests sent before it
 //! opened are ignored, because they say nothing about the callee's current health.
 
-use super::{INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
+use super::{INITIAL_RETRIES_IN_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 use sim::random::KeyedRng;
 
-/// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRY_BUDGET`]
+/// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRIES_IN_BUDGET`]
 /// retries if that is more.
-const RETRY_BUDGET_CAPACITY_IN_CALLS: u64 = 20;
+const MAX_CALLS_OF_RETRY_CREDIT: u64 = 20;
 
 /// A token bucket that limits retries and hedged requests to a percentage of calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct RetryBudget {
     /// The current balance, in hundredths of a retry.
-    balance_hundredths: u64,
+    available_retry_hundredths: u64,
     /// The total retry allowance earned so far, in hundredths of a retry. It includes the initial balance, and credit that was
     /// discarded because the budget was full.
-    earned_hundredths: u64,
+    total_earned_retry_hundredths: u64,
     retry_count: u64,
 }
 
 impl Default for RetryBudget {
     fn default() -> Self {
-        let initial = INITIAL_RETRY_BUDGET * 100;
-        Self { balance_hundredths: initial, earned_hundredths: initial, retry_count: 0 }
+        let initial = INITIAL_RETRIES_IN_BUDGET * 100;
+        Self { available_retry_hundredths: initial, total_earned_retry_hundredths: initial, retry_count: 0 }
     }
 }
 
 impl RetryBudget {
     /// Credits the fraction of a retry that one call earns, up to the bucket's capacity.
     pub fn earn_credit_for_call(&mut self, settings: &Settings) {
-        let capacity = (INITIAL_RETRY_BUDGET * 100).max(settings.budget * RETRY_BUDGET_CAPACITY_IN_CALLS);
-        self.balance_hundredths = (self.balance_hundredths + settings.budget).min(capacity);
-        self.earned_hundredths += settings.budget;
+        let capacity = (INITIAL_RETRIES_IN_BUDGET * 100).max(settings.budget * MAX_CALLS_OF_RETRY_CREDIT);
+        self.available_retry_hundredths = (self.available_retry_hundredths + settings.budget).min(capacity);
+        self.total_earned_retry_hundredths += settings.budget;
     }
 
     /// Spends one retry. Returns false if the budget is exhausted.
     pub fn try_spend_retry(&mut self, settings: &Settings) -> bool {
-        if self.balance_hundredths < 100 && !settings.potholes.retry_without_budget {
+        if self.available_retry_hundredths < 100 && !settings.potholes.retry_without_budget {
             return false;
         }
-        self.balance_hundredths = self.balance_hundredths.saturating_sub(100);
+        self.available_retry_hundredths = self.available_retry_hundredths.saturating_sub(100);
         self.retry_count += 1;
         true
     }
 
     /// Returns one retry to the budget, for a retry or hedged request that was paid for but could not be sent to any callee.
     pub fn refund_retry(&mut self) {
-        self.balance_hundredths += 100;
+        self.available_retry_hundredths += 100;
         self.retry_count = self.retry_count.saturating_sub(1);
     }
 
     /// The number of whole retries currently available.
     pub fn retries_left(&self) -> u64 {
-        self.balance_hundredths / 100
+        self.available_retry_hundredths / 100
     }
 
     /// The number of retries and hedged requests made.
@@ -67,7 +67,7 @@ impl RetryBudget {
 
     /// Returns true if the number of retries made is no more than the total that the budget has earned.
     pub fn is_within_budget(&self) -> bool {
-        self.retry_count * 100 <= self.earned_hundredths
+        self.retry_count * 100 <= self.total_earned_retry_hundredths
     }
 }
 
@@ -100,9 +100,9 @@ const BREAKER_WINDOW_LEN: u32 = 20;
 const BREAKER_MIN_OUTCOMES: u32 = 8;
 /// The adaptive throttle starts to block attempts when the number of requests exceeds this multiple of the number accepted. This
 /// is K in chapter 21 of “Site Reliability Engineering”.
-const THROTTLE_MULTIPLIER: u64 = 2;
+const THROTTLE_MAX_REQUESTS_PER_ACCEPT: u64 = 2;
 /// The throttle halves its counters whenever the request count exceeds this, so that old outcomes decay.
-const THROTTLE_DECAY_THRESHOLD: u64 = 40;
+const THROTTLE_REQUESTS_BEFORE_HALVING: u64 = 40;
 
 /// The circuit breaker or adaptive throttle for one callee.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -115,7 +115,7 @@ pub struct CalleeOverloadGuard {
     recent_failure_bitmap: u32,
     recent_outcome_count: u32,
     throttle_request_count: u64,
-    throttle_accept_count: u64,
+    throttle_callee_accepted_count: u64,
 }
 
 /// Whether recording an attempt's success or failure opened a circuit breaker, closed it or did neither.
@@ -132,10 +132,10 @@ impl CalleeOverloadGuard {
     }
 
     /// Returns the probability, from 0 to 10,000 (100 %), that the adaptive throttle blocks the next attempt. It is max(0,
-    /// (requests - K × accepts) / (requests + 1)), where K is `THROTTLE_MULTIPLIER`.
-    pub fn rejection_basis_points(&self) -> u32 {
-        let (requests, accepts) = (self.throttle_request_count, self.throttle_accept_count);
-        let over = requests.saturating_sub(THROTTLE_MULTIPLIER * accepts);
+    /// (requests - K × accepts) / (requests + 1)), where K is `THROTTLE_MAX_REQUESTS_PER_ACCEPT`.
+    pub fn throttle_probability_basis_points(&self) -> u32 {
+        let (requests, accepts) = (self.throttle_request_count, self.throttle_callee_accepted_count);
+        let over = requests.saturating_sub(THROTTLE_MAX_REQUESTS_PER_ACCEPT * accepts);
         u32::try_from(over * 10_000 / (requests + 1)).unwrap_or(10_000)
     }
 
@@ -145,11 +145,11 @@ impl CalleeOverloadGuard {
         let is_admitted = match settings.effective_overload_guard() {
             OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
-                let refused = rng.random_bool_basis_points(self.rejection_basis_points());
+                let refused = rng.chance_in_basis_points(self.throttle_probability_basis_points());
                 self.throttle_request_count += 1;
-                if self.throttle_request_count > THROTTLE_DECAY_THRESHOLD {
+                if self.throttle_request_count > THROTTLE_REQUESTS_BEFORE_HALVING {
                     self.throttle_request_count /= 2;
-                    self.throttle_accept_count /= 2;
+                    self.throttle_callee_accepted_count /= 2;
                 }
                 !refused
             }
@@ -167,7 +167,7 @@ impl CalleeOverloadGuard {
 
     /// Returns the values that `recent_failure_bitmap` and `recent_outcome_count` would have after recording one more attempt,
     /// without changing them.
-    fn window_with_outcome(&self, is_success: bool) -> (u32, u32) {
+    fn breaker_window_after_outcome(&self, is_success: bool) -> (u32, u32) {
         let bitmap = self.recent_failure_bitmap << 1 | u32::from(!is_success);
         (bitmap & ((1 << BREAKER_WINDOW_LEN) - 1), (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN))
     }
@@ -184,7 +184,7 @@ impl CalleeOverloadGuard {
         let is_trial = admitted_generation == Some(self.breaker_generation);
         let (verb, reason) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
-                let (failures, count) = self.window_with_outcome(is_success);
+                let (failures, count) = self.breaker_window_after_outcome(is_success);
                 ("opens", format!("{} of the last {count} attempts failed", failures.count_ones()))
             }
             (_, false) => ("reopens", "an attempt failed while it was half-open".to_owned()),
@@ -209,7 +209,7 @@ impl CalleeOverloadGuard {
         now: Time,
         settings: &Settings,
     ) -> BreakerTransition {
-        self.throttle_accept_count += u64::from(is_success);
+        self.throttle_callee_accepted_count += u64::from(is_success);
         if settings.effective_overload_guard() != OverloadGuardKind::CircuitBreaker {
             self.breaker_state = BreakerState::Closed;
             return BreakerTransition::Unchanged;
@@ -220,7 +220,7 @@ impl CalleeOverloadGuard {
         let open = BreakerState::Open(now + settings.open_for);
         let (state, transition) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
-                let (failures, count) = self.window_with_outcome(is_success);
+                let (failures, count) = self.breaker_window_after_outcome(is_success);
                 (self.recent_failure_bitmap, self.recent_outcome_count) = (failures, count);
                 if count < BREAKER_MIN_OUTCOMES || failures.count_ones() * 2 < count {
                     return BreakerTransition::Unchanged;
@@ -259,7 +259,7 @@ mod tests {
         let settings = settings(&[]);
         let mut budget = RetryBudget::default();
         let saved = (0..10).filter(|_| budget.try_spend_retry(&settings)).count() as u64;
-        assert_eq!((saved, budget.retries_left()), (INITIAL_RETRY_BUDGET, 0));
+        assert_eq!((saved, budget.retries_left()), (INITIAL_RETRIES_IN_BUDGET, 0));
         let spent = (0..1_000).filter(|_| {
             budget.earn_credit_for_call(&settings);
             budget.try_spend_retry(&settings)
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn a_breaker_opens_probes_and_closes() {
         let settings = settings(&["open_for=500ms"]);
-        let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
+        let mut draw = KeyedRng::new(1, RandomPurpose::ProtocolChoice, 0, 0, 0);
         let mut gate = CalleeOverloadGuard::default();
         let before = gate.try_admit(at(0), &settings, &mut draw);
         let turns: Vec<BreakerTransition> =
@@ -302,7 +302,7 @@ mod tests {
     fn an_open_breaker_ignores_late_responses() {
         let closed_by = |set: &[&str], generation: fn(Option<u32>) -> Option<u32>, now: u64| {
             let settings = settings(set);
-            let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
+            let mut draw = KeyedRng::new(1, RandomPurpose::ProtocolChoice, 0, 0, 0);
             let mut gate = CalleeOverloadGuard::default();
             let before = gate.try_admit(at(0), &settings, &mut draw);
             (0..BREAKER_MIN_OUTCOMES).for_each(|_| _ = gate.record_outcome(before, false, at(0), &settings));
@@ -334,14 +334,14 @@ mod tests {
     /// With K = 2, throttling begins when more than half of the requests fail.
     #[test]
     fn throttling_begins_when_more_than_half_fail() {
-        let gate = |throttle_request_count, throttle_accept_count| CalleeOverloadGuard {
+        let gate = |throttle_request_count, throttle_callee_accepted_count| CalleeOverloadGuard {
             throttle_request_count,
-            throttle_accept_count,
+            throttle_callee_accepted_count,
             ..CalleeOverloadGuard::default()
         };
-        assert_eq!(gate(30, 30).rejection_basis_points(), 0);
-        assert_eq!(gate(30, 15).rejection_basis_points(), 0);
-        assert_eq!(gate(30, 14).rejection_basis_points(), 2 * 10_000 / 31);
-        assert_eq!(gate(30, 0).rejection_basis_points(), 30 * 10_000 / 31);
+        assert_eq!(gate(30, 30).throttle_probability_basis_points(), 0);
+        assert_eq!(gate(30, 15).throttle_probability_basis_points(), 0);
+        assert_eq!(gate(30, 14).throttle_probability_basis_points(), 2 * 10_000 / 31);
+        assert_eq!(gate(30, 0).throttle_probability_basis_points(), 30 * 10_000 / 31);
     }
 }

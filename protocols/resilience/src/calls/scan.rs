@@ -24,7 +24,7 @@ fn node_violations(id: ActorId, node: &Node, settings: &Settings) -> Vec<(Invari
         Tier::Service => settings.queue,
         Tier::Store => return violations,
     };
-    let waiting = node.request_processor().queue_len() + node.awaiting_callee_count();
+    let waiting = node.request_processor().queue_len() + node.requests_awaiting_callee_count();
     if waiting > limit {
         let sentence = format!("{waiting} requests are waiting at {id}, which is more than its queue limit");
         violations.push((Invariant::QueueBounded, sentence));

@@ -37,7 +37,7 @@ impl ReceivedRequest {
 
 /// A node's processing costs and queueing policy.
 #[derive(Clone, Copy, Debug)]
-pub struct ServingConfig {
+pub struct RequestProcessingConfig {
     /// The processing time per request.
     pub work: Span,
     /// The processing time that it costs the node to reject one request as overloaded.
@@ -60,7 +60,7 @@ pub const WORK_SLICE_DURATION: Span = Span::millis(20);
 pub struct RequestProcessor {
     queue: VecDeque<ReceivedRequest>,
     /// The request being processed, and the work remaining on it after the current slice.
-    request_in_service: Option<(ReceivedRequest, Span)>,
+    current_request_with_work_left: Option<(ReceivedRequest, Span)>,
     /// How long the request that is being served had waited in the queue.
     queueing_delay: Span,
     /// The number of requests that were queued or waiting on a downstream call at the last [`Fact::Queue`]. It is kept so that
@@ -76,12 +76,12 @@ impl RequestProcessor {
     }
 
     pub fn is_busy(&self) -> bool {
-        self.request_in_service.is_some()
+        self.current_request_with_work_left.is_some()
     }
 
     /// The sender of the request that is being served, and how long that request had waited in the queue.
-    pub fn current_sender_and_wait(&self) -> Option<(ActorId, Span)> {
-        self.request_in_service.map(|(job, _)| (job.from, self.queueing_delay))
+    pub fn served_sender_with_queueing_delay(&self) -> Option<(ActorId, Span)> {
+        self.current_request_with_work_left.map(|(job, _)| (job.from, self.queueing_delay))
     }
 
     /// Queues or sheds an arriving request. `awaiting_downstream` is the number of requests that are waiting on downstream calls.
@@ -89,7 +89,7 @@ impl RequestProcessor {
         &mut self,
         job: ReceivedRequest,
         awaiting_downstream: u32,
-        policy: &ServingConfig,
+        policy: &RequestProcessingConfig,
         context: &mut Context<'_>,
     ) {
         let waiting = self.queue_len() + awaiting_downstream;
@@ -109,7 +109,7 @@ impl RequestProcessor {
         }
         let ahead = if policy.order == QueueDiscipline::Fifo { self.queue_len() } else { 0 };
         let queueing_delay = policy.work * u64::from(ahead);
-        if !should_serve(&job, queueing_delay, policy, context) {
+        if !should_serve_given_deadline(&job, queueing_delay, policy, context) {
             context.rule("admit", || {
                 format!("sheds the request because it would miss its deadline after an expected queueing delay of \
                      {queueing_delay}")
@@ -124,12 +124,12 @@ impl RequestProcessor {
     }
 
     /// Starts processing the next request if the node is idle, dropping requests that can no longer meet their deadline.
-    pub fn serve_next_if_idle(&mut self, policy: &ServingConfig, context: &mut Context<'_>) {
-        while self.request_in_service.is_none() {
+    pub fn serve_next_if_idle(&mut self, policy: &RequestProcessingConfig, context: &mut Context<'_>) {
+        while self.current_request_with_work_left.is_none() {
             let is_fifo = policy.order == QueueDiscipline::Fifo;
             let next = if is_fifo { self.queue.pop_front() } else { self.queue.pop_back() };
             let Some(job) = next else { return };
-            if !should_serve(&job, Span::ZERO, policy, context) {
+            if !should_serve_given_deadline(&job, Span::ZERO, policy, context) {
                 context.report_fact(Fact::ExpiredRequestDropped);
                 context.rule("serve", || format!("drops {job} because it can no longer meet its deadline"));
                 job.reply(ResponseStatus::DeadlineExceeded, context);
@@ -147,15 +147,20 @@ impl RequestProcessor {
                 };
                 format!("serves {job} after {} in the queue, {deadline}", self.queueing_delay.rounded())
             });
-            self.run_work_slice(job, policy.work, context);
+            self.process_for_one_time_slice(job, policy.work, context);
         }
     }
 
     /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `request`, which still needs `work_left` in total, and sets the
     /// timer that ends this time slice.
-    fn run_work_slice(&mut self, request: ReceivedRequest, work_left: Span, context: &mut Context<'_>) {
+    fn process_for_one_time_slice(
+        &mut self,
+        request: ReceivedRequest,
+        work_left: Span,
+        context: &mut Context<'_>,
+    ) {
         let slice = work_left.min(WORK_SLICE_DURATION);
-        self.request_in_service = Some((request, work_left - slice));
+        self.current_request_with_work_left = Some((request, work_left - slice));
         context.simulate_processing_time(slice);
         context.set_timer(Timer::WorkSliceDone, Span::ZERO);
     }
@@ -163,16 +168,16 @@ impl RequestProcessor {
     /// Continues with the current request after one time slice of work on it. Returns the request if it needs no more work, and
     /// otherwise starts the next slice and returns `None`.
     pub fn on_work_slice_done(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> {
-        let (job, left) = self.request_in_service.take()?;
+        let (job, left) = self.current_request_with_work_left.take()?;
         if left > Span::ZERO {
-            self.run_work_slice(job, left, context);
+            self.process_for_one_time_slice(job, left, context);
         }
         (left == Span::ZERO).then_some(job)
     }
 
     /// Reports a [`Fact::Queue`] if the node's backlog has changed. The backlog is the queued requests plus
     /// `awaiting_downstream`, the number that are waiting on downstream calls.
-    pub fn report_backlog(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) {
+    pub fn report_backlog_if_changed(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) {
         let backlog = self.queue_len() + awaiting_downstream;
         if backlog != self.last_reported_backlog {
             self.last_reported_backlog = backlog;
@@ -191,13 +196,18 @@ impl RequestProcessor {
 
 /// Returns true if `request` can wait for `expected_wait` and still be processed before its deadline. Always returns true if the node ignores
 /// deadlines, by design or because of the `stale_work_served` bug.
-fn should_serve(request: &ReceivedRequest, expected_wait: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
+fn should_serve_given_deadline(
+    request: &ReceivedRequest,
+    expected_wait: Span,
+    policy: &RequestProcessingConfig,
+    context: &Context<'_>,
+) -> bool {
     let left = request.time_left(context);
     let is_in_time = left > Span::ZERO && left >= expected_wait + policy.work;
     !policy.looks || context.settings().potholes.stale_work_served || is_in_time
 }
 
-fn shed_request(job: &ReceivedRequest, policy: &ServingConfig, context: &mut Context<'_>) {
+fn shed_request(job: &ReceivedRequest, policy: &RequestProcessingConfig, context: &mut Context<'_>) {
     context.simulate_processing_time(policy.refusal);
     context.report_fact(Fact::TurnedAway { whom: job.from });
     job.reply(ResponseStatus::Overloaded, context);
@@ -214,7 +224,14 @@ pub fn build_received_request(
     context: &Context<'_>,
 ) -> ReceivedRequest {
     let arrived = context.monotonic_time();
-    ReceivedRequest { from, call: call_id, attempt, key, due: arrived + time_left.unwrap_or(DEFAULT_DEADLINE), arrived }
+    ReceivedRequest {
+        from,
+        call: call_id,
+        attempt,
+        key,
+        due: arrived + time_left.unwrap_or(DEFAULT_DEADLINE),
+        arrived,
+    }
 }
 
 #[cfg(test)]

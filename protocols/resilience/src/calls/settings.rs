@@ -163,7 +163,7 @@ pub const FRONT_END_NODE: ActorId = ActorId::node(1);
 /// The deadline that a node assumes for a request that carries none.
 pub const DEFAULT_DEADLINE: Span = Span::secs(10);
 /// The number of retries that a budget starts with, which is also its minimum capacity.
-pub const INITIAL_RETRY_BUDGET: u64 = 5;
+pub const INITIAL_RETRIES_IN_BUDGET: u64 = 5;
 
 impl Settings {
     /// The IDs of the service nodes, in ascending order.
@@ -178,7 +178,7 @@ impl Settings {
 
     /// Returns the consecutive nodes that `caller` sends requests to, as (first node number, node count). For example, `(2, 3)`
     /// means n2 to n4.
-    pub fn callee_id_start_and_len(&self, caller: ActorId) -> (u16, u16) {
+    pub fn first_callee_number_with_count(&self, caller: ActorId) -> (u16, u16) {
         match caller {
             caller if caller.is_client() => (1, 1),
             FRONT_END_NODE => (2, self.services),
@@ -188,7 +188,7 @@ impl Settings {
 
     /// The nodes that `caller` sends its requests to.
     pub(super) fn callees(&self, caller: ActorId) -> impl Iterator<Item = ActorId> + use<> {
-        let (first, count) = self.callee_id_start_and_len(caller);
+        let (first, count) = self.first_callee_number_with_count(caller);
         (first..first + count).map(ActorId::node)
     }
 
@@ -232,7 +232,7 @@ impl Settings {
     }
 
     /// The total offered load, in thousandths of a request per second.
-    pub fn offered_milli_rps(&self) -> u64 {
+    pub fn offered_requests_per_kilosecond(&self) -> u64 {
         let devices = u64::from(self.clients) * u64::from(self.devices);
         devices * 1_000_000_000_000 / self.period.0.max(1)
     }
@@ -251,9 +251,9 @@ impl Settings {
         let fill_time = network_time + self.store_work * (u64::from(self.fetches) + 2) * services;
         self.load
             && self.guard == OverloadGuardKind::CircuitBreaker
-            && self.offered_milli_rps() > 0
-            && busy(self.work, self.offered_milli_rps() / services) <= 660
-            && busy(self.front_work, self.offered_milli_rps()) <= 330
+            && self.offered_requests_per_kilosecond() > 0
+            && busy(self.work, self.offered_requests_per_kilosecond() / services) <= 660
+            && busy(self.front_work, self.offered_requests_per_kilosecond()) <= 330
             && busy(self.store_work, expiry_rate) <= 500
             && (response_time..=Span::secs(2)).contains(&self.deadline)
             && (network_time + self.work * 4..=self.timeout).contains(&self.front_timeout)
@@ -281,7 +281,7 @@ impl Settings {
     /// circuit breaker may have sent its trial call just before the services recovered and then needs another. That wait is at
     /// most 1.5 times one device's request interval. With many devices, it exceeds eight times the mean gap between the
     /// client's calls only with a probability of 1 in 3,000, so the smaller of these two bounds is used.
-    pub fn client_recovery_time(&self) -> Span {
+    pub fn max_response_time_after_healing(&self) -> Span {
         let gap = Span(self.period.0 * 8 / u64::from(self.devices.max(1)));
         self.goodput_recovery_time() + gap.min(Span(self.period.0 / 2 * 3))
     }

@@ -25,7 +25,7 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
         Tier::Store => "Store: holds all the data, but is slow",
     };
     view.introduce(display_role(node.tier()), headline);
-    let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
+    let (waiting, held) = (node.request_processor().queue_len(), node.requests_awaiting_callee_count());
     let work = if node.request_processor().is_busy() { "busy" } else { "idle" };
     view.subline = match (waiting, held) {
         (0, 0) => work.to_owned(),
@@ -62,7 +62,7 @@ fn fill_client_view(client: &Client, view: &mut ActorView) {
     view.add_field("good", "successes in the last 32 calls", good, "answered");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
     fill_outbound_calls_view(client.outbound_calls(), view);
-    if let Some((key, attempts)) = client.outbound_calls().oldest_call_summary() {
+    if let Some((key, attempts)) = client.outbound_calls().oldest_call_key_with_attempts() {
         let how = if attempts > 1 { format!("attempt {attempts}") } else { "waiting for n1".to_owned() };
         let more = client.outbound_calls().open_call_count() - 1;
         let what = if more > 0 { format!("get {key} and {more} more") } else { format!("get {key}") };
@@ -98,7 +98,8 @@ fn queues_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::node).map(|(id, node, _)| {
         let part = Tier::of_node(id, cluster.settings);
         let title = DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, display_role(part).label);
-        let backlog = |node: &Node| (node.request_processor().queue_len(), node.awaiting_callee_count());
+        let backlog =
+            |node: &Node| (node.request_processor().queue_len(), node.requests_awaiting_callee_count());
         let (waiting, held) = node.map_or((0, 0), backlog);
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
         let detail = format!("{waiting} queued, {held} waiting on downstream calls");

@@ -1,8 +1,8 @@
 //! The lab's picture: load and goodput against capacity, the queue at each tier, and each caller's breakers and retries.
 
-use super::settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
+use super::settings::{FRONT_END_NODE, INITIAL_RETRIES_IN_BUDGET, OverloadGuardKind, Settings};
 use super::{Actor, BreakerState, Fact, Invariant, OverloadLab, Tier};
-use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
+use crate::charts::{ChartTimeWindow, CurvePoints, violation_style_if};
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, OverloadLab>;
@@ -16,7 +16,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
 }
 
 fn actor_label(id: ActorId, settings: &Settings) -> String {
-    super::lab::actor_roles(settings).kind_name_and_id(id)
+    super::lab::actor_roles(settings).kind_prefixed_id(id)
 }
 
 fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -31,7 +31,7 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     }
     let answered = facts.iter().filter(|(.., fact)| matches!(fact, Fact::Answered { .. }));
     let times = [calls, attempts, reads, answered.map(|(at, ..)| *at).collect()];
-    let [calls, attempts, reads, answers] = times.map(|times| recent.rate_curve(&times));
+    let [calls, attempts, reads, answers] = times.map(|times| recent.events_per_second_curve(&times));
     let peak = |points: &CurvePoints| points.iter().fold(0.0, |peak, point| point.1.max(peak));
     let mut chart = recent.empty_chart("1/s");
     // The chart shows the load on the tier that is more overloaded.
@@ -41,14 +41,15 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
         true => ("store", store, reads),
         false => ("service", services, attempts),
     };
-    if capacity <= 4.0 * peak(&load).max(settings.offered_milli_rps() as f64 / 1_000.0) {
+    if capacity <= 4.0 * peak(&load).max(settings.offered_requests_per_kilosecond() as f64 / 1_000.0) {
         chart.limit_lines.push((capacity, DiagramItem::new(&format!("{tier} capacity"), ItemStyle::Plain)));
     }
     for node in (1..=settings.services + 2).map(ActorId::node) {
         recent.shade_outages(&mut chart, node);
     }
     shade_disruptions(&mut chart, recent.trace_so_far.now(), facts);
-    let collapse = recent.trace_so_far.violation().and_then(|_| find_goodput_collapse(&calls, &answers));
+    let collapse =
+        recent.trace_so_far.violation().and_then(|_| find_goodput_collapse_indices(&calls, &answers));
     let note = collapse.map(|(from, to)| {
         let label = DiagramItem::new("goodput collapses", ItemStyle::Violation);
         chart.labelled_x_ranges.push((calls[from].0, calls[to].0, label));
@@ -98,7 +99,7 @@ fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>) {
 
 /// Finds the longest period, of at least a second, in which the rate of successful calls (`answers`) stays below 60 % of the rate
 /// of new `calls`. Returns the indices of its first and last points in those curves.
-fn find_goodput_collapse(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
+fn find_goodput_collapse_indices(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
     let (mut start, mut longest) = (0, (0, 0));
     for (index, (call, answer)) in calls.iter().zip(answers).enumerate() {
         if answer.1 >= call.1 * 0.6 {
@@ -118,12 +119,13 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let value_label = DiagramItem::new("down", ItemStyle::Down);
         let mut meter = MeterBar { value_label, ..MeterBar::default() };
         if let Some(Actor::Node(node)) = actor {
-            let (waiting, held) = (node.request_processor().queue_len(), node.awaiting_callee_count());
-            let work = node.tier().serving_config(settings).work;
+            let (waiting, held) =
+                (node.request_processor().queue_len(), node.requests_awaiting_callee_count());
+            let work = node.tier().request_processing_config(settings).work;
             let wait = (work * u64::from(waiting)).rounded();
             let is_hopeless = wait > settings.deadline && recent.trace_so_far.violation().is_some();
             backlog = backlog.or(is_hopeless.then_some((*id, wait)));
-            let style = error_style_if(is_hopeless, ItemStyle::Plain);
+            let style = violation_style_if(is_hopeless, ItemStyle::Plain);
             let segment = |count: u32, style| (count.into(), DiagramItem::new(&count.to_string(), style));
             meter.segments = vec![segment(waiting, style), segment(held, ItemStyle::Pending)];
             meter.value_label = DiagramItem::new(&format!("{waiting} queued"), style);
@@ -139,7 +141,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let (name, deadline) = (actor_label(id, settings), settings.deadline);
         format!("The queue at {name} is {wait} long, but devices give up after {deadline}.")
     });
-    let is_late = recent.first_violation_is(Invariant::NoExpiredRequestServed.name());
+    let is_late = recent.is_first_violation_of(Invariant::NoExpiredRequestServed.name());
     let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::Meters(meters))
@@ -188,11 +190,11 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
         let caller = cluster.actor_state(id).map(Actor::outbound_calls);
         let mut retries = caller.map(|caller| {
             let made = caller.retry_budget().retry_count();
-            let allowed = INITIAL_RETRY_BUDGET + caller.started_call_count() * settings.budget / 100;
+            let allowed = INITIAL_RETRIES_IN_BUDGET + caller.started_call_count() * settings.budget / 100;
             if made > allowed && overspent.is_none_or(|(_, most, _)| made > most) {
                 overspent = Some((id, made, allowed));
             }
-            let style = error_style_if(made > allowed, ItemStyle::Plain);
+            let style = violation_style_if(made > allowed, ItemStyle::Plain);
             DiagramItem::new(&format!("{made} of {allowed}"), style)
         });
         for callee in settings.callees(id) {
@@ -203,7 +205,7 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
                 (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
                 (_, OverloadGuardKind::AdaptiveThrottle) => {
                     let gate = caller.and_then(|it| it.callee_guards().find(|(to, _)| *to == callee));
-                    let percent = gate.map_or(0, |(_, gate)| gate.rejection_basis_points() / 100);
+                    let percent = gate.map_or(0, |(_, gate)| gate.throttle_probability_basis_points() / 100);
                     let style = if percent > 0 { ItemStyle::InTransition } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("drops {percent} %"), style)
                 }

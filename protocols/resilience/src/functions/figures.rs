@@ -2,7 +2,7 @@
 
 use super::autoscaler::desired_instance_count;
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, bars};
 
@@ -27,7 +27,7 @@ sim::figures! {
         x: Axis::categories("case", POISON_ORDER_BAR_LABELS),
         y: Axis::linear("orders", ""),
         published: &[bars!("orders" => 50.0, 14.0, 10.0, 1.0)],
-        ours: FigureMethod::Computed { names: &["orders"], parts: 2, part: poison_batch_delivery_counts },
+        ours: FigureReproductionMethod::Computed { names: &["orders"], parts: 2, part: poison_batch_delivery_counts },
         tolerance: "equal",
     }
 
@@ -52,7 +52,7 @@ sim::figures! {
                 points: &[(1.0, 4.0), (2.0, 4.0), (3.0, 4.0), (4.0, 4.0), (5.0, 4.0), (6.0, 4.0)],
             },
         ],
-        ours: FigureMethod::Computed {
+        ours: FigureReproductionMethod::Computed {
             names: &["starting ones counted", "ready ones counted"],
             parts: MAX_SAMPLES_PER_COLD_START,
             part: instances_after_load_doubles,
@@ -95,7 +95,7 @@ mod tests {
     #[test]
     fn computed_values_equal_the_reference_values() {
         for figure in FIGURES {
-            let FigureMethod::Computed { names, parts, part } = figure.ours else {
+            let FigureReproductionMethod::Computed { names, parts, part } = figure.ours else {
                 panic!("{} is not computed", figure.id)
             };
             let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();

@@ -137,7 +137,7 @@ pub enum Message {
     Refused { request: u64, full: bool },
     /// The platform invokes an instance to run `task`. `number` is the invocation's ID.
     #[says("{}", sim::Message::label(task))]
-    #[detail("invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(task))]
+    #[detail("invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(task))]
     #[asks]
     Call { number: u64, task: InvocationTask },
     /// Stops the instance, unless it has already received an invocation with an ID of `before` or higher.
@@ -146,7 +146,7 @@ pub enum Message {
     Stop { before: u64 },
     /// An instance reports the result of invocation `number`. `computed` is the CPU time that it used.
     #[says("{}", sim::Message::label(outcome))]
-    #[detail("result of invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(outcome))]
+    #[detail("result of invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(outcome))]
     Return { number: u64, outcome: InvocationResult, computed: Span },
     /// Asks the database to execute `ask`. `number` is the sender's invocation or request ID, and `part` is the order's
     /// index in its batch. The reply repeats both, so that the sender can ignore stale replies.

@@ -10,42 +10,43 @@ pub(super) fn request_label_for_display(label: &str) -> String {
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
-    Name::setting("instances", "Concurrency limit").with_real_system_setting("Lambda: reserved concurrency"),
+    Name::setting("instances", "Concurrency limit")
+        .with_real_world_equivalent("Lambda: reserved concurrency"),
     Name::setting("period", "Request interval").with_alias("request_interval"),
     Name::setting("bad", "Share of malformed orders").with_alias("malformed_share"),
     Name::setting("scaling", "Scaling mode"),
     Name::setting("sample", "Autoscaler interval")
         .with_alias("sample_interval")
-        .with_real_system_setting("Kubernetes: --horizontal-pod-autoscaler-sync-period"),
+        .with_real_world_equivalent("Kubernetes: --horizontal-pod-autoscaler-sync-period"),
     Name::setting("target", "Target utilisation")
         .with_alias("target_utilisation")
-        .with_real_system_setting("Kubernetes: averageUtilization"),
+        .with_real_world_equivalent("Kubernetes: averageUtilization"),
     Name::setting("cold", "Cold start time").with_alias("cold_start_time"),
     Name::setting("idle", "Idle timeout").with_alias("idle_timeout"),
     Name::setting("compute", "Compute time").with_alias("compute_time"),
     Name::setting("limit", "Function timeout")
         .with_alias("function_timeout")
-        .with_real_system_setting("Lambda: Timeout"),
+        .with_real_world_equivalent("Lambda: Timeout"),
     Name::setting("batch", "Batch size")
         .with_alias("batch_size")
-        .with_real_system_setting("Lambda: BatchSize"),
+        .with_real_world_equivalent("Lambda: BatchSize"),
     Name::setting("gather", "Batching window")
         .with_alias("batch_window")
-        .with_real_system_setting("Lambda: MaximumBatchingWindowInSeconds"),
+        .with_real_world_equivalent("Lambda: MaximumBatchingWindowInSeconds"),
     Name::setting("runs", "Maximum attempts")
         .with_alias("max_attempts")
-        .with_real_system_setting("SQS: maxReceiveCount"),
+        .with_real_world_equivalent("SQS: maxReceiveCount"),
     Name::setting("again", "Initial backoff").with_alias("backoff"),
     Name::setting("queue", "Queue retry mode"),
     Name::setting("visibility", "Visibility timeout")
         .with_alias("visibility_timeout")
-        .with_real_system_setting("SQS: VisibilityTimeout"),
+        .with_real_world_equivalent("SQS: VisibilityTimeout"),
     Name::setting("slots", "Database connection limit")
         .with_alias("max_connections")
-        .with_real_system_setting("PostgreSQL: max_connections"),
+        .with_real_world_equivalent("PostgreSQL: max_connections"),
     Name::setting("pool", "Connection pool size")
         .with_alias("pool_size")
-        .with_real_system_setting("PgBouncer: default_pool_size"),
+        .with_real_world_equivalent("PgBouncer: default_pool_size"),
     Name::setting("query", "Query time").with_alias("query_time"),
     Name::switch(
         "count_timeouts",

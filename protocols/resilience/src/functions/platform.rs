@@ -303,7 +303,7 @@ impl FaasPlatform {
     fn on_result(&mut self, id: u64, outcome: InvocationResult, cpu_time: Span, context: &mut Context<'_>) {
         let Some(invocation) = self.invocations_by_id.remove(&id) else {
             return context.rule("result", || {
-                format!("ignores a late result from invocation {}", sim::kit::strip_incarnation(id))
+                format!("ignores a late result from invocation {}", sim::kit::strip_incarnation_bits(id))
             });
         };
         let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;

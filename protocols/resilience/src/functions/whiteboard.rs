@@ -7,7 +7,7 @@ use super::monitor::scaling_violation_message;
 use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
 use super::view::{database_if_up, platform_if_up};
 use super::{Actor, Database, DurableOrderStore, FunctionInstance, OrderId, ServerlessLab};
-use crate::charts::{ChartTimeWindow, error_style_if};
+use crate::charts::{ChartTimeWindow, violation_style_if};
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
@@ -60,7 +60,7 @@ fn connections_chart(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
         (recent.gauge_curve(&used, functions + others), recent.gauge_curve(&instances, running));
     chart.add_curve(legend_entry("connections", 0), SeriesStyle::Staircase, used);
     chart.add_curve(legend_entry("instances", 1), SeriesStyle::Staircase, instances);
-    let style = error_style_if(is_exhausted, ItemStyle::Plain);
+    let style = violation_style_if(is_exhausted, ItemStyle::Plain);
     chart.limit_lines.push((limit.into(), DiagramItem::new(&format!("max_connections = {limit}"), style)));
     recent.shade_outages(&mut chart, DATABASE_NODE);
     let mut note = format!("Function instances took all {limit} connections.");
@@ -97,7 +97,7 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
     }
     chart.add_curve(legend_entry("concurrent requests", 0), SeriesStyle::Line, loads);
     chart.add_curve(legend_entry("instances", 1), SeriesStyle::Staircase, instances);
-    let style = error_style_if(worst.is_some(), ItemStyle::Plain);
+    let style = violation_style_if(worst.is_some(), ItemStyle::Plain);
     chart.add_curve(DiagramItem::new("", style), SeriesStyle::Dots, errors);
     let limit = DiagramItem::new("concurrency limit", ItemStyle::Plain);
     chart.limit_lines.push((cluster.settings.instances.into(), limit));
@@ -119,7 +119,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
         let heading = DiagramItem::new(heading, ItemStyle::Plain).selecting(id);
         MeterBar { heading, segments, capacity: None, value_label: DiagramItem::new(value, style) }
     };
-    let usage = (&*format!("{functions} of {limit}"), error_style_if(is_full, ItemStyle::Plain));
+    let usage = (&*format!("{functions} of {limit}"), violation_style_if(is_full, ItemStyle::Plain));
     let value = if database.is_some() { usage } else { ("down", ItemStyle::Down) };
     let total = meter(DATABASE_NODE, if has_own_pool { "database n2" } else { "shared pool" }, value, vec![]);
     let mut meters = vec![MeterBar { capacity: Some(limit.into()), ..total }];
@@ -163,7 +163,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     if unlisted > 0 {
         key += &format!(" Not shown: {}.", pluralize(unlisted, "more instance"));
     }
-    panel.with_note(&key, error_style_if(is_full, ItemStyle::Faint))
+    panel.with_note(&key, violation_style_if(is_full, ItemStyle::Faint))
 }
 
 /// One cell of the whiteboard's “Orders” grid: the order's ID, the name of the item ordered, and how to draw it.
@@ -183,7 +183,7 @@ fn order_status_row(heading: &str, total_orders: usize, orders: &[OrderCell<'_>]
 fn orders_by_status_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let empty = DurableOrderStore::default();
     let [accepted, stored] = [PLATFORM_NODE, DATABASE_NODE]
-        .map(|node| cluster.memory_or_disk(node, Actor::platform_or_database_store).unwrap_or(&empty));
+        .map(|node| cluster.latest_durable_state(node, Actor::platform_or_database_store).unwrap_or(&empty));
     let [mut queued, mut running, mut done, mut dead, mut valid_dead, mut lost] = [const { Vec::new() }; 6];
     if let Some(platform) = platform_if_up(cluster) {
         let tasks = platform.instance_slots().iter().filter_map(|slot| platform.in_flight_task(*slot));

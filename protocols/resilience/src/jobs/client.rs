@@ -2,9 +2,9 @@
 
 use super::job::{JobId, LedgerPage, WorkflowOutcome};
 use super::message::{describe_outcome, describe_payments};
-use super::names::reword_trace_text;
+use super::names::trace_text_for_display;
 use super::{Context, Fact, JobsLab, Message, Settings, Timer, WORKFLOW_SERVICE_NODE};
-use sim::client::UniqueValues;
+use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub enum JobsClientRequest {
 /// A client's state between requests.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
-    job_id_source: UniqueValues,
+    job_id_source: UniqueValueGenerator,
     last_job_id: JobId,
 }
 
@@ -73,7 +73,7 @@ impl Requests for ClientState {
             }
             JobsClientRequest::Books(page) => {
                 let page = self.page_or_latest(*page).to_string();
-                let label = reword_trace_text(&self.request_label(*request)).into_owned();
+                let label = trace_text_for_display(&self.request_label(*request)).into_owned();
                 let id = context.invoke_operation("read", &page, None, label);
                 (id, context.settings().external_service_node(true))
             }
@@ -82,7 +82,7 @@ impl Requests for ClientState {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<JobsClientRequest>,
+        open: &mut OutstandingRequest<JobsClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -98,7 +98,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<JobsClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<JobsClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GivesUp { what: self.request_label(open.request).into() });
     }
 
@@ -121,7 +121,7 @@ impl Requests for ClientState {
             }
             _ => return,
         };
-        if let Some(open) = client.take_request_if_current(number, context) {
+        if let Some(open) = client.take_request_for_response(number, context) {
             client.complete_request(open.id, outcome, output, from, context);
         }
     }

@@ -38,7 +38,7 @@ impl ExternalService {
         };
         let answer = match message {
             Message::Use { key, call } => {
-                Message::Used { key, call, known: !self.try_execute(key, call, context) }
+                Message::Used { key, call, known: !self.execute_unless_duplicate_payment(key, call, context) }
             }
             Message::Books { number, page } => {
                 let jobs: Vec<JobId> = self.store.ledger_page(page).iter().map(|line| line.key.job).collect();
@@ -51,7 +51,12 @@ impl ExternalService {
 
     /// Makes the payment or sends the email, and records it in the ledger. Returns false, without charging, for a payment whose
     /// idempotency key is already in the ledger. Emails are never deduplicated.
-    fn try_execute(&mut self, key: IdempotencyKey, call: Activity, context: &mut Context<'_>) -> bool {
+    fn execute_unless_duplicate_payment(
+        &mut self,
+        key: IdempotencyKey,
+        call: Activity,
+        context: &mut Context<'_>,
+    ) -> bool {
         let job = key.job;
         let has_key = |entry: &LedgerEntry| entry.key == key;
         if self.is_payment_service && self.store.ledger_page(job.ledger_page()).iter().any(has_key) {

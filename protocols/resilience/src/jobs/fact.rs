@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
-use super::names::reword_trace_text;
+use super::names::trace_text_for_display;
 use sim::kit::ordinal;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ pub enum Fact {
     #[says("{me} starts {}", job.describe())]
     #[matters(job.is_poison())]
     Begins { job: JobId },
-    #[says("{me} {}{}", describe_task_assignment(*job, task, *to), nth_time_suffix(*times))]
+    #[says("{me} {}{}", describe_task_assignment(*job, task, *to), format_repeat_count_suffix(*times))]
     #[values(job, to, task, times)]
     Gives { job: JobId, to: ActorId, task: PendingTask, times: u32 },
     /// A task's visibility timeout expired. The service cannot tell whether the worker is dead or slow.
@@ -70,20 +70,20 @@ pub enum Fact {
     #[role(CRASHED_WORKER_ROLE)]
     Dies { job: JobId },
 
-    #[says("{me} takes the payment for “{job}”{}", nth_time_suffix(*times))]
+    #[says("{me} takes the payment for “{job}”{}", format_repeat_count_suffix(*times))]
     #[matters]
     Pays { job: JobId, times: u32 },
     #[says("{me} recognises the idempotency key for “{job}” and does not charge again")]
     #[matters]
     Knows { job: JobId },
-    #[says("{me} emails {} about “{job}”{}", whom.to_string().trim_start_matches("email "), nth_time_suffix(*times))]
+    #[says("{me} emails {} about “{job}”{}", whom.to_string().trim_start_matches("email "), format_repeat_count_suffix(*times))]
     #[values(job, whom, times)]
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", reword_trace_text(what))]
+    #[says("{me} retries the request “{}”", trace_text_for_display(what))]
     AsksAgain { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", reword_trace_text(what))]
+    #[says("{me} gives up on the request “{}”", trace_text_for_display(what))]
     #[matters]
     GivesUp { what: Arc<str> },
 
@@ -102,6 +102,6 @@ fn describe_task_assignment(job: JobId, task: &PendingTask, to: ActorId) -> Stri
     }
 }
 
-fn nth_time_suffix(occurrence: u32) -> String {
+fn format_repeat_count_suffix(occurrence: u32) -> String {
     if occurrence > 1 { format!(" for the {} time", ordinal(occurrence.into())) } else { String::new() }
 }

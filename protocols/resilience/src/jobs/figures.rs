@@ -3,7 +3,7 @@
 use super::Fact;
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const HISTORY_EVENTS_CURVE_NAME: &str = "events";
@@ -20,7 +20,7 @@ sim::figures! {
         x: Axis::linear("activities", ""),
         y: Axis::linear("events", ""),
         published: &[ReferenceCurve { name: HISTORY_EVENTS_CURVE_NAME, points: &[(3.0, 23.0), (10.0, 65.0)] }],
-        ours: FigureMethod::Computed { names: &[HISTORY_EVENTS_CURVE_NAME], parts: 8, part: history_length_points },
+        ours: FigureReproductionMethod::Computed { names: &[HISTORY_EVENTS_CURVE_NAME], parts: 8, part: history_length_points },
         tolerance: "equal",
     }
 
@@ -39,7 +39,7 @@ sim::figures! {
                 (40.0, 1.667), (50.0, 2.0), (60.0, 2.5), (70.0, 3.333),
             ],
         }],
-        ours: FigureMethod::Computed { names: &[DELIVERIES_CURVE_NAME], parts: 8, part: deliveries_per_task_points },
+        ours: FigureReproductionMethod::Computed { names: &[DELIVERIES_CURVE_NAME], parts: 8, part: deliveries_per_task_points },
         tolerance: "within 10 %",
     }
 }

@@ -10,7 +10,7 @@ const JOBS_PER_LEDGER_PAGE: u64 = 8;
 /// The first workflow ID that is reserved for poison orders, which have a blank address.
 const FIRST_POISON_JOB_ID: u64 = 1 << 40;
 /// The highest page number that a user command may name.
-const MAX_LEDGER_PAGE: u64 = 1_000_000;
+const MAX_LEDGER_PAGE_NUMBER: u64 = 1_000_000;
 
 /// A workflow's ID. It is displayed as the item ordered, such as “milk”.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::ToValue)]
@@ -64,7 +64,7 @@ impl LedgerPage {
     /// Returns a message that shows the expected form.
     pub fn parse(text: &str) -> Result<Self, String> {
         let number = text.strip_prefix("page").and_then(|digits| digits.parse().ok());
-        let known = number.filter(|number| (1..=MAX_LEDGER_PAGE).contains(number)).map(LedgerPage);
+        let known = number.filter(|number| (1..=MAX_LEDGER_PAGE_NUMBER).contains(number)).map(LedgerPage);
         known.ok_or_else(|| {
             format!("“{}” is not a page of the payment ledger. Use a page such as page1", excerpt(text))
         })
@@ -201,7 +201,7 @@ impl Job {
     }
 
     /// Whether the payment is recorded as completed, or `None` if it was never scheduled.
-    pub fn is_payment_recorded(&self) -> Option<bool> {
+    pub fn is_scheduled_payment_completed(&self) -> Option<bool> {
         let is_asked = self.history.contains(&HistoryEvent::StepQueued(Activity::Pay));
         is_asked.then(|| self.completed_activities().any(|(call, _)| call == Activity::Pay))
     }
@@ -230,7 +230,7 @@ pub fn format_activities(steps: &Arc<[RecordedActivity]>) -> String {
         ActivityResult::Succeeded => call.to_string(),
         labels => format!("{call} ({labels})"),
     });
-    join_or(labels, ", ", "no activities yet")
+    join_or_fallback(labels, ", ", "no activities yet")
 }
 
 crate::deprecated::aliases!(jobs::job);
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn page_names_round_trip() {
-        for page in [LedgerPage(1), LedgerPage(70), LedgerPage(MAX_LEDGER_PAGE)] {
+        for page in [LedgerPage(1), LedgerPage(70), LedgerPage(MAX_LEDGER_PAGE_NUMBER)] {
             assert_eq!(LedgerPage::parse(&page.to_string()), Ok(page));
         }
         for wrong in ["", "page", "page0", "1", "page-1", "page99999999999999999999"] {

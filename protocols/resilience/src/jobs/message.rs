@@ -51,7 +51,7 @@ pub enum Message {
     /// A worker's heartbeat. `tasks` lists the activities that it is running, as (workflow, activity index), and `free` is how
     /// many more tasks it can take.
     #[says("heartbeat")]
-    #[detail("the worker is running {} and has room for {}", join_or(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), pluralize(u64::from(*free), "more task"))]
+    #[detail("the worker is running {} and has room for {}", join_or_fallback(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), pluralize(u64::from(*free), "more task"))]
     #[routine]
     Here { tasks: Arc<[(JobId, u32)]>, free: u32 },
 

@@ -9,7 +9,7 @@ use sim::prelude::*;
 
 /// The monitor remembers a finished workflow's payment and emails until at least this many other workflows have ended. By then
 /// its own end is durable, so a crash cannot reopen it.
-const SIDE_EFFECT_RETENTION_JOBS: u64 = 512;
+const ENDED_JOBS_BEFORE_EVICTION: u64 = 512;
 /// The interval for checking for stuck workflows when no facts arrive.
 const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 
@@ -20,7 +20,7 @@ struct OpenJob {
     /// How many times the workflow's latest task has been delivered to a worker.
     deliveries: u32,
     /// The index of the latest activity that a worker started, and that worker.
-    latest_assignment: Option<(u32, ActorId)>,
+    latest_activity_index_with_worker: Option<(u32, ActorId)>,
 }
 
 /// A workflow's side effects at the external services.
@@ -32,14 +32,14 @@ struct JobSideEffects {
     is_dead_lettered: bool,
     /// The monitor's count of ended workflows when this record was last used. It gives the record's age, so that old records can
     /// be evicted.
-    ended_count_at_last_use: u64,
+    last_use_eviction_stamp: u64,
 }
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
-    /// Whether the settings let every job end within `recovery_bound`.
-    can_jobs_end_in_time: bool,
-    recovery_bound: Span,
+    /// Whether the settings let every job end within `max_job_completion_time`.
+    is_completion_deadline_achievable: bool,
+    max_job_completion_time: Span,
     max_deliveries: u32,
     emails_per_job: u8,
     open_jobs: SortedMap<JobId, OpenJob>,
@@ -60,8 +60,8 @@ fn email_recipient_bit(call: Activity) -> u8 {
 impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
-            can_jobs_end_in_time: settings.can_jobs_end_in_time(),
-            recovery_bound: settings.recovery_time_bound(),
+            is_completion_deadline_achievable: settings.is_completion_deadline_achievable(),
+            max_job_completion_time: settings.recovery_time_bound(),
             max_deliveries: settings.deliveries,
             emails_per_job: settings.mails,
             ..Self::default()
@@ -75,17 +75,21 @@ impl sim::Monitor<JobsLab> for Monitor {
                 if job.is_poison() {
                     self.last_poison_job_at = at;
                 }
-                self.open_jobs
-                    .insert(*job, OpenJob { started_at: at, deliveries: 0, latest_assignment: None });
+                self.open_jobs.insert(
+                    *job,
+                    OpenJob { started_at: at, deliveries: 0, latest_activity_index_with_worker: None },
+                );
                 self.clear_dead_letter_mark(*job);
             }
             Fact::Gives { job, times, .. } => self.update_open_job(job, |open| open.deliveries = *times),
             Fact::Takes { job, at, .. } => self.update_open_job(job, |open| {
-                let before = open.latest_assignment.replace((*at, id));
+                let before = open.latest_activity_index_with_worker.replace((*at, id));
                 let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
                 report.goal_reached_if(is_shared, Invariant::SometimesTaskOnTwoWorkers);
             }),
-            Fact::GivenBack { job, .. } => self.update_open_job(job, |open| open.latest_assignment = None),
+            Fact::GivenBack { job, .. } => {
+                self.update_open_job(job, |open| open.latest_activity_index_with_worker = None)
+            }
             Fact::Ends { job, end, .. } => self.on_job_ended(*job, *end, report),
             Fact::Pays { job, times } if *times > 1 => {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
@@ -123,7 +127,11 @@ impl sim::Monitor<JobsLab> for Monitor {
         match state {
             Some(Actor::Service(service)) => {
                 let recovered = service.store().open_jobs().map(|(id, job)| {
-                    let new = OpenJob { started_at: at, deliveries: job.given, latest_assignment: None };
+                    let new = OpenJob {
+                        started_at: at,
+                        deliveries: job.given,
+                        latest_activity_index_with_worker: None,
+                    };
                     (id, self.open_jobs.get(&id).copied().unwrap_or(new))
                 });
                 self.open_jobs = recovered.collect();
@@ -150,7 +158,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     /// Forgets the activities that a crashed worker was running.
     fn on_crash(&mut self, worker: ActorId) {
         for (_, open) in self.open_jobs.iter_mut() {
-            open.latest_assignment.take_if(|(_, node)| *node == worker);
+            open.latest_activity_index_with_worker.take_if(|(_, node)| *node == worker);
         }
     }
 
@@ -164,8 +172,8 @@ impl sim::Monitor<JobsLab> for Monitor {
 
     /// Keeps the most lenient bounds, because open workflows may have started under the previous settings.
     fn set(&mut self, settings: &Settings) {
-        self.can_jobs_end_in_time &= settings.can_jobs_end_in_time();
-        self.recovery_bound = self.recovery_bound.max(settings.recovery_time_bound());
+        self.is_completion_deadline_achievable &= settings.is_completion_deadline_achievable();
+        self.max_job_completion_time = self.max_job_completion_time.max(settings.recovery_time_bound());
         self.max_deliveries = self.max_deliveries.max(settings.deliveries);
     }
 
@@ -191,9 +199,9 @@ impl Monitor {
         effects.is_dead_lettered = end != WorkflowOutcome::Completed;
         let paid = effects.is_paid;
         self.ended_job_count += 1;
-        if self.ended_job_count.is_multiple_of(SIDE_EFFECT_RETENTION_JOBS) {
+        if self.ended_job_count.is_multiple_of(ENDED_JOBS_BEFORE_EVICTION) {
             self.side_effects.retain(|job, effects| {
-                effects.ended_count_at_last_use + SIDE_EFFECT_RETENTION_JOBS >= self.ended_job_count
+                effects.last_use_eviction_stamp + ENDED_JOBS_BEFORE_EVICTION >= self.ended_job_count
                     || self.open_jobs.contains_key(job)
             });
         }
@@ -208,7 +216,7 @@ impl Monitor {
     /// which postpones its eviction.
     fn side_effects_of(&mut self, job: JobId) -> &mut JobSideEffects {
         let effects = self.side_effects.entry(job).or_default();
-        effects.ended_count_at_last_use = self.ended_job_count;
+        effects.last_use_eviction_stamp = self.ended_job_count;
         effects
     }
 
@@ -236,7 +244,9 @@ impl Monitor {
         let Some(healed_since) = self.health.healthy_since() else { return };
         let last_disturbance = healed_since.max(self.last_poison_job_at);
         // A disturbance excuses duplicates until the recovery time has passed. Time zero means that there has been none.
-        if last_disturbance == Time::ZERO || last_disturbance + self.recovery_bound <= open.started_at {
+        if last_disturbance == Time::ZERO
+            || last_disturbance + self.max_job_completion_time <= open.started_at
+        {
             let ago = at.since(open.started_at).rounded();
             let sentence = format!(
                 "the activity “{email}” ran more than once within {ago} of the start of workflow “{job}”, \
@@ -246,13 +256,14 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if a workflow is still open more than `recovery_bound` after it started and after the last disturbance
+    /// Reports a violation if a workflow is still open more than `max_job_completion_time` after it started and after the last disturbance
     /// (a fault or a poison order).
     fn check_stuck_jobs(&mut self, at: Time, report: &mut MonitorReport) {
         self.last_stuck_check_at = at;
         let Some(healed_since) = self.health.healthy_since() else { return };
-        let is_due =
-            |open: &OpenJob, since| open.started_at.max(healed_since).max(since) + self.recovery_bound < at;
+        let is_due = |open: &OpenJob, since| {
+            open.started_at.max(healed_since).max(since) + self.max_job_completion_time < at
+        };
         // A poison workflow past its delivery limit keeps crashing workers, so those crashes must not extend the deadline.
         let jobs = || self.open_jobs.iter();
         let poison = jobs().find(|(job, open)| job.is_poison() && open.deliveries > self.max_deliveries);
@@ -278,7 +289,7 @@ impl Monitor {
             );
             report.violation(Invariant::EveryWorkflowEnds, sentence);
         }
-        if self.can_jobs_end_in_time && self.side_effects_of(job).is_paid {
+        if self.is_completion_deadline_achievable && self.side_effects_of(job).is_paid {
             self.report_missing_email(job, "got stuck after charging the customer", report);
         }
         self.open_jobs.remove(&job);
@@ -355,7 +366,11 @@ mod tests {
         let mut monitor = Monitor::new(&Settings::read(&parameters), &parameters);
         let mut worker_after = |who: u16, happening: MonitorEvent<'_, JobsLab>| {
             monitor.observe(Time::millis(1), ActorId::node(who), &happening, None, &mut report);
-            monitor.open_jobs.get(&MILK).and_then(|open| open.latest_assignment).map(|(_, who)| who.number())
+            monitor
+                .open_jobs
+                .get(&MILK)
+                .and_then(|open| open.latest_activity_index_with_worker)
+                .map(|(_, who)| who.number())
         };
         let takes = Fact::Takes { job: MILK, call: CUSTOMER, at: 2 };
         worker_after(1, MonitorEvent::Fact(&Fact::Begins { job: MILK }));

@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, Name};
 
 /// Converts text from the trace to the wording that users see. The original text is hashed into the trace, so editing it at its
 /// source would change recorded runs.
-pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
+pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
@@ -16,24 +16,24 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("mails", "Emails per workflow").with_alias("emails"),
     Name::setting("hands", "Worker concurrency")
         .with_alias("worker_slots")
-        .with_real_system_setting("Temporal: MaxConcurrentActivityExecutionSize"),
+        .with_real_world_equivalent("Temporal: MaxConcurrentActivityExecutionSize"),
     Name::setting("thinking", "AI model latency").with_alias("model_latency"),
     Name::setting("later", "Share of postponed orders").with_alias("postponed_share"),
     Name::setting("pause", "Delay for postponed orders").with_alias("postpone_time"),
     Name::setting("hide", "Visibility timeout")
         .with_alias("visibility_timeout")
-        .with_real_system_setting("SQS: VisibilityTimeout"),
+        .with_real_world_equivalent("SQS: VisibilityTimeout"),
     Name::setting("rest", "Initial backoff")
         .with_alias("backoff")
-        .with_real_system_setting("Temporal: Initial Interval"),
+        .with_real_world_equivalent("Temporal: Initial Interval"),
     Name::setting("rest_most", "Maximum backoff")
         .with_alias("backoff_max")
-        .with_real_system_setting("Temporal: Maximum Interval"),
-    Name::setting("retries", "Retry policy").with_real_system_setting("Temporal: Maximum Attempts"),
+        .with_real_world_equivalent("Temporal: Maximum Interval"),
+    Name::setting("retries", "Retry policy").with_real_world_equivalent("Temporal: Maximum Attempts"),
     Name::setting("on_mismatch", "On replay mismatch"),
     Name::setting("deliveries", "Maximum deliveries")
         .with_alias("max_deliveries")
-        .with_real_system_setting("SQS: maxReceiveCount"),
+        .with_real_world_equivalent("SQS: maxReceiveCount"),
     Name::setting("resend", "External call timeout").with_alias("call_timeout"),
     Name::setting("restart", "Worker restart time").with_alias("restart_time"),
     Name::choice("retries=unlimited", "Unlimited retries"),

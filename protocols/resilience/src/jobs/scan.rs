@@ -22,7 +22,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, JobsLab>) -> Vec<(Invariant,
             let sentence = format!("the replay of workflow “{id}” did not match its history");
             violations.push((Invariant::ReplayMatchesHistory, sentence));
         }
-        let owes_mails = |end| end == WorkflowOutcome::Completed || job.is_payment_recorded() == Some(true);
+        let owes_mails =
+            |end| end == WorkflowOutcome::Completed || job.is_scheduled_payment_completed() == Some(true);
         let Some(mails) = tool(false).filter(|_| job.outcome().is_some_and(owes_mails)) else { continue };
         let mut calls = (0..cluster.settings.mails).map(Activity::Mail);
         if let Some(missing) = calls.find(|call| mails.activity_execution_count(id, *call) == 0) {

@@ -84,13 +84,13 @@ impl WorkflowService {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
                 }
-                self.set_timed_task_state(id, Sleeping, left, context);
+                self.set_task_state_with_timeout(id, Sleeping, left, context);
             }
             // An acknowledged task is no longer in any queue, so it cannot be redelivered.
             (_, Some(worker)) if job.acknowledged => _ = self.task_states.insert(id, Acknowledged(worker)),
             (_, Some(worker)) => {
                 let timeout = context.settings().effective_visibility_timeout();
-                self.set_timed_task_state(id, With(worker), timeout, context);
+                self.set_task_state_with_timeout(id, With(worker), timeout, context);
             }
             (_, None) => self.enqueue_task(id, context),
         }
@@ -103,7 +103,13 @@ impl WorkflowService {
 
     /// Sets the state of the workflow's pending task, and sets a timer that ends that state after `timeout`. The timer serves as a
     /// visibility timeout, a backoff or a sleep, depending on `state`.
-    fn set_timed_task_state(&mut self, job: JobId, state: TaskState, timeout: Span, context: &mut Context<'_>) {
+    fn set_task_state_with_timeout(
+        &mut self,
+        job: JobId,
+        state: TaskState,
+        timeout: Span,
+        context: &mut Context<'_>,
+    ) {
         self.task_states.insert(job, state);
         context.set_timer(Timer::Job(job.0), timeout);
     }
@@ -142,7 +148,7 @@ impl WorkflowService {
                 Some(known) if known.outcome().is_some() => self.reply_to_client(job, context),
                 // The reply is sent when the workflow ends.
                 Some(_) => {}
-                None if self.store.is_job_superseded(from, job) => {}
+                None if self.store.has_client_started_later_job(from, job) => {}
                 None if self.task_states.len() >= MAX_OPEN_JOBS => context.rule("start", || {
                     format!("rejects order “{job}” because {MAX_OPEN_JOBS} workflows are already open")
                 }),
@@ -154,7 +160,9 @@ impl WorkflowService {
                     // The worker may still be running an earlier activity that another worker completed. That must not extend
                     // this task.
                     let timeout = context.settings().effective_visibility_timeout();
-                    for (job, _) in tasks.iter().filter(|(job, at)| self.holds_activity(from, *job, *at)) {
+                    for (job, _) in
+                        tasks.iter().filter(|(job, at)| self.is_activity_assigned_to(from, *job, *at))
+                    {
                         context.rule("heartbeat", || {
                             format!("hides {from}'s task for “{job}” for another {timeout}")
                         });
@@ -163,7 +171,9 @@ impl WorkflowService {
                 }
             }
             Message::Acknowledge { job, at }
-                if self.task_if_current(job, at).is_some_and(|task| task != PendingTask::WaitForTimer) =>
+                if self
+                    .pending_task_at_index(job, at)
+                    .is_some_and(|task| task != PendingTask::WaitForTimer) =>
             {
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
@@ -171,16 +181,16 @@ impl WorkflowService {
             }
             Message::GiveBack { job, at, free } => {
                 self.record_worker_capacity(from, free, context);
-                if self.holds_activity(from, job, at) {
+                if self.is_activity_assigned_to(from, job, at) {
                     context.report_fact(Fact::GivenBack { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
-                    self.set_timed_task_state(job, BackingOff, backoff, context);
+                    self.set_task_state_with_timeout(job, BackingOff, backoff, context);
                 }
             }
             Message::Next { job, at, next, free } => {
-                self.record_freed_worker(from, free, context);
-                if self.task_if_current(job, at) != Some(PendingTask::ReplayWorkflow) {
+                self.prefer_newly_freed_worker(from, free, context);
+                if self.pending_task_at_index(job, at) != Some(PendingTask::ReplayWorkflow) {
                     context.rule("decide", || {
                         format!("ignores {from}'s replay of “{job}” because that task is no longer pending")
                     });
@@ -189,8 +199,8 @@ impl WorkflowService {
                 self.on_replay_result(job, next, context);
             }
             Message::Report { job, at, answer, free } => {
-                self.record_freed_worker(from, free, context);
-                let Some(PendingTask::Step(call)) = self.task_if_current(job, at) else {
+                self.prefer_newly_freed_worker(from, free, context);
+                let Some(PendingTask::Step(call)) = self.pending_task_at_index(job, at) else {
                     context.rule("record", || {
                         let step = at + 1;
                         format!(
@@ -211,16 +221,16 @@ impl WorkflowService {
 
     /// Returns the workflow's pending task if the workflow is still open and has completed exactly `completed_count` activities,
     /// and otherwise `None`. This filters out workers' messages about earlier tasks.
-    fn task_if_current(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
+    fn pending_task_at_index(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
         let job = self.store.job(job).filter(|job| job.outcome().is_none())?;
         (job.completed_activity_count() == completed_count).then(|| job.pending_task())
     }
 
     /// Returns true if `worker` currently holds the workflow's pending task, and that task is the activity with zero-based index
     /// `activity_index`.
-    fn holds_activity(&self, worker: ActorId, job: JobId, activity_index: u32) -> bool {
+    fn is_activity_assigned_to(&self, worker: ActorId, job: JobId, activity_index: u32) -> bool {
         self.task_state(job) == Some(With(worker))
-            && matches!(self.task_if_current(job, activity_index), Some(PendingTask::Step(_)))
+            && matches!(self.pending_task_at_index(job, activity_index), Some(PendingTask::Step(_)))
     }
 
     fn record_worker_capacity(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
@@ -236,7 +246,7 @@ impl WorkflowService {
 
     /// Records the free slots of a worker that has just finished a task, and moves it to the front of the list, so that it wins
     /// ties when the next task is assigned.
-    fn record_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
+    fn prefer_newly_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
         self.record_worker_capacity(worker, free_slots, context);
         self.worker_capacities.sort_by_key(|free| free.worker != worker);
     }
@@ -260,7 +270,7 @@ impl WorkflowService {
             ReplayOutcome::Do(Activity::Sleep) => {
                 let pause = context.settings().pause;
                 self.apply_and_persist(DiskWrite::Wait(job, context.wall_time() + pause), context);
-                self.set_timed_task_state(job, Sleeping, pause, context);
+                self.set_task_state_with_timeout(job, Sleeping, pause, context);
             }
             ReplayOutcome::Do(call) => {
                 self.apply_and_persist(DiskWrite::Ask(job, call), context);
@@ -276,7 +286,7 @@ impl WorkflowService {
                 });
                 self.apply_and_persist(DiskWrite::GiveBack(job), context);
                 let backoff = context.settings().rest_most.max(context.settings().hide);
-                self.set_timed_task_state(job, BackingOff, backoff, context);
+                self.set_task_state_with_timeout(job, BackingOff, backoff, context);
             }
         }
     }
@@ -308,7 +318,7 @@ impl WorkflowService {
     fn reply_to_client(&self, job: JobId, context: &mut Context<'_>) {
         let Some(job) = self.store.job(job) else { return };
         if let (Some((client, number)), Some(end)) = (job.by, job.outcome()) {
-            let reply = Message::Reply { number, end, paid: job.is_payment_recorded() };
+            let reply = Message::Reply { number, end, paid: job.is_scheduled_payment_completed() };
             self.unsynced_writes.send_after_sync(client, reply, context);
         }
     }
@@ -329,7 +339,7 @@ impl WorkflowService {
     /// that limit applies only to a workflow's first task.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
-        let is_first_task = self.task_if_current(job, 0) == Some(PendingTask::ReplayWorkflow);
+        let is_first_task = self.pending_task_at_index(job, 0) == Some(PendingTask::ReplayWorkflow);
         let is_limited = is_first_task || context.settings().retries == RetryPolicy::Limited;
         let limit = context.settings().deliveries;
         context.report_fact(Fact::Silent { job, from });
@@ -348,7 +358,7 @@ impl WorkflowService {
                 let workflow = job.describe();
                 format!("will redeliver the task of {workflow} in {backoff}, because delivery {given}, to {from}, timed out")
             });
-            self.set_timed_task_state(job, BackingOff, backoff, context);
+            self.set_task_state_with_timeout(job, BackingOff, backoff, context);
         }
     }
 
@@ -380,7 +390,7 @@ impl WorkflowService {
             self.store.apply(&write);
             context.write(write);
             self.unsynced_writes.send_after_sync(worker, message, context);
-            self.set_timed_task_state(id, With(worker), timeout, context);
+            self.set_task_state_with_timeout(id, With(worker), timeout, context);
         }
     }
 

@@ -74,7 +74,7 @@ impl DurableJobStore {
     }
 
     /// Returns true if `client` has started a later workflow than `job`.
-    pub fn is_job_superseded(&self, client: ActorId, job: JobId) -> bool {
+    pub fn has_client_started_later_job(&self, client: ActorId, job: JobId) -> bool {
         self.latest_job_by_client.get(&client).is_some_and(|newest| *newest > job)
     }
 
@@ -112,14 +112,15 @@ impl DurableJobStore {
 
     /// Appends the history events for a finished replay: the start and completion of the workflow task, followed by `decision`,
     /// which is what the workflow code did next (such as scheduling an activity).
-    fn append_decision(&mut self, job: JobId, decision: HistoryEvent) {
+    fn append_completed_workflow_task(&mut self, job: JobId, decision: HistoryEvent) {
         self.append_history(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
     }
 
     /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
     fn evict_ended_job(&mut self) {
         let is_over = |(id, job): &(JobId, &Job)| {
-            job.outcome().is_some() && job.by.is_none_or(|(client, _)| self.is_job_superseded(client, *id))
+            job.outcome().is_some()
+                && job.by.is_none_or(|(client, _)| self.has_client_started_later_job(client, *id))
         };
         let over: Vec<JobId> = self.jobs().filter(is_over).map(|(id, _)| id).collect();
         if over.len() > MAX_RETAINED_ENDED_JOBS {
@@ -148,9 +149,9 @@ impl DurableJobStore {
             DiskWrite::Acknowledge(id, by) => {
                 self.update_job(id, |job| (job.to, job.acknowledged) = (Some(by), true))
             }
-            DiskWrite::Ask(id, call) => self.append_decision(id, StepQueued(call)),
+            DiskWrite::Ask(id, call) => self.append_completed_workflow_task(id, StepQueued(call)),
             DiskWrite::Wait(id, due) => {
-                self.append_decision(id, TimerSet);
+                self.append_completed_workflow_task(id, TimerSet);
                 self.update_job(id, |job| job.due = due);
             }
             DiskWrite::Record(id, answer) => {
@@ -158,7 +159,7 @@ impl DurableJobStore {
             }
             DiskWrite::Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
             DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
-            DiskWrite::End(id, end) => self.append_decision(id, Ended(end)),
+            DiskWrite::End(id, end) => self.append_completed_workflow_task(id, Ended(end)),
             DiskWrite::Book(key, call) => {
                 let page = self.ledger.entry(key.job.ledger_page()).or_default();
                 Arc::make_mut(page).push(LedgerEntry { key, call });

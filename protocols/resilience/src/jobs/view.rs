@@ -4,7 +4,7 @@ use super::client::JobsClientRequest;
 use super::fact::*;
 use super::job::{Activity, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome, format_activities};
 use super::message::{activity_label, format_job_names, task_label};
-use super::names::reword_trace_text;
+use super::names::trace_text_for_display;
 use super::service::TaskState;
 use super::{Actor, DurableJobStore, JobsLab, WORKFLOW_SERVICE_NODE, Worker};
 use sim::kit::inspector::*;
@@ -30,10 +30,10 @@ pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJob
             add_ledger_to_view(tool.store(), fact, view);
         }
         Some(Actor::Client(client)) => {
-            client.fill_view(view, |request| match (client.open_request(), request) {
+            client.fill_view(view, |request| match (client.outstanding_request(), request) {
                 // An order has no name until it has been placed.
                 (None, JobsClientRequest::PlaceOrder) => "place an order".to_owned(),
-                _ => reword_trace_text(&client.memory.request_label(*request)).into_owned(),
+                _ => trace_text_for_display(&client.memory.request_label(*request)).into_owned(),
             })
         }
         None if disk.ledger_pages().next().is_some() => add_ledger_to_view(disk, "", view),
@@ -64,7 +64,7 @@ fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
         (true, _) => format!("the AI model is deciding whether to postpone order “{job}”"),
         (false, call) => format!("waiting for the activity “{call}” of “{job}”"),
     });
-    view.subline = join_or(text, "; ", "idle");
+    view.subline = join_or_fallback(text, "; ", "idle");
     view.add_field("tasks", "running activities", worker.running_activities().len(), "takes");
 }
 
@@ -87,13 +87,16 @@ pub(super) fn state_panels(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
 
 /// Returns the store that holds the payment service's ledger if `is_payment_service`, and otherwise the email service's. It is read from
 /// the node's memory, or from its disk while the node is down.
-fn ledger_store<'a>(cluster: &Cluster<'a, JobsLab>, is_payment_service: bool) -> Option<&'a DurableJobStore> {
-    cluster.memory_or_disk(cluster.settings.external_service_node(is_payment_service), Actor::store)
+fn external_service_store<'a>(
+    cluster: &Cluster<'a, JobsLab>,
+    is_payment_service: bool,
+) -> Option<&'a DurableJobStore> {
+    cluster.latest_durable_state(cluster.settings.external_service_node(is_payment_service), Actor::store)
 }
 
 /// How often an activity has really taken effect, according to the external service's ledger.
 pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: Activity) -> u32 {
-    ledger_store(cluster, call == Activity::Pay)
+    external_service_store(cluster, call == Activity::Pay)
         .map_or(0, |ledger| ledger.activity_execution_count(job, call))
 }
 
@@ -101,7 +104,7 @@ fn pending_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> Tab
     TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
-fn problem_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
+fn error_highlighted_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
     TableEntry::new(text).emphasised(Emphasis::Divergent).with_tooltip(tooltip)
 }
 
@@ -118,21 +121,24 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         let detail = format!("{}; the history has {events} in total", format_activities(&steps));
         let history = TableEntry::new(join_with(names, ", ")).with_tooltip(detail);
         let status = job_status_entry(cluster, id, job);
-        let payments = match (execution_count(cluster, id, Activity::Pay), job.is_payment_recorded()) {
-            (0, _) => TableEntry::default(),
-            (1, Some(true)) => TableEntry::new("1"),
-            (1, _) => {
-                pending_entry("1", "the payment was made, but the workflow service has not recorded it")
-            }
-            (more, _) => problem_entry(more.to_string(), "the order was paid for more than once"),
-        };
+        let payments =
+            match (execution_count(cluster, id, Activity::Pay), job.is_scheduled_payment_completed()) {
+                (0, _) => TableEntry::default(),
+                (1, Some(true)) => TableEntry::new("1"),
+                (1, _) => {
+                    pending_entry("1", "the payment was made, but the workflow service has not recorded it")
+                }
+                (more, _) => {
+                    error_highlighted_entry(more.to_string(), "the order was paid for more than once")
+                }
+            };
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let total: u32 = sent.sum();
         let mails = (total > 0).then(|| TableEntry::new(total.to_string()).emphasised(tone));
         TableRow::with_label(None, id, [history, status, payments, mails.unwrap_or_default()])
     };
-    let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store);
+    let store = cluster.latest_durable_state(WORKFLOW_SERVICE_NODE, Actor::store);
     let rows = store.into_iter().flat_map(DurableJobStore::jobs).rev().take(MAX_SHOWN_JOBS).map(row);
     let legend = "Each workflow's recorded history and status, beside the payments and emails that really \
                   happened. Duplicates are outlined.";
@@ -143,7 +149,7 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
 fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> TableEntry {
     match job.outcome() {
         Some(WorkflowOutcome::Completed) => return TableEntry::new("completed").emphasised(Emphasis::Faint),
-        Some(end) => return problem_entry("dead-lettered", format!("the workflow {end}")),
+        Some(end) => return error_highlighted_entry("dead-lettered", format!("the workflow {end}")),
         None => {}
     }
     let task = task_label(job.pending_task());
@@ -161,7 +167,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
             let text = format!("{worker} has already acknowledged the task, so it will never be redelivered");
             match running(worker).is_some_and(has_it) {
                 true => TableEntry::new(format!("{task}: {worker}")).with_tooltip(text),
-                false => problem_entry(format!("{task}: lost"), text),
+                false => error_highlighted_entry(format!("{task}: lost"), text),
             }
         }
         Some(TaskState::Sleeping) => {
@@ -176,7 +182,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
 }
 
 fn payments_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
-    let pages = ledger_store(cluster, true).into_iter().flat_map(DurableJobStore::ledger_pages);
+    let pages = external_service_store(cluster, true).into_iter().flat_map(DurableJobStore::ledger_pages);
     let jobs: Vec<JobId> = pages.flat_map(|(_, entries)| entries).map(|entry| entry.key.job).collect();
     let paid = jobs.iter().collect::<SortedSet<_>>().len();
     let detail = format!("for {}", pluralize(paid as u64, "order"));

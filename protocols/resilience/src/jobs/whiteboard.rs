@@ -6,7 +6,7 @@ use super::message::{activity_label, task_label};
 use super::service::TaskState;
 use super::view::execution_count;
 use super::{Actor, DurableJobStore, Fact, Invariant, JobsLab, WORKFLOW_SERVICE_NODE};
-use crate::charts::{ChartTimeWindow, error_style_if};
+use crate::charts::{ChartTimeWindow, violation_style_if};
 use WorkflowProblem::*;
 use sim::kit::capitalized;
 use sim::prelude::drawing::*;
@@ -15,9 +15,9 @@ type Cluster<'a> = sim::protocol::Cluster<'a, JobsLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
 /// The maximum number of open workflows that the whiteboard lists below the one that it shows in detail.
-const MAX_OTHER_JOBS_SHOWN: usize = 3;
+const MAX_UNFOCUSED_JOBS_SHOWN: usize = 3;
 /// The minimum and maximum length of time that the timeline panel covers.
-const TIMELINE_SPAN_BOUNDS: [Span; 2] = [Span::secs(1), Span::secs(2)];
+const TIMELINE_MIN_MAX_DURATION: [Span; 2] = [Span::secs(1), Span::secs(2)];
 
 /// What has gone wrong with a workflow.
 #[derive(Clone, Copy, PartialEq)]
@@ -45,15 +45,22 @@ struct WorkflowWhiteboard<'a> {
     focused_job_problem: Option<WorkflowProblem>,
     /// When the focused workflow's problem occurred. It is the current time if there is no problem, or if no single event marks
     /// it, as with a stuck workflow.
-    problem_time: Time,
+    focused_job_problem_at: Time,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts = &ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>();
     let empty = DurableJobStore::default();
-    let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
-    let (focused_job, problem_time) = (JobId(0), past.now());
-    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, focused_job_problem: None, problem_time };
+    let store = cluster.latest_durable_state(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
+    let (focused_job, focused_job_problem_at) = (JobId(0), past.now());
+    let mut scene = WorkflowWhiteboard {
+        cluster,
+        facts,
+        store,
+        focused_job,
+        focused_job_problem: None,
+        focused_job_problem_at,
+    };
     let is_empty = scene.choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
     panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
@@ -99,7 +106,7 @@ impl WorkflowWhiteboard<'_> {
         let limit = self.cluster.settings.deliveries;
         let poison = self.store.open_jobs().find(|(id, job)| id.is_poison() && job.given > limit);
         let is_late = is(Invariant::EveryWorkflowEnds.name()) || is_unsent || is("progress");
-        let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_SPAN_BOUNDS[0] > it.at);
+        let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_MIN_MAX_DURATION[0] > it.at);
         let began_later =
             |job| self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job } && is_later(*at));
         let stuck = self.store.open_jobs().filter(|(id, _)| is_late && !began_later(*id));
@@ -107,7 +114,8 @@ impl WorkflowWhiteboard<'_> {
         let now = |problem| move |(id, _): (JobId, &Job)| (id, problem, past.now());
         let usual = self.store.open_jobs().next().or_else(|| self.store.jobs().next_back());
         let fallback = poison.map(now(Some(PoisonJob))).or(stuck.map(now(Some(NeverFinishes))));
-        (self.focused_job, self.focused_job_problem, self.problem_time) = event.or(fallback).or(usual.map(now(None)))?;
+        (self.focused_job, self.focused_job_problem, self.focused_job_problem_at) =
+            event.or(fallback).or(usual.map(now(None)))?;
         Some(())
     }
 
@@ -145,7 +153,9 @@ impl WorkflowWhiteboard<'_> {
         if let Some(job) = job.filter(|job| job.outcome().is_none()) {
             let service = self.cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
             let place = match service.and_then(|service| service.task_state(id)) {
-                _ if self.focused_job_problem == Some(PoisonJob) && id.is_poison() => format!("delivery {}", job.given),
+                _ if self.focused_job_problem == Some(PoisonJob) && id.is_poison() => {
+                    format!("delivery {}", job.given)
+                }
                 Some(TaskState::With(worker)) => format!("on {worker}"),
                 Some(TaskState::Acknowledged(worker)) => format!("acked by {worker}"),
                 Some(TaskState::Queued) => "queued".to_owned(),
@@ -153,8 +163,9 @@ impl WorkflowWhiteboard<'_> {
                 Some(TaskState::Sleeping) => "sleeping".to_owned(),
                 None => "service down".to_owned(),
             };
-            let is_blamed = id == self.focused_job && matches!(self.focused_job_problem, Some(PoisonJob | NeverFinishes));
-            let style = error_style_if(is_blamed, ItemStyle::Pending);
+            let is_blamed =
+                id == self.focused_job && matches!(self.focused_job_problem, Some(PoisonJob | NeverFinishes));
+            let style = violation_style_if(is_blamed, ItemStyle::Pending);
             cells.push(match job.pending_task() {
                 PendingTask::Step(call) => activity_cell(call, &place, style),
                 task => Some(DiagramItem::new(&format!("{}\n{place}", task_label(task)), style)),
@@ -172,7 +183,7 @@ impl WorkflowWhiteboard<'_> {
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
             Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
-                (job == self.focused_job && at <= self.problem_time).then_some(to)
+                (job == self.focused_job && at <= self.focused_job_problem_at).then_some(to)
             }
             _ => None,
         });
@@ -203,7 +214,7 @@ impl WorkflowWhiteboard<'_> {
             let noun = if call == Activity::Pay { "payment" } else { "email" };
             let times = execution_count(self.cluster, self.focused_job, call);
             let style = if times > 1 { ItemStyle::InTransition } else { ItemStyle::Plain };
-            let style = error_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), style);
+            let style = violation_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), style);
             (times > 0).then(|| DiagramItem::new(&pluralize(times.into(), noun), style))
         };
         grid_row("its side effects", steps.iter().map(|(call, _)| *call).chain(pending).map(effect).collect())
@@ -217,7 +228,7 @@ impl WorkflowWhiteboard<'_> {
             rows.extend((!self.focused_job.is_poison()).then(|| self.side_effects_row(&steps)));
         }
         let others = self.store.open_jobs().map(|(id, _)| id).filter(|id| *id != self.focused_job);
-        rows.extend(others.take(MAX_OTHER_JOBS_SHOWN).map(|id| self.history_row(id)));
+        rows.extend(others.take(MAX_UNFOCUSED_JOBS_SHOWN).map(|id| self.history_row(id)));
         let min_width = 2 + usize::from(self.cluster.settings.mails);
         let width = rows.iter().map(|row| row.cells.len()).fold(min_width, usize::max);
         let is_wrong = |cell: &_| matches!(cell, Some(DiagramItem { style: ItemStyle::Violation, .. }));
@@ -271,8 +282,9 @@ impl WorkflowWhiteboard<'_> {
     /// about the focused workflow or is of a kind that the timeline omits.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
         use ItemStyle::{Faint, InTransition, Plain, Violation};
-        let repeated = |call| error_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), Plain);
-        let dead_letter_style = error_style_if(self.focused_job_problem.is_some(), InTransition);
+        let repeated =
+            |call| violation_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), Plain);
+        let dead_letter_style = violation_style_if(self.focused_job_problem.is_some(), InTransition);
         let (job, text, style) = match *fact {
             Fact::Begins { job } => (job, "start", Plain),
             Fact::Records { job, .. } => (job, "recorded", Faint),
@@ -295,11 +307,12 @@ impl WorkflowWhiteboard<'_> {
         let settings = self.cluster.settings;
         let point = |&(at, node, fact)| Some((at, node, self.timeline_label_for_fact(fact)?));
         let points: Vec<(Time, ActorId, DiagramItem)> = self.facts.iter().filter_map(point).collect();
-        let [first, last] = [points.first(), points.last()].map(|it| it.map_or(self.problem_time, |it| it.0));
-        let to = last.min(self.problem_time) + Span::millis(300);
-        let earliest = to.0.saturating_sub(TIMELINE_SPAN_BOUNDS[1].0);
+        let [first, last] =
+            [points.first(), points.last()].map(|it| it.map_or(self.focused_job_problem_at, |it| it.0));
+        let to = last.min(self.focused_job_problem_at) + Span::millis(300);
+        let earliest = to.0.saturating_sub(TIMELINE_MIN_MAX_DURATION[1].0);
         let from = Time(first.min(to).0.saturating_sub(Span::millis(50).0).max(earliest));
-        let period = (from, to.max(from + TIMELINE_SPAN_BOUNDS[0]));
+        let period = (from, to.max(from + TIMELINE_MIN_MAX_DURATION[0]));
         let mut lanes = Swimlanes::new(period);
         for node in (1..=settings.node_count()).map(ActorId::node) {
             let part = match node {
@@ -314,7 +327,7 @@ impl WorkflowWhiteboard<'_> {
             lane.points.extend(own.map(|(at, _, label)| (*at, label.clone())));
             let crashes = self.facts.iter().filter(|(.., fact)| matches!(fact, Fact::Dies { .. }));
             for &(at, ..) in crashes.filter(|(at, actor, _)| is_shown(*at, *actor)) {
-                let style = error_style_if(self.focused_job_problem == Some(PoisonJob), ItemStyle::Down);
+                let style = violation_style_if(self.focused_job_problem == Some(PoisonJob), ItemStyle::Down);
                 lane.add_bar(at, (at + settings.restart).min(past.now()), DiagramItem::new("crash", style));
             }
             lanes.lanes.push(lane);

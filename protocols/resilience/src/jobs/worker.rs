@@ -34,7 +34,7 @@ impl Worker {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (incarnation, running_activities) = (recovery.starts, SortedMap::new());
         let mut worker = Self { incarnation, is_process_running: false, running_activities };
-        worker.start_process(context);
+        worker.boot_worker_process(context);
         worker
     }
 
@@ -47,7 +47,7 @@ impl Worker {
     }
 
     /// Starts the worker process with no tasks.
-    fn start_process(&mut self, context: &mut Context<'_>) {
+    fn boot_worker_process(&mut self, context: &mut Context<'_>) {
         (self.incarnation, self.is_process_running) = (self.incarnation + 1, true);
         context.report_fact(Fact::Works { life: self.incarnation });
         self.send_heartbeat(context);
@@ -67,17 +67,18 @@ impl Worker {
     /// Sends a heartbeat with the running activities and the spare capacity, and schedules the next.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let tasks = self.running_activities.iter().map(|(job, task)| (*job, task.activity_index)).collect();
-        context.send(WORKFLOW_SERVICE_NODE, Message::Here { tasks, free: self.free_task_slots(context) });
+        context
+            .send(WORKFLOW_SERVICE_NODE, Message::Here { tasks, free: self.free_task_slot_count(context) });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval());
     }
 
-    fn free_task_slots(&self, context: &Context<'_>) -> u32 {
+    fn free_task_slot_count(&self, context: &Context<'_>) -> u32 {
         context.settings().hands.saturating_sub(self.running_activities.len() as u32)
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::WorkerRestart) => self.start_process(context),
+            Event::Timer(Timer::WorkerRestart) => self.boot_worker_process(context),
             _ if !self.is_process_running => {}
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::Job(job)) => self.on_task_timer(JobId(job), context),
@@ -89,7 +90,7 @@ impl Worker {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Run { job, at, version, steps } => {
-                self.maybe_ack_early(from, job, at, context);
+                self.maybe_ack_before_running(from, job, at, context);
                 if job.is_poison() {
                     context.rule("replay", || format!("crashes on the blank address in {}", job.describe()));
                     return self.crash_process(job, context);
@@ -102,13 +103,13 @@ impl Worker {
                 if let ReplayOutcome::Stop { recorded, asks } = next {
                     context.report_fact(Fact::Stops { job, recorded, asks });
                 }
-                context.send(from, Message::Next { job, at, next, free: self.free_task_slots(context) });
+                context.send(from, Message::Next { job, at, next, free: self.free_task_slot_count(context) });
             }
             // Ignore a duplicate or a redelivery of a task that this worker is already running.
             Message::Do { job, at, .. }
                 if self.running_activities.get(&job).is_some_and(|task| task.activity_index >= at) => {}
             Message::Do { job, at, call } => {
-                self.maybe_ack_early(from, job, at, context);
+                self.maybe_ack_before_running(from, job, at, context);
                 context.rule("receive", || format!("takes on activity {} of “{job}”, “{call}”", at + 1));
                 context.report_fact(Fact::Takes { job, call, at });
                 let thinks = call != Activity::Pay;
@@ -131,7 +132,13 @@ impl Worker {
     }
 
     /// With the `ack_first` pothole, acknowledges a task before running it. Normally the result serves as the acknowledgement.
-    fn maybe_ack_early(&self, service: ActorId, job: JobId, activity_index: u32, context: &mut Context<'_>) {
+    fn maybe_ack_before_running(
+        &self,
+        service: ActorId,
+        job: JobId,
+        activity_index: u32,
+        context: &mut Context<'_>,
+    ) {
         if context.settings().potholes.ack_first {
             context
                 .rule("receive", || format!("acknowledges the task of {} before doing it", job.describe()));
@@ -154,7 +161,7 @@ impl Worker {
                 let call = task.call;
                 format!("returns “{call}” for “{job}” to the queue after {MAX_EXTERNAL_CALL_ATTEMPTS} attempts without a response")
             });
-            let free = self.free_task_slots(context);
+            let free = self.free_task_slot_count(context);
             context.send(WORKFLOW_SERVICE_NODE, Message::GiveBack { job, at: task.activity_index, free });
         }
     }
@@ -179,13 +186,17 @@ impl Worker {
     fn report_activity_result(&mut self, job: JobId, answer: ActivityResult, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.remove(&job) else { return };
         context.cancel_timer(Timer::Job(job.0));
-        let free = self.free_task_slots(context);
+        let free = self.free_task_slot_count(context);
         context.send(WORKFLOW_SERVICE_NODE, Message::Report { job, at: task.activity_index, answer, free });
     }
 }
 
 /// Replays the workflow code. The `map_order` pothole shuffles the email recipients, as iterating over a hash map would.
-fn replay_workflow_code(recorded: &[RecordedActivity], code_version: u32, context: &mut Context<'_>) -> ReplayOutcome {
+fn replay_workflow_code(
+    recorded: &[RecordedActivity],
+    code_version: u32,
+    context: &mut Context<'_>,
+) -> ReplayOutcome {
     let mut recipients: Vec<u8> = (0..context.settings().mails).collect();
     if context.settings().potholes.map_order {
         let mut draw = context.new_rng();

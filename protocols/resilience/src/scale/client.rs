@@ -1,13 +1,13 @@
 //! The clients' requests: placing an order, and looking up a customer's latest order. Orders go to the first node. If any server
 //! may serve reads, clients are spread across the servers.
 
-use super::names::reword_trace_text;
-use super::order::{CATALOGUE_ITEM_COUNT, Order, OrderStep, PARTNER_SUPPLIED_ITEM};
+use super::names::trace_text_for_display;
+use super::order::{CATALOGUE_ITEM_COUNT, EXTERNALLY_SUPPLIED_ITEM, Order, OrderStep};
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::{ClientResponse, Context, Fact, Message, ScalingLab, ServerSet, Timer};
 use crate::calls::message::ItemKey;
 use ShopClientRequest::{Buy, Look};
-use sim::client::{excerpt, split_target_node};
+use sim::client::{excerpt, strip_target_node_argument};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ pub enum ShopClientRequest {
 impl ShopClientRequest {
     pub fn label(&self) -> String {
         match self {
-            Buy(order) => format!("buy {}", order.label_without_number()),
+            Buy(order) => format!("buy {}", order.label_without_sequence_number()),
             Look { whom: Some(whom), .. } => format!("look {whom}"),
             Look { whom: None, .. } => "look".to_owned(),
         }
@@ -76,8 +76,8 @@ impl ClientState {
 
     /// Returns true if `request` orders the one item that an external company (the partner) supplies, and the shop runs as
     /// microservices. Only then does the shop have to call that company.
-    fn needs_partner(&self, request: &ShopClientRequest) -> bool {
-        let is_supplied = matches!(request, Buy(order) if order.good == PARTNER_SUPPLIED_ITEM);
+    fn needs_external_supplier(&self, request: &ShopClientRequest) -> bool {
+        let is_supplied = matches!(request, Buy(order) if order.good == EXTERNALLY_SUPPLIED_ITEM);
         self.architecture == Architecture::Microservices && is_supplied
     }
 }
@@ -92,7 +92,7 @@ impl Requests for ClientState {
         if verb == "buy" {
             return Order::parse(args).map(Buy);
         }
-        let (args, only) = split_target_node(args)?;
+        let (args, only) = strip_target_node_argument(args)?;
         let client = |word: &Arc<str>| match word.parse::<ActorId>() {
             Ok(whom) if whom.is_client() => Ok(whom),
             _ => Err(format!("“{}” is not a client. Use a client ID, as in “lookup c1 c2”", excerpt(word))),
@@ -121,7 +121,7 @@ impl Requests for ClientState {
 
     fn begin(&mut self, request: &ShopClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         self.request_started_at = context.monotonic_time();
-        let (me, label) = (context.me(), reword_trace_text(&request.label()).into_owned());
+        let (me, label) = (context.me(), trace_text_for_display(&request.label()).into_owned());
         match request {
             Buy(order) => {
                 self.placed_order_count += 1;
@@ -139,7 +139,7 @@ impl Requests for ClientState {
     /// After a timeout, a read moves on to the next server. An order always goes to the first node.
     fn send(
         &mut self,
-        open: &mut OpenRequest<ShopClientRequest>,
+        open: &mut OutstandingRequest<ShopClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -153,7 +153,7 @@ impl Requests for ClientState {
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
             let verb = if is_retry { "times out and resends" } else { "sends" };
-            format!("{verb} request {number}, “{}”, to {node}", reword_trace_text(&open.request.label()))
+            format!("{verb} request {number}, “{}”, to {node}", trace_text_for_display(&open.request.label()))
         });
         let message = match open.request {
             Buy(order) => Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } },
@@ -163,22 +163,22 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<ShopClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<ShopClientRequest>, context: &mut Context<'_>) {
         let took = context.monotonic_time().since(self.request_started_at);
-        let (buys, partner) = (matches!(open.request, Buy(_)), self.needs_partner(&open.request));
+        let (buys, partner) = (matches!(open.request, Buy(_)), self.needs_external_supplier(&open.request));
         context.report_fact(Fact::GaveUp { text: open.request.label().into(), took, buys, partner });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer, at, servers } = message else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let memory = &mut client.memory;
         memory.highest_seen_log_index = memory.highest_seen_log_index.max(at);
         if servers.count() > 0 {
             memory.servers_accepting_reads = servers;
         }
         let took = context.monotonic_time().since(memory.request_started_at);
-        let partner = memory.needs_partner(&open.request);
+        let partner = memory.needs_external_supplier(&open.request);
         let (outcome, output) = match answer {
             ClientResponse::Found(order) => {
                 memory.last_lookup_latency = Some(took);

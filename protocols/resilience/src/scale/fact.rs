@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
 use super::OrderStep;
-use super::names::{DISPLAY_NAMES, reword_trace_text};
+use super::names::{DISPLAY_NAMES, trace_text_for_display};
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -70,7 +70,7 @@ pub enum Fact {
     Overcharges { client: ActorId, coins: u64, owed: u64 },
 
     // Microservices
-    #[says("{me} {}", describe_step(*client, *number, *step, *pieces, *undone))]
+    #[says("{me} {}", describe_order_step(*client, *number, *step, *pieces, *undone))]
     #[values(step.action_name(*undone), client, pieces)]
     Did { client: ActorId, number: u64, step: OrderStep, pieces: u32, undone: bool },
     #[says("{me} starts rolling back {client}'s order {number} because it missed its deadline")]
@@ -82,9 +82,9 @@ pub enum Fact {
     Ends { client: ActorId, number: u64, pieces: u32, done: bool },
 
     // Clients
-    #[says("{me} sends the request “{}” to {node}", reword_trace_text(text))]
+    #[says("{me} sends the request “{}” to {node}", trace_text_for_display(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}” at {node}", reword_trace_text(text))]
+    #[says("{me} retries the request “{}” at {node}", trace_text_for_display(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
@@ -98,7 +98,7 @@ pub enum Fact {
     #[values(took.0 / 1_000_000)]
     #[matters]
     Refused { took: Span, partner: bool },
-    #[says("{me} gives up on the request “{}”", reword_trace_text(text))]
+    #[says("{me} gives up on the request “{}”", trace_text_for_display(text))]
     #[values(text)]
     #[matters]
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },
@@ -106,7 +106,13 @@ pub enum Fact {
 
 /// Describes what a service did to order `number` of `client`, as a verb phrase such as "reserves 3 items for c1's order 2".
 /// `is_undone` is true if the service reversed the step.
-fn describe_step(client: ActorId, number: u64, step: OrderStep, item_count: u32, is_undone: bool) -> String {
+fn describe_order_step(
+    client: ActorId,
+    number: u64,
+    step: OrderStep,
+    item_count: u32,
+    is_undone: bool,
+) -> String {
     let (items, order) = (pluralize(u64::from(item_count), "item"), format!("{client}'s order {number}"));
     match (step, is_undone) {
         (OrderStep::ReserveItems, true) => format!("releases the stock for {order}"),

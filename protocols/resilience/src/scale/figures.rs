@@ -1,7 +1,7 @@
 //! Figures of throughput and late orders, from runs of this lab and from fitting the universal scalability law to a benchmark.
 
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureReproductionMethod, ReferenceCurve, Statistic};
 use sim::kit::Experiment;
 use sim::{Span, bars};
 
@@ -32,7 +32,7 @@ macro_rules! zookeeper {
     };
 }
 
-const MEASURED_CURVE_NAME: &str = "measured";
+const CISCO_BENCHMARK_CURVE_NAME: &str = "measured";
 const LATE_ORDERS_CURVE_NAME: &str = "late";
 const ARCHITECTURE_LABELS: &[&str] = &["monolith", "microservices"];
 
@@ -56,7 +56,7 @@ sim::figures! {
                 points: &[(3.0, 87.0), (5.0, 165.0), (7.0, 257.0), (9.0, 296.0), (13.0, 460.0)],
             },
         ],
-        ours: FigureMethod::Along {
+        ours: FigureReproductionMethod::Along {
             parameter: "nodes",
             values: &["1", "3", "5", "7", "9", "13"],
             measure: "answered",
@@ -82,8 +82,8 @@ sim::figures! {
         provenance: Published,
         x: Axis::linear("concurrency", ""),
         y: Axis::linear("throughput", "1/s"),
-        published: &[ReferenceCurve { name: MEASURED_CURVE_NAME, points: CISCO_BENCHMARK_POINTS }],
-        ours: FigureMethod::Computed { names: &[MEASURED_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
+        published: &[ReferenceCurve { name: CISCO_BENCHMARK_CURVE_NAME, points: CISCO_BENCHMARK_POINTS }],
+        ours: FigureReproductionMethod::Computed { names: &[CISCO_BENCHMARK_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
         tolerance: "within 6 %",
     }
 
@@ -96,7 +96,7 @@ sim::figures! {
         x: Axis::categories("architecture", ARCHITECTURE_LABELS),
         y: Axis::linear("late orders", "%"),
         published: &[bars!(LATE_ORDERS_CURVE_NAME => 1.0, 4.9)],
-        ours: FigureMethod::Computed { names: &[LATE_ORDERS_CURVE_NAME], parts: 2, part: late_order_points },
+        ours: FigureReproductionMethod::Computed { names: &[LATE_ORDERS_CURVE_NAME], parts: 2, part: late_order_points },
         tolerance: "within 20 %",
     }
 }

@@ -116,7 +116,7 @@ impl FrontEnd {
         let is_undoing = record.stage == OrderStage::RollingBack;
         let step = if is_undoing { OrderStep::ChargeClient } else { OrderStep::LookUpPrice };
         let deadline = context.monotonic_time() + context.settings().deadline;
-        let item_count = context.settings().items_after_next_call(0, record.order.pieces);
+        let item_count = context.settings().handled_item_target_for_call(0, record.order.pieces);
         let call = PendingServiceCall { step, item_count, unit_price: 0, deadline, can_roll_back };
         self.pending_call_by_client.insert(client, call);
         self.send_service_call(client, context);
@@ -139,13 +139,13 @@ impl FrontEnd {
     }
 
     fn on_call_timeout(&mut self, client: ActorId, context: &mut Context<'_>) {
-        if !self.roll_back_if_late(client, context) {
+        if !self.try_roll_back_overdue_order(client, context) {
             self.send_service_call(client, context);
         }
     }
 
     /// Starts a rollback if the order has missed its deadline and can still be undone. Returns true if it did.
-    fn roll_back_if_late(&mut self, client: ActorId, context: &mut Context<'_>) -> bool {
+    fn try_roll_back_overdue_order(&mut self, client: ActorId, context: &mut Context<'_>) -> bool {
         let Some(&record) = self.latest_order_by_client.get(&client) else { return false };
         let Some(call) = self.pending_call_by_client.get_mut(&client) else { return false };
         if !call.can_roll_back || context.monotonic_time() < call.deadline {
@@ -183,15 +183,15 @@ impl FrontEnd {
             return self.send_service_call(id.client, context);
         }
         call.unit_price = price;
-        if self.roll_back_if_late(id.client, context) {
+        if self.try_roll_back_overdue_order(id.client, context) {
             return;
         }
         let Some(call) = self.pending_call_by_client.get_mut(&id.client) else { return };
         let pieces = record.order.pieces;
         if item_count < pieces {
-            call.item_count = context.settings().items_after_next_call(item_count, pieces);
+            call.item_count = context.settings().handled_item_target_for_call(item_count, pieces);
         } else if let Some(next) = step.next() {
-            (call.step, call.item_count) = (next, context.settings().items_after_next_call(0, pieces));
+            (call.step, call.item_count) = (next, context.settings().handled_item_target_for_call(0, pieces));
         } else {
             return self.finish_order(id.client, OrderStage::Completed, context);
         }

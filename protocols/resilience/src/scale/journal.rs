@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct GroupCommitJournal {
     /// For each write that is not durable yet, the log's length at the time of that write.
-    unsynced_log_lengths: VecDeque<u64>,
+    log_length_per_unsynced_write: VecDeque<u64>,
     /// How far the disk has been synced, as (the number of writes synced since startup, the log's length after the last of them).
     synced_position: (u64, u64),
     /// The fsync in progress, and the number of writes that it covers.
@@ -31,15 +31,15 @@ impl GroupCommitJournal {
     /// Buffers a write, after which the log has length `log_length`. The caller must then call [`GroupCommitJournal::start_sync_if_idle`].
     pub fn write(&mut self, write: DiskWrite, log_length: u64, context: &mut Context<'_>) {
         context.write(write);
-        self.unsynced_log_lengths.push_back(log_length);
+        self.log_length_per_unsynced_write.push_back(log_length);
     }
 
     /// Starts an fsync for the pending writes. If one is already in progress, the next starts when it completes.
     pub fn start_sync_if_idle(&mut self, context: &mut Context<'_>) {
-        if self.unsynced_log_lengths.is_empty() || self.sync_in_flight.is_some() {
+        if self.log_length_per_unsynced_write.is_empty() || self.sync_in_flight.is_some() {
             return;
         }
-        let all = self.unsynced_log_lengths.len() as u64;
+        let all = self.log_length_per_unsynced_write.len() as u64;
         let count = if context.settings().potholes.sync_each { 1 } else { all };
         if count > 1 {
             context.report_fact(Fact::Shares { writes: count });
@@ -53,7 +53,7 @@ impl GroupCommitJournal {
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         let Some((_, count)) = self.sync_in_flight.take_if(|(id, _)| *id == sync) else { return };
-        for log_length in self.unsynced_log_lengths.drain(..count as usize) {
+        for log_length in self.log_length_per_unsynced_write.drain(..count as usize) {
             self.synced_position = (self.synced_position.0 + 1, log_length);
         }
         let durable = self.synced_position.0;
@@ -66,10 +66,10 @@ impl GroupCommitJournal {
 
     /// Sends `message` once all earlier writes are durable, so that it never reveals state that a crash could lose.
     pub fn send_when_durable(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        if self.unsynced_log_lengths.is_empty() {
+        if self.log_length_per_unsynced_write.is_empty() {
             return context.send(to, message);
         }
-        let writes = self.synced_position.0 + self.unsynced_log_lengths.len() as u64;
+        let writes = self.synced_position.0 + self.log_length_per_unsynced_write.len() as u64;
         self.messages_awaiting_sync.push_back((writes, to, message));
     }
 }

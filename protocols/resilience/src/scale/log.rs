@@ -137,7 +137,7 @@ impl DurableState {
             DiskWrite::CarriedOut { upto, twice } => {
                 for entry in self.log.entries_after(self.carried_out, upto.saturating_sub(self.carried_out)) {
                     if let EntryPayload::Order(id, order) = &entry.what {
-                        self.books.apply_whole_order(*id, order, *twice);
+                        self.books.apply_all_order_steps(*id, order, *twice);
                     }
                 }
                 self.carried_out = *upto;

@@ -20,7 +20,7 @@ sim::measures! {
     /// The 99th percentile latency of successful orders.
     latency_p99 in "ms" = orders.latency_percentile_ms(99);
     /// The percentage of finished orders that failed or took more than twice the median latency.
-    late in "%" = late_order_percent(trace, 2.0 * orders.latency_percentile_ms(50));
+    late in "%" = failed_or_slow_order_percent(trace, 2.0 * orders.latency_percentile_ms(50));
     /// Messages sent per completed request.
     messages = all.messages_per_success();
 }
@@ -30,7 +30,7 @@ fn is_order(operation: &OperationRecord) -> bool {
 }
 
 /// Returns the percentage of finished orders that failed or took longer than `limit_ms` milliseconds.
-fn late_order_percent(trace: &Trace, limit_ms: f64) -> f64 {
+fn failed_or_slow_order_percent(trace: &Trace, limit_ms: f64) -> f64 {
     let is_finished = |it: &OperationRecord| is_order(it) && it.outcome != OperationOutcome::Pending;
     let is_slow = |it: &OperationRecord| it.latency().is_some_and(|took| took.milliseconds() > limit_ms);
     let late = trace.count_operations(|order| is_finished(order) && (!order.is_ok() || is_slow(order)));

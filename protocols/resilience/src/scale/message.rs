@@ -28,7 +28,7 @@ impl ClientResponse {
 
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
-    #[says("{}", order.label_without_number())]
+    #[says("{}", order.label_without_sequence_number())]
     #[detail("request {number}: {order}")]
     #[asks]
     Buy { number: u64, order: Order },

@@ -101,7 +101,7 @@ pub enum Timer {
     /// A server handles the work that has accumulated since it set this zero-delay timer: it starts an fsync, replicates new
     /// entries if it is the leader, and applies committed entries.
     #[named("go")]
-    ProcessBatch,
+    FlushPendingLogWork,
     #[named("beat")]
     Heartbeat,
     /// The utilisation meter starts a new one-second window.

@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 const MIN_LATENCY_SAMPLES: u32 = 10;
 /// The number of orders in one throughput sample. To detect a slowdown, the monitor compares how long this many orders take just
 /// before and just after a server joins.
-const THROUGHPUT_WINDOW_ORDERS: usize = 16;
+const ORDERS_PER_THROUGHPUT_SAMPLE: usize = 16;
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
@@ -27,18 +27,18 @@ pub struct Monitor {
     first_checksum_by_log_index: SortedMap<u64, (ActorId, u32)>,
     /// Maps (reading client, ordering client) to the sequence number of the newest order by the second that the first has seen.
     /// It is used to check monotonic reads.
-    latest_seen_orders: SortedMap<(ActorId, ActorId), u64>,
-    /// The completion times of the last `THROUGHPUT_WINDOW_ORDERS` orders, oldest first. It is cleared when a server joins.
+    newest_order_seen_by_reader: SortedMap<(ActorId, ActorId), u64>,
+    /// The completion times of the last `ORDERS_PER_THROUGHPUT_SAMPLE` orders, oldest first. It is cleared when a server joins.
     order_completion_times: VecDeque<Time>,
-    /// How long the last `THROUGHPUT_WINDOW_ORDERS` orders before the latest server joined took to complete, from first to last.
+    /// How long the last `ORDERS_PER_THROUGHPUT_SAMPLE` orders before the latest server joined took to complete, from first to last.
     /// It is `None` if there were too few orders, or once it has been compared with the time after the join.
-    window_duration_before_join: Option<Span>,
+    sample_duration_before_scale_out: Option<Span>,
     /// How far each step of each client's latest order has got. Maps (client, step) to (the order's request number, the number of
     /// items that the step has been applied to).
-    applied_item_counts: SortedMap<(ActorId, OrderStep), (u64, u32)>,
+    order_progress_by_client_step: SortedMap<(ActorId, OrderStep), (u64, u32)>,
     /// For each client, its last finished order as (request number, expected item count). Every step must have been applied to
     /// that many items: all of them if the order completed, and 0 if it was rolled back.
-    last_finished_orders: SortedMap<ActorId, (u64, u32)>,
+    expected_items_by_client: SortedMap<ActorId, (u64, u32)>,
 }
 
 impl sim::Monitor<ScalingLab> for Monitor {
@@ -61,13 +61,18 @@ impl sim::Monitor<ScalingLab> for Monitor {
         if self.health.observe(at, happening, report) {
             self.latency_target_outcomes = SuccessRateWindow::default();
             self.order_completion_times.clear();
-            self.window_duration_before_join = None;
+            self.sample_duration_before_scale_out = None;
         }
         let MonitorEvent::Fact(fact) = happening else { return };
         self.check_fact(at, actor, fact, report);
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
         if let (Fact::Busy { .. }, Some(Actor::Server(server))) = (fact, state) {
-            self.check_checksum(actor, server.applied_index(), server.shop_state().checksum(), report);
+            self.check_replica_checksums_agree(
+                actor,
+                server.applied_index(),
+                server.shop_state().checksum(),
+                report,
+            );
         }
     }
 
@@ -85,27 +90,29 @@ impl Monitor {
                     format!("{actor} charged {client} {coins} coins for an order that costs {owed}");
                 report.violation(Invariant::ChargedExactlyOnce, sentence);
             }
-            Fact::Sums { upto, sum } => self.check_checksum(actor, *upto, *sum, report),
+            Fact::Sums { upto, sum } => self.check_replica_checksums_agree(actor, *upto, *sum, report),
             Fact::Did { client, number, step, pieces, .. } => {
-                self.applied_item_counts.insert((*client, *step), (*number, *pieces));
+                self.order_progress_by_client_step.insert((*client, *step), (*number, *pieces));
                 self.check_atomicity(*client, report);
             }
             Fact::Ends { client, number, pieces, done } => {
-                self.last_finished_orders.insert(*client, (*number, if *done { *pieces } else { 0 }));
+                self.expected_items_by_client.insert(*client, (*number, if *done { *pieces } else { 0 }));
                 self.check_atomicity(*client, report);
             }
-            Fact::Saw { whom, nth } => self.check_read(actor, *whom, *nth, report),
+            Fact::Saw { whom, nth } => self.check_monotonic_reads(actor, *whom, *nth, report),
             Fact::Bought { nth, took, partner } => {
-                self.check_read(actor, actor, *nth, report);
-                self.track_throughput(at, report);
+                self.check_monotonic_reads(actor, actor, *nth, report);
+                self.detect_scale_out_slowdown(at, report);
                 if !partner {
-                    self.track_latency(at, *took, *took <= self.latency_target, report);
+                    self.try_record_latency_sample(at, *took, *took <= self.latency_target, report);
                 }
             }
             // The latency target never applies to an order that needs the external partner.
-            Fact::Refused { took, partner: false } => _ = self.track_latency(at, *took, false, report),
+            Fact::Refused { took, partner: false } => {
+                _ = self.try_record_latency_sample(at, *took, false, report)
+            }
             Fact::GaveUp { took, buys: true, partner: false, .. } => {
-                let is_counted = self.track_latency(at, *took, false, report);
+                let is_counted = self.try_record_latency_sample(at, *took, false, report);
                 if is_counted && self.was_server_added {
                     let sentence = format!(
                         "once a server had been added, {actor}'s order timed out after {took}, although there were no faults"
@@ -116,8 +123,8 @@ impl Monitor {
             Fact::Joins { .. } => {
                 self.was_server_added = true;
                 let times = &self.order_completion_times;
-                let window = times.front().zip(times.get(THROUGHPUT_WINDOW_ORDERS - 1));
-                self.window_duration_before_join = window.map(|(first, last)| last.since(*first));
+                let window = times.front().zip(times.get(ORDERS_PER_THROUGHPUT_SAMPLE - 1));
+                self.sample_duration_before_scale_out = window.map(|(first, last)| last.since(*first));
                 self.order_completion_times.clear();
             }
             _ => {}
@@ -126,7 +133,13 @@ impl Monitor {
 
     /// Reports a violation if `sum`, the checksum of `server`'s state after it applied `entries` log entries, differs from the
     /// first checksum that any server had at that point.
-    fn check_checksum(&mut self, server: ActorId, entries: u64, sum: u32, report: &mut MonitorReport) {
+    fn check_replica_checksums_agree(
+        &mut self,
+        server: ActorId,
+        entries: u64,
+        sum: u32,
+        report: &mut MonitorReport,
+    ) {
         let (other, known) = *self.first_checksum_by_log_index.entry(entries).or_insert((server, sum));
         report.violation_if(known != sum, Invariant::ReplicasAgree, || {
             let entries = pluralize(entries, "log entry");
@@ -136,8 +149,14 @@ impl Monitor {
 
     /// Checks monotonic reads. `client` has just learned that the latest order of `customer` is its `nth`, which is a violation
     /// if `client` already knew of a later one.
-    fn check_read(&mut self, client: ActorId, customer: ActorId, nth: u64, report: &mut MonitorReport) {
-        let known = self.latest_seen_orders.entry((client, customer)).or_default();
+    fn check_monotonic_reads(
+        &mut self,
+        client: ActorId,
+        customer: ActorId,
+        nth: u64,
+        report: &mut MonitorReport,
+    ) {
+        let known = self.newest_order_seen_by_reader.entry((client, customer)).or_default();
         report.violation_if(nth < *known, Invariant::MonotonicReads, || {
             format!("{client} was told that {customer}'s latest order is order {nth}, although it already knew of order {known}")
         });
@@ -146,9 +165,9 @@ impl Monitor {
 
     /// Checks that every step of a finished order was applied to all its items, or that all steps were rolled back.
     fn check_atomicity(&self, client: ActorId, report: &mut MonitorReport) {
-        let Some((number, due)) = self.last_finished_orders.get(&client).copied() else { return };
+        let Some((number, due)) = self.expected_items_by_client.get(&client).copied() else { return };
         for step in [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder] {
-            let applied = match self.applied_item_counts.get(&(client, step)) {
+            let applied = match self.order_progress_by_client_step.get(&(client, step)) {
                 // The step already belongs to the client's next order.
                 Some((of, _)) if *of > number => continue,
                 Some((of, pieces)) if *of == number => *pieces,
@@ -163,7 +182,13 @@ impl Monitor {
 
     /// Records whether an order that ended at `at` met the latency target (`met_target`), and reports a violation if most recent
     /// orders missed it. Returns false, recording nothing, if the order overlapped a fault or the recovery period after one.
-    fn track_latency(&mut self, at: Time, latency: Span, met_target: bool, report: &mut MonitorReport) -> bool {
+    fn try_record_latency_sample(
+        &mut self,
+        at: Time,
+        latency: Span,
+        met_target: bool,
+        report: &mut MonitorReport,
+    ) -> bool {
         let Some(since) = self.health.healthy_since() else { return false };
         // At the start of a run there is nothing to recover from.
         let due = if since == Time::ZERO { since } else { since + self.max_client_recovery_time };
@@ -179,10 +204,10 @@ impl Monitor {
         true
     }
 
-    fn track_throughput(&mut self, at: Time, report: &mut MonitorReport) {
-        push_bounded(&mut self.order_completion_times, at, THROUGHPUT_WINDOW_ORDERS);
-        if self.order_completion_times.len() == THROUGHPUT_WINDOW_ORDERS
-            && let Some(before) = self.window_duration_before_join.take()
+    fn detect_scale_out_slowdown(&mut self, at: Time, report: &mut MonitorReport) {
+        push_bounded(&mut self.order_completion_times, at, ORDERS_PER_THROUGHPUT_SAMPLE);
+        if self.order_completion_times.len() == ORDERS_PER_THROUGHPUT_SAMPLE
+            && let Some(before) = self.sample_duration_before_scale_out.take()
             && self.order_completion_times.front().is_some_and(|first| at.since(*first) > before)
         {
             report.goal_reached(Invariant::SometimesScaleOutSlowdown);

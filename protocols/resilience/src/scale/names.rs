@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, Name};
 
 /// Returns the wording to display for a string from the trace, such as `lookup` for `look`. The recorded strings cannot be
 /// changed, because they contribute to the trace hash.
-pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
+pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
@@ -18,15 +18,15 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("reads", "Read routing"),
     Name::setting("batch", "Batch size")
         .with_alias("batch_size")
-        .with_real_system_setting("HashiCorp Raft: MaxAppendEntries"),
-    Name::setting("window", "Pipeline window").with_real_system_setting("etcd/raft: MaxInflightMsgs"),
+        .with_real_world_equivalent("HashiCorp Raft: MaxAppendEntries"),
+    Name::setting("window", "Pipeline window").with_real_world_equivalent("etcd/raft: MaxInflightMsgs"),
     Name::setting("pieces", "Maximum items per order").with_alias("max_items"),
     Name::setting("step", "Processing time per step").with_alias("step_time"),
     Name::setting("message", "Processing time per message").with_alias("message_time"),
     Name::setting("query", "Processing time per read").with_alias("read_time"),
     Name::setting("beat", "Heartbeat interval")
         .with_alias("heartbeat_interval")
-        .with_real_system_setting("etcd: --heartbeat-interval"),
+        .with_real_world_equivalent("etcd: --heartbeat-interval"),
     Name::setting("resend", "Retransmission timeout").with_alias("retransmit_timeout"),
     Name::setting("deadline", "Order deadline"),
     Name::setting("partner", "External partner latency").with_alias("partner_latency"),

@@ -24,7 +24,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     };
     for assignment in parameters.non_default_assignments() {
         if assignment.split_once('=').is_some_and(|(id, _)| unused.contains(&id)) {
-            let assignment = DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(&assignment);
+            let assignment = DisplayNames::new(DISPLAY_NAMES).format_setting_with_aliases(&assignment);
             notes.push(format!("{assignment} is ignored with architecture={shape}."));
         }
     }

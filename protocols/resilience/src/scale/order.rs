@@ -7,11 +7,11 @@ use std::sync::Arc;
 /// The number of different items that the shop sells.
 pub const CATALOGUE_ITEM_COUNT: u16 = 8;
 /// The item that an external partner supplies. With microservices, reserving it requires a call to that partner.
-pub const PARTNER_SUPPLIED_ITEM: ItemKey = ItemKey(CATALOGUE_ITEM_COUNT - 1);
+pub const EXTERNALLY_SUPPLIED_ITEM: ItemKey = ItemKey(CATALOGUE_ITEM_COUNT - 1);
 
 /// An order for a quantity of one item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
-#[display("{} #{nth}", self.label_without_number())]
+#[display("{} #{nth}", self.label_without_sequence_number())]
 pub struct Order {
     /// The item ordered.
     pub good: ItemKey,
@@ -30,7 +30,7 @@ impl Order {
     }
 
     /// Formats the order without its sequence number, such as `3 milk gift`.
-    pub fn label_without_number(&self) -> String {
+    pub fn label_without_sequence_number(&self) -> String {
         format!("{} {}{}", self.pieces, self.good, if self.gift { " gift" } else { "" })
     }
 
@@ -141,7 +141,7 @@ mod tests {
     fn orders_round_trip_through_text() {
         for (good, gift) in [(0, false), (3, true), (CATALOGUE_ITEM_COUNT - 1, false)] {
             let order = Order { good: ItemKey(good), pieces: 12, gift, nth: 0 };
-            assert_eq!(read(&order.label_without_number()), Ok(order));
+            assert_eq!(read(&order.label_without_sequence_number()), Ok(order));
         }
         for wrong in ["", "milk", "0 milk", "101 milk", "x milk", "3 beer", "3 item8", "3 milk soon"] {
             assert!(read(wrong).is_err(), "{wrong}");

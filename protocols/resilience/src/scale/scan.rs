@@ -18,12 +18,12 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invaria
             }
         }
     }
-    violations.extend(partial_order_violations(cluster));
+    violations.extend(partially_applied_order_violations(cluster));
     violations
 }
 
 /// Finds orders that the front end considers finished but that are only partially applied on the services' disks.
-fn partial_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
+fn partially_applied_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invariant, String)> {
     let front = cluster.actor_state(Settings::ORDER_ENTRY_NODE).and_then(Actor::front);
     let Some(front) = front else { return Vec::new() };
     let mut violations = Vec::new();

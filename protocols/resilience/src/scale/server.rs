@@ -12,7 +12,7 @@ use super::{
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub use super::settings::MAX_APPLY_BATCH;
+pub use super::settings::MAX_ENTRIES_APPLIED_PER_BATCH;
 
 /// A server reports its state checksum every this many entries.
 const ENTRIES_PER_CHECKSUM: u64 = 16;
@@ -34,7 +34,7 @@ struct FollowerProgress {
     /// The index of the next entry to send (Raft's `nextIndex`). It advances on sending, without waiting for a response.
     next_index: u64,
     /// The index that `next_index` is reset to after a timeout.
-    next_index_after_timeout: u64,
+    resend_from_index: u64,
     /// The highest index known to be durable on the follower (Raft's `matchIndex`).
     match_index: u64,
     /// The number of append messages sent to this follower and not yet acknowledged.
@@ -49,7 +49,7 @@ struct FollowerProgress {
 
 impl FollowerProgress {
     fn new(next_index: u64, counts_towards_quorum: bool) -> Self {
-        Self { next_index, next_index_after_timeout: next_index, counts_towards_quorum, ..Self::default() }
+        Self { next_index, resend_from_index: next_index, counts_towards_quorum, ..Self::default() }
     }
 }
 
@@ -141,7 +141,7 @@ impl Server {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::ProcessBatch) => self.process_work_batch(context),
+            Event::Timer(Timer::FlushPendingLogWork) => self.flush_pending_log_work(context),
             Event::Timer(Timer::Heartbeat) => self.on_heartbeat(context),
             Event::Timer(Timer::Again(peer)) => self.on_append_timeout(ActorId::node(peer), context),
             Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
@@ -178,7 +178,7 @@ impl Server {
                     self.commit_index = self.commit_index.max(committed.min(upto));
                 }
                 self.journal.send_when_durable(from, Message::Has { life, upto, fits }, context);
-                self.schedule_work_batch(context);
+                self.schedule_log_work_flush(context);
             }
             Message::Has { life, upto, fits } => self.on_ack(from, life, upto, fits, context),
             _ => {}
@@ -233,7 +233,7 @@ impl Server {
         let entry = LogEntry { life: leader.incarnation, what: payload };
         self.log.push(entry);
         self.journal.write(DiskWrite::Add(entry), self.log.last_index(), context);
-        self.schedule_work_batch(context);
+        self.schedule_log_work_flush(context);
     }
 
     fn add_server(&mut self, server: ActorId, context: &mut Context<'_>) {
@@ -281,22 +281,28 @@ impl Server {
         self.reply_to_client(read.client, read.request_id, ClientResponse::Found(found), context);
     }
 
-    fn reply_to_client(&self, to: ActorId, request_id: u64, answer: ClientResponse, context: &mut Context<'_>) {
+    fn reply_to_client(
+        &self,
+        to: ActorId,
+        request_id: u64,
+        answer: ClientResponse,
+        context: &mut Context<'_>,
+    ) {
         let servers = self.cluster_members(context.settings().nodes);
         context.send(to, Message::Reply { number: request_id, answer, at: self.applied_index, servers });
     }
 
     // --- replication ---
 
-    /// Schedules a call to `process_work_batch` with a zero-delay timer, unless one is already scheduled. Messages that have
+    /// Schedules a call to `flush_pending_log_work` with a zero-delay timer, unless one is already scheduled. Messages that have
     /// already arrived are handled first, so their work joins the same batch.
-    fn schedule_work_batch(&self, context: &mut Context<'_>) {
-        if !context.is_timer_set(Timer::ProcessBatch) {
-            context.set_timer(Timer::ProcessBatch, Span::ZERO);
+    fn schedule_log_work_flush(&self, context: &mut Context<'_>) {
+        if !context.is_timer_set(Timer::FlushPendingLogWork) {
+            context.set_timer(Timer::FlushPendingLogWork, Span::ZERO);
         }
     }
 
-    fn process_work_batch(&mut self, context: &mut Context<'_>) {
+    fn flush_pending_log_work(&mut self, context: &mut Context<'_>) {
         self.journal.start_sync_if_idle(context);
         let followers = self.leader_state.iter().flat_map(|leader| leader.followers.keys().copied());
         for peer in followers.collect::<Vec<_>>() {
@@ -353,9 +359,9 @@ impl Server {
         let Some(leader) = &mut self.leader_state else { return };
         let Some(peer) = leader.followers.get_mut(&server) else { return };
         context.rule("replicate", || {
-            format!("times out waiting for {server} and goes back to index {}", peer.next_index_after_timeout)
+            format!("times out waiting for {server} and goes back to index {}", peer.resend_from_index)
         });
-        (peer.next_index, peer.appends_in_flight) = (peer.next_index_after_timeout, 0);
+        (peer.next_index, peer.appends_in_flight) = (peer.resend_from_index, 0);
         self.replicate_to(server, context);
     }
 
@@ -378,22 +384,22 @@ impl Server {
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);
         if accepted {
             peer.match_index = peer.match_index.max(index);
-            peer.next_index_after_timeout = peer.next_index_after_timeout.max(peer.match_index + 1);
-            peer.next_index = peer.next_index.max(peer.next_index_after_timeout);
+            peer.resend_from_index = peer.resend_from_index.max(peer.match_index + 1);
+            peer.next_index = peer.next_index.max(peer.resend_from_index);
             if !peer.counts_towards_quorum && peer.match_index >= committed {
                 peer.counts_towards_quorum = true;
                 context.rule("join", || format!("counts {server} towards the quorum, because its log ({}) has reached the commit index ({committed})", peer.match_index));
                 context.report_fact(Fact::CaughtUp { who: server });
             }
         } else {
-            peer.next_index_after_timeout = index.max(peer.match_index) + 1;
-            peer.next_index = peer.next_index_after_timeout;
+            peer.resend_from_index = index.max(peer.match_index) + 1;
+            peer.next_index = peer.resend_from_index;
         }
         if peer.appends_in_flight == 0 {
             context.cancel_timer(Timer::Again(server.number()));
         }
         self.advance_commit_index(context);
-        self.schedule_work_batch(context);
+        self.schedule_log_work_flush(context);
     }
 
     /// Advances the commit index to the highest entry that is durable on a majority that includes the leader.
@@ -408,7 +414,7 @@ impl Server {
         if committed > self.commit_index {
             context.rule("commit", || format!("commits index {committed}, which is durable on its own disk and on at least {others} of its {}", pluralize(match_indices.len() as u64, "follower")));
             self.commit_index = committed;
-            self.schedule_work_batch(context);
+            self.schedule_log_work_flush(context);
         }
     }
 
@@ -462,7 +468,7 @@ impl Server {
     /// disk costs no processing time.
     fn apply_committed(&mut self, context: &mut Context<'_>) {
         let twice = context.settings().runs_old_code_version(Architecture::Monolith, context.me());
-        let mut left = MAX_APPLY_BATCH;
+        let mut left = MAX_ENTRIES_APPLIED_PER_BATCH;
         while self.applied_index < self.commit_index && left > 0 {
             self.applied_index += 1;
             let Some(entry) = self.log.get(self.applied_index).copied() else { break };
@@ -474,7 +480,7 @@ impl Server {
                     self.utilisation_meter.spend_cpu_on_client_work(cpu_time, context);
                     self.utilisation_meter.record_order();
                 }
-                self.shop_state.apply_whole_order(id, &order, twice);
+                self.shop_state.apply_all_order_steps(id, &order, twice);
                 context.rule("apply", || {
                     let charge = self.shop_state.progress_of(id.client, OrderStep::ChargeClient);
                     let coins = charge.map_or(0, |mark| mark.coins);
@@ -484,7 +490,7 @@ impl Server {
                         self.applied_index, id.client, order.pieces, order.good
                     )
                 });
-                if let Some((coins, owed)) = self.shop_state.charge_mismatch(id, &order) {
+                if let Some((coins, owed)) = self.shop_state.charged_vs_owed_if_different(id, &order) {
                     context.report_fact(Fact::Overcharges { client: id.client, coins, owed });
                 }
                 if is_new && self.is_leader() {
@@ -504,7 +510,7 @@ impl Server {
             self.serve_read(read, context);
         }
         if self.applied_index < self.commit_index {
-            self.schedule_work_batch(context);
+            self.schedule_log_work_flush(context);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::log::{DiskWrite, DurableState, ServerSet};
 use super::message::{ClientResponse, Message};
-use super::order::{Order, OrderId, OrderStep, PARTNER_SUPPLIED_ITEM};
+use super::order::{EXTERNALLY_SUPPLIED_ITEM, Order, OrderId, OrderStep};
 use super::shop_state::{OrderStepDecision, ShopState};
 use super::{Architecture, Context, Event, Fact, GroupCommitJournal, NodeRole, Timer, UtilisationMeter};
 use sim::prelude::*;
@@ -24,7 +24,7 @@ pub struct Microservice {
     journal: GroupCommitJournal,
     shop_state: ShopState,
     /// For each client, the reservation request that is waiting for a response from the external supplier.
-    calls_awaiting_partner: SortedMap<ActorId, OrderStepRequest>,
+    calls_awaiting_external_supplier: SortedMap<ActorId, OrderStepRequest>,
     utilisation_meter: UtilisationMeter,
 }
 
@@ -40,7 +40,13 @@ impl Microservice {
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
         let utilisation_meter = UtilisationMeter::start(context);
-        Self { handled_step: step, journal, shop_state, calls_awaiting_partner: SortedMap::new(), utilisation_meter }
+        Self {
+            handled_step: step,
+            journal,
+            shop_state,
+            calls_awaiting_external_supplier: SortedMap::new(),
+            utilisation_meter,
+        }
     }
 
     pub fn step(&self) -> OrderStep {
@@ -77,7 +83,8 @@ impl Microservice {
                 self.journal.send_when_durable(from, reply, context);
             }
             Event::Timer(Timer::Again(client)) => {
-                if let Some(request) = self.calls_awaiting_partner.remove(&ActorId::client(client)) {
+                if let Some(request) = self.calls_awaiting_external_supplier.remove(&ActorId::client(client))
+                {
                     self.apply_step(request, context);
                 }
             }
@@ -92,12 +99,13 @@ impl Microservice {
     fn on_request(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
         let OrderStepRequest { order_id: id, order, item_count, unit_price, .. } = request;
         let reserves = self.handled_step == OrderStep::ReserveItems && !request.is_compensation;
-        let needs_partner = reserves && order.good == PARTNER_SUPPLIED_ITEM;
-        let decision = || self.shop_state.evaluate_step(self.handled_step, id, &order, item_count, unit_price, false);
+        let needs_partner = reserves && order.good == EXTERNALLY_SUPPLIED_ITEM;
+        let decision =
+            || self.shop_state.evaluate_step(self.handled_step, id, &order, item_count, unit_price, false);
         if !(needs_partner && matches!(decision(), OrderStepDecision::New(_))) {
             return self.apply_step(request, context);
         }
-        let before = self.calls_awaiting_partner.insert(id.client, request);
+        let before = self.calls_awaiting_external_supplier.insert(id.client, request);
         if before.is_none_or(|before| before.order_id != id || before.item_count != item_count) {
             let partner = context.settings().partner;
             context.rule("step", || {
@@ -140,7 +148,7 @@ impl Microservice {
                 self.journal.write(DiskWrite::Change(change), 0, context);
                 let pieces = change.mark.pieces;
                 context.report_fact(Fact::Did { client, number, step, pieces, undone: undo });
-                if let Some((coins, owed)) = self.shop_state.charge_mismatch(id, &order) {
+                if let Some((coins, owed)) = self.shop_state.charged_vs_owed_if_different(id, &order) {
                     context.report_fact(Fact::Overcharges { client, coins, owed });
                 }
             }

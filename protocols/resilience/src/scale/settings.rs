@@ -4,7 +4,7 @@ use super::{Invariant::*, ORDER_STEPS, OrderStep};
 use sim::prelude::*;
 
 /// The maximum number of entries that a server applies before it handles new messages.
-pub const MAX_APPLY_BATCH: u64 = 8;
+pub const MAX_ENTRIES_APPLIED_PER_BATCH: u64 = 8;
 
 /// The shop's architecture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]
@@ -171,7 +171,7 @@ impl Settings {
 
     /// Returns how many of an order's items a service should have handled after the next call, given that it has handled
     /// `handled_items` so far. This is normally `total_items`, but the `call_per_item` pothole advances one item at a time.
-    pub fn items_after_next_call(&self, handled_items: u32, total_items: u32) -> u32 {
+    pub fn handled_item_target_for_call(&self, handled_items: u32, total_items: u32) -> u32 {
         if self.potholes.call_per_item { handled_items + 1 } else { total_items }
     }
 
@@ -213,7 +213,7 @@ impl Settings {
     /// a disk slowed 100 times or work that started on a node slowed 50 times, and then the retransmission of lost messages.
     pub fn max_client_recovery_time(&self) -> Span {
         let messages = self.message * u64::from(self.nodes + self.spares);
-        let slow = (self.order_processing_time() * MAX_APPLY_BATCH + messages) * 50;
+        let slow = (self.order_processing_time() * MAX_ENTRIES_APPLIED_PER_BATCH + messages) * 50;
         let rounds = if self.shape == Architecture::Microservices { 2 } else { 1 };
         (self.sync_max * 100).max(slow) + self.timeout + self.resend + self.latency_target() * rounds
     }

@@ -104,7 +104,7 @@ impl ShopState {
     }
 
     /// Applies all steps of an order at once, as the monolith does.
-    pub fn apply_whole_order(&mut self, id: OrderId, order: &Order, misreads_gift_flag: bool) {
+    pub fn apply_all_order_steps(&mut self, id: OrderId, order: &Order, misreads_gift_flag: bool) {
         let (pieces, price) = (order.pieces, order.unit_price());
         for step in [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder] {
             if let New(change) = self.evaluate_step(step, id, order, pieces, price, misreads_gift_flag) {
@@ -133,7 +133,7 @@ impl ShopState {
     }
 
     /// Returns (amount charged, amount owed) if the two differ for this order.
-    pub fn charge_mismatch(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> {
+    pub fn charged_vs_owed_if_different(&self, id: OrderId, order: &Order) -> Option<(u64, u64)> {
         let mark = self.progress_of(id.client, OrderStep::ChargeClient)?;
         let owed = order.unit_price() * u64::from(mark.pieces);
         (mark.number == id.number && mark.coins != owed).then_some((mark.coins, owed))
@@ -179,10 +179,10 @@ mod tests {
     #[test]
     fn the_old_version_charges_a_gift_order_twice() {
         let (mut new, mut old) = (ShopState::default(), ShopState::default());
-        new.apply_whole_order(ID, &ORDER, false);
-        old.apply_whole_order(ID, &ORDER, true);
-        assert_eq!(new.charge_mismatch(ID, &ORDER), None);
-        assert_eq!(old.charge_mismatch(ID, &ORDER), Some((12, 6)));
+        new.apply_all_order_steps(ID, &ORDER, false);
+        old.apply_all_order_steps(ID, &ORDER, true);
+        assert_eq!(new.charged_vs_owed_if_different(ID, &ORDER), None);
+        assert_eq!(old.charged_vs_owed_if_different(ID, &ORDER), Some((12, 6)));
         assert_ne!(new.checksum(), old.checksum());
         assert_eq!(new.latest_order(ID.client), old.latest_order(ID.client));
     }

@@ -16,7 +16,7 @@ pub struct CpuTimeTotals {
 
 impl CpuTimeTotals {
     /// Returns `(client work, coordination with other nodes)`, each as a percentage of one second of processing time.
-    pub fn utilisation_percents(&self) -> (u64, u64) {
+    pub fn client_vs_coordination_percent(&self) -> (u64, u64) {
         (self.client_work_time.0 / 10_000_000, self.coordination_time.0 / 10_000_000)
     }
 }
@@ -63,7 +63,7 @@ impl UtilisationMeter {
 
     pub fn on_second_elapsed(&mut self, context: &mut Context<'_>) {
         self.last_second_totals = std::mem::take(&mut self.current_second_totals);
-        let (own, others) = self.last_second_totals.utilisation_percents();
+        let (own, others) = self.last_second_totals.client_vs_coordination_percent();
         let CpuTimeTotals { orders, reads, .. } = self.last_second_totals;
         context.report_fact(Fact::Busy { own, others, orders, reads });
         context.set_timer(Timer::UtilisationTick, Span::secs(1));

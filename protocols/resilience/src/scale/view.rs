@@ -5,7 +5,7 @@
 //! front end has `open` and `line`. A client has `took` and `looked`, the latencies of its latest order and lookup in
 //! milliseconds.
 
-use super::names::reword_trace_text;
+use super::names::trace_text_for_display;
 use super::{Actor, DurableState, FrontEnd, NodeRole, OrderStep, ScalingLab, Server};
 use sim::kit::inspector::*;
 use sim::view::{Bar, Gauge};
@@ -13,7 +13,7 @@ use sim::view::{Bar, Gauge};
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState, view: &mut ActorView) {
     let Some(actor) = state else { return };
     if let Actor::Client(client) = actor {
-        client.fill_view(view, |request| reword_trace_text(&request.label()).into_owned());
+        client.fill_view(view, |request| trace_text_for_display(&request.label()).into_owned());
         let latencies = [client.memory.last_order_latency, client.memory.last_lookup_latency];
         let [order, lookup] = latencies.map(|latency| latency.map(|latency| latency.0 / 1_000_000));
         view.add_field_if_some("took", "latest order latency (ms)", order, "bought");
@@ -32,7 +32,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
         NodeRole::Service(OrderStep::RecordOrder) => "Order service: records completed orders",
     };
     view.introduce(part.display_role(), headline);
-    let (own, others) = done.utilisation_percents();
+    let (own, others) = done.client_vs_coordination_percent();
     // Work that started within the second may have run past its end.
     let busy = (own + others).min(100);
     view.subline = format!("{busy} % busy in the last second");
@@ -97,7 +97,8 @@ fn throughput_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
 
 fn utilisation_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::utilisation_meter).map(|(node, meter, _)| {
-        let (own, others) = meter.map_or((0, 0), |meter| meter.last_second_totals().utilisation_percents());
+        let (own, others) =
+            meter.map_or((0, 0), |meter| meter.last_second_totals().client_vs_coordination_percent());
         let name =
             format!("{node} {}", cluster.actor_state(node).and_then(node_role).map_or("", short_role_title));
         let parts = [(own as f64, Emphasis::Plain), (others as f64, Emphasis::InTransition)];

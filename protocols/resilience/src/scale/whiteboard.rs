@@ -4,7 +4,7 @@
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::utilisation::CpuTimeTotals;
 use super::{Actor, Fact, Invariant, ORDER_STEPS, OrderStep, ScalingLab, ServerSet};
-use crate::charts::{ChartTimeWindow, CurvePoints, error_style_if};
+use crate::charts::{ChartTimeWindow, CurvePoints, violation_style_if};
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ScalingLab>;
@@ -39,7 +39,7 @@ fn cluster_members(cluster: &Cluster<'_>) -> ServerSet {
 }
 
 /// Returns the node's processing time and request counts for the last complete second, or `None` if it is down.
-fn last_second_totals_of(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
+fn node_load_last_second(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
     Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_totals())
 }
 
@@ -93,7 +93,7 @@ fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFa
 
 /// Returns the theoretical maximum `[orders per second, reads per second]` for a monolith with `servers` servers, as limited by
 /// processing time and fsync latency.
-fn order_and_read_capacity(settings: &Settings, servers: f64) -> [f64; 2] {
+fn max_monolith_ops_per_second(settings: &Settings, servers: f64) -> [f64; 2] {
     let batch = settings.replication_params().0.min(settings.clients.max(1).into()) as f64;
     let replication = 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
     let per_order = settings.order_processing_time().seconds() + replication;
@@ -112,7 +112,7 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
     let mut top: f64 = 100.0;
     for (kind, mut dots) in measured.into_iter().enumerate() {
         let style = ItemStyle::SeriesColour(kind as u8);
-        let capacity = |size: f64| (size, order_and_read_capacity(settings, size)[kind]);
+        let capacity = |size: f64| (size, max_monolith_ops_per_second(settings, size)[kind]);
         let mut curve: CurvePoints = (1..=largest).map(f64::from).map(capacity).collect();
         curve.retain(|point| point.1.is_finite());
         top = curve.iter().chain(&dots).fold(top, |top, point| top.max(point.1));
@@ -136,7 +136,7 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
             true => format!("Growing to {servers} cut throughput to {orders:.0} orders per second."),
             false => format!("With {servers}: {orders:.0} orders per second."),
         };
-        panel.add_note(&note, error_style_if(is_out, ItemStyle::Plain));
+        panel.add_note(&note, violation_style_if(is_out, ItemStyle::Plain));
     }
     panel.with_note("Dots: measured. Dashed: calculated capacity.", ItemStyle::Faint)
 }
@@ -147,20 +147,20 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     let front_node = Settings::ORDER_ENTRY_NODE;
     let card = |node: ActorId, name: String| {
-        let rate = last_second_totals_of(cluster, node).map(|done| u64::from(done.orders));
+        let rate = node_load_last_second(cluster, node).map(|done| u64::from(done.orders));
         let style = if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
         let mut card = GraphCard::new(DiagramItem::new(&name, style).selecting(node));
         let is_front = node == front_node;
         let noun = if is_front { "order" } else { "call" };
         let text = rate.map_or("down".to_owned(), |rate| format!("{}/s", pluralize(rate, noun)));
         let is_chatty = is_violated && !is_front && settings.potholes.call_per_item;
-        card.lines.push(DiagramItem::new(&text, error_style_if(is_chatty, ItemStyle::Plain)));
+        card.lines.push(DiagramItem::new(&text, violation_style_if(is_chatty, ItemStyle::Plain)));
         card
     };
     let mut front = card(front_node, node_label(front_node, settings)).placed_at(0, 1);
     if let Some(Actor::Front(state)) = cluster.actor_state(front_node) {
         let (open, queued) = state.running_and_queued_counts();
-        let style = error_style_if(is_violated && queued > 0, ItemStyle::Plain);
+        let style = violation_style_if(is_violated && queued > 0, ItemStyle::Plain);
         front.lines.push(DiagramItem::new(&format!("{open} running, {queued} queued"), style));
     }
     graph.cards.push(front);
@@ -177,7 +177,7 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
     let (settings, is_out) = (cluster.settings, is_over_thread_limit(cluster.settings, members));
     let (needed, limit) = (members.count(), settings.threads);
     let meter = |node: ActorId| {
-        let busy = last_second_totals_of(cluster, node).map(|done| done.utilisation_percents());
+        let busy = node_load_last_second(cluster, node).map(|done| done.client_vs_coordination_percent());
         let (own, others) = busy.unwrap_or_default();
         let (text, style) = match busy {
             None => ("down".to_owned(), ItemStyle::Down),
@@ -206,7 +206,7 @@ fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<
     let mut grid = Grid::with_columns("", ["code version", "charges"]);
     let payments = Settings::service_node(OrderStep::ChargeClient);
     for node in members.iter().filter(|node| settings.shape == Architecture::Monolith || *node == payments) {
-        let style = error_style_if(node == culprit, ItemStyle::Plain);
+        let style = violation_style_if(node == culprit, ItemStyle::Plain);
         let (version, coins) = if node == culprit { ("old", coins) } else { ("new", owed) };
         let cells = [DiagramItem::new(version, style), DiagramItem::new(&format!("{coins} coins"), style)];
         grid.push_row(node_heading(node, settings), cells);
@@ -237,13 +237,13 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
         timeouts.extend(timeout.map(|took: Span| (end.seconds(), took.seconds() * 1e3)));
     }
     let (target, is_slow) =
-        (settings.latency_target(), recent.first_violation_is(Invariant::LatencyTargetMet.name()));
+        (settings.latency_target(), recent.is_first_violation_of(Invariant::LatencyTargetMet.name()));
     let worst = medians.iter().chain(&timeouts).fold(0.0, |worst, point| point.1.max(worst));
     let mut chart = recent.empty_chart("ms");
-    let style = error_style_if(is_slow, ItemStyle::SeriesColour(0));
+    let style = violation_style_if(is_slow, ItemStyle::SeriesColour(0));
     chart.add_curve(DiagramItem::new("median", style), SeriesStyle::Line, medians);
     if !timeouts.is_empty() {
-        let style = error_style_if(recent.trace_so_far.violation().is_some(), ItemStyle::InTransition);
+        let style = violation_style_if(recent.trace_so_far.violation().is_some(), ItemStyle::InTransition);
         chart.add_curve(DiagramItem::new("timed out", style), SeriesStyle::Dots, timeouts);
     }
     chart.limit_lines.push((target.seconds() * 1e3, DiagramItem::new("target", ItemStyle::Plain)));

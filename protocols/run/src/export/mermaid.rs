@@ -34,7 +34,7 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
     let lanes = part.selected_lanes(trace);
     let mut lines: Vec<DiagramLine> = Vec::new();
     add_messages(source, part, &mut lines)?;
-    add_fact_notes(source, part, &mut lines);
+    add_notes_for_significant_facts(source, part, &mut lines);
     add_result_notes(source, part, &mut lines);
     if let (Some(first), Some(last)) = (lanes.first(), lanes.last()) {
         for mark in part.included_commands(trace).filter(|mark| part.includes_event(mark.event)) {
@@ -115,13 +115,17 @@ fn add_messages(
     Ok(())
 }
 
-fn add_fact_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &mut Vec<DiagramLine>) {
+fn add_notes_for_significant_facts(
+    source: &ExportSource<'_>,
+    part: &ExportSelection,
+    lines: &mut Vec<DiagramLine>,
+) {
     let trace = source.trace;
     let range = part.event_indices(trace);
     let (first, last) = (EventId(range.start as u64), EventId(range.end as u64));
     let facts = trace
         .facts
-        .range(trace.facts.first_index_at_or_after(first)..trace.facts.first_index_at_or_after(last));
+        .range(trace.facts.first_fact_index_from_event(first)..trace.facts.first_fact_index_from_event(last));
     let told = facts
         .filter(|fact| fact.matters && part.includes_actor(fact.actor) && part.includes_event(fact.event));
     lines.extend(told.map(|fact| DiagramLine {

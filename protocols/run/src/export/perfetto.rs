@@ -13,7 +13,7 @@ use super::{ExportError, ExportSelection, ExportSource, describe_event};
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::time::Time;
-use sim::timeline_data::{MessageOutcome, OperationOutcome, TimelineState};
+use sim::timeline_data::{MessageOutcome, OperationOutcome, TimelineActorState};
 use sim::trace::{EventKind, EventRecord};
 use std::fmt::Write as _;
 
@@ -22,7 +22,7 @@ pub const MAX_SLICE_DURATION_NANOS: u64 = 20_000;
 /// The maximum number of events exported. At about 300 bytes each, a larger file would not open in a browser.
 pub const MAX_EXPORTED_EVENTS: u64 = 500_000;
 /// The Perfetto process ID of the top-level track, which shows the run's commands.
-const COMMANDS_PROCESS_ID: u64 = 0;
+const COMMAND_TRACK_PERFETTO_PID: u64 = 0;
 /// The Perfetto thread ID of the track that shows an actor's state over time.
 const STATE_THREAD_ID: u64 = 1;
 /// The Perfetto thread ID of the track that shows an actor's events.
@@ -36,7 +36,7 @@ impl ChromeTraceWriter {
     /// Starts a file whose top-level process is named `title`.
     pub fn new(title: &str) -> Self {
         let mut records = ChromeTraceWriter("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[".to_owned());
-        records.name_process(COMMANDS_PROCESS_ID, title);
+        records.name_process(COMMAND_TRACK_PERFETTO_PID, title);
         records
     }
 
@@ -126,7 +126,7 @@ pub fn export_perfetto(source: &ExportSource<'_>, part: &ExportSelection) -> Res
         records.add_record(
             "i",
             format_args!(
-                "\"name\":{name},\"cat\":\"command\",\"s\":\"g\",\"pid\":{COMMANDS_PROCESS_ID},\"tid\":0,\"ts\":{ts}"
+                "\"name\":{name},\"cat\":\"command\",\"s\":\"g\",\"pid\":{COMMAND_TRACK_PERFETTO_PID},\"tid\":0,\"ts\":{ts}"
             ),
         );
     }
@@ -136,7 +136,7 @@ pub fn export_perfetto(source: &ExportSource<'_>, part: &ExportSelection) -> Res
         records.add_record(
             "i",
             format_args!(
-                "\"name\":{name},\"cat\":\"broken\",\"s\":\"g\",\"pid\":{COMMANDS_PROCESS_ID},\"tid\":0,\"ts\":{ts}"
+                "\"name\":{name},\"cat\":\"broken\",\"s\":\"g\",\"pid\":{COMMAND_TRACK_PERFETTO_PID},\"tid\":0,\"ts\":{ts}"
             ),
         );
     }
@@ -159,15 +159,15 @@ fn write_state_slices(
                 continue;
             }
             let name = match band.state {
-                TimelineState::Role(role) => to_json_string(&format!(
+                TimelineActorState::Role(role) => to_json_string(&format!(
                     "{}, {} {}",
                     source.trace.names().title(sim::names::NameKind::Role, role.label),
                     source.version,
                     role.version
                 )),
-                TimelineState::Up => to_json_string("up"),
-                TimelineState::Down => to_json_string("down"),
-                TimelineState::Paused => to_json_string("paused"),
+                TimelineActorState::Up => to_json_string("up"),
+                TimelineActorState::Down => to_json_string("down"),
+                TimelineActorState::Paused => to_json_string("paused"),
             };
             let (ts, dur) = (format_as_micros(from.0), format_as_micros(until.0 - from.0));
             records.add_record(
@@ -194,7 +194,7 @@ fn write_event_slices(
     };
     let mut placed: Vec<(u64, u64, u64)> =
         range.clone().zip(trace.events.range(range)).filter_map(happened).collect();
-    let lengths = lay_out_slices(placed.iter_mut().map(|(_, process, at)| (*process, at)));
+    let lengths = resolve_slice_overlaps(placed.iter_mut().map(|(_, process, at)| (*process, at)));
     for ((event, process, start), length) in placed.iter().zip(&lengths) {
         let id = sim::EventId(*event);
         let Some(record) = trace.event(id) else { continue };
@@ -214,7 +214,7 @@ fn write_event_slices(
 /// Makes the slices of each Perfetto process non-overlapping. `events` yields `(process ID, start in nanoseconds)` in time order,
 /// and a start is moved later, in place, if it is not after the process's previous one. Returns each slice's duration:
 /// [`MAX_SLICE_DURATION_NANOS`], or the time until the process's next event if that is shorter.
-pub fn lay_out_slices<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> {
+pub fn resolve_slice_overlaps<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> {
     let mut last: SortedMap<u64, (usize, u64)> = SortedMap::new();
     let mut lengths = Vec::new();
     for (index, (process, at)) in events.enumerate() {

@@ -6,7 +6,7 @@
 //! partial export, only the exported events therefore tick the clocks, but causality still propagates through the
 //! omitted events.
 //!
-//! Commands have their own host, [`COMMANDS_HOST_NAME`]. A restart causally follows the command that caused it.
+//! Commands have their own host, [`SHIVIZ_HOST_FOR_COMMANDS`]. A restart causally follows the command that caused it.
 
 use super::{ExportError, ExportSelection, ExportSource, describe_event};
 use crate::causal_cone;
@@ -17,7 +17,7 @@ use std::fmt::Write as _;
 /// The regular expression that ShiViz parses the log with. It is the first line of the file.
 pub const LOG_PARSER_REGEX: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
 /// The name of the extra ShiViz host on which commands appear, since they belong to no actor.
-pub const COMMANDS_HOST_NAME: &str = "hand";
+pub const SHIVIZ_HOST_FOR_COMMANDS: &str = "hand";
 /// The maximum number of events exported. ShiViz draws every event and becomes unusable beyond several thousand.
 pub const MAX_EXPORTED_EVENTS: u64 = 20_000;
 /// The maximum number of vector clock entries held in memory during an export.
@@ -25,7 +25,7 @@ const MAX_VECTOR_CLOCK_ENTRIES: u64 = 64_000_000;
 
 /// Returns the index of the ShiViz host that an event belongs to: the index of its actor's lane, or one past the last lane for a
 /// command. Returns `None` for an event with no host, such as the loss of a message.
-fn event_host_index(source: &ExportSource<'_>, record: EventRecord) -> Option<usize> {
+fn shiviz_host_index(source: &ExportSource<'_>, record: EventRecord) -> Option<usize> {
     let lanes = &source.trace.story.lanes;
     match record.kind {
         EventKind::Command(_) => Some(lanes.len()),
@@ -48,7 +48,7 @@ pub fn export_shiviz(source: &ExportSource<'_>, part: &ExportSelection) -> Resul
         part.includes_event(id) && lanes.get(host).is_none_or(|actor| part.includes_actor(*actor))
     };
     let events = range.clone().zip(trace.events.range(range.clone()));
-    let count = events.clone().filter_map(|(at, record)| Some((at, event_host_index(source, record)?)));
+    let count = events.clone().filter_map(|(at, record)| Some((at, shiviz_host_index(source, record)?)));
     let count = count.filter(|(at, host)| written(EventId(*at as u64), *host)).count() as u64;
     if count == 0 {
         return Err(ExportError::Nothing(part.from, part.to));
@@ -73,7 +73,7 @@ pub fn export_shiviz(source: &ExportSource<'_>, part: &ExportSelection) -> Resul
             let theirs = &earlier[before * hosts..(before + 1) * hosts];
             mine.iter_mut().zip(theirs).for_each(|(mine, theirs)| *mine = (*mine).max(*theirs));
         }
-        let Some(host) = event_host_index(source, record) else { continue };
+        let Some(host) = shiviz_host_index(source, record) else { continue };
         let clock = &mut clocks[index * hosts..(index + 1) * hosts];
         if host == lanes.len() {
             // Commands are not linked to the previous command, so their counter is tracked separately.
@@ -94,8 +94,9 @@ pub fn export_shiviz(source: &ExportSource<'_>, part: &ExportSelection) -> Resul
 /// Writes the second line of an event's ShiViz log entry: the host's name and its vector clock, such as `n1 {"n1":3, "n2":1}`.
 /// `host` and the positions in `clock` are indices into `lanes`.
 fn write_vector_clock(file: &mut String, lanes: &[ActorId], host: usize, clock: &[u32]) {
-    let name =
-        |host: usize| lanes.get(host).map_or_else(|| COMMANDS_HOST_NAME.to_owned(), ToString::to_string);
+    let name = |host: usize| {
+        lanes.get(host).map_or_else(|| SHIVIZ_HOST_FOR_COMMANDS.to_owned(), ToString::to_string)
+    };
     let _ = write!(file, "{} {{", name(host));
     let mut before = "";
     for (other, count) in clock.iter().enumerate().filter(|(_, count)| **count > 0) {

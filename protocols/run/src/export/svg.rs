@@ -13,7 +13,7 @@ use sim::ids::{ActorId, EventId};
 use sim::ordered::SortedMap;
 use sim::time::Time;
 use sim::timeline_data::{
-    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineState,
+    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineActorState,
 };
 use sim::trace::EventKind;
 use std::fmt::Write as _;
@@ -115,9 +115,9 @@ pub fn export_svg(
     for lane in &lanes {
         drawing.draw_lane(lane);
     }
-    drawing.draw_timers_and_facts();
+    drawing.draw_event_markers();
     drawing.draw_operations();
-    drawing.draw_command_flags();
+    drawing.draw_command_markers();
     drawing.draw_violation_line();
     drawing.svg.push_str("</svg>\n");
     Ok(drawing.svg)
@@ -374,7 +374,7 @@ impl SvgWriter<'_> {
             }
             let (x1, x2) = (self.time_to_x(band.from), self.time_to_x(until));
             self.draw_state_band(y, (x1, x2), band.state, band.from >= self.selection.from);
-            let TimelineState::Role(role) = band.state else { continue };
+            let TimelineActorState::Role(role) = band.state else { continue };
             let words = role.version.to_string();
             let wide = words.len() as f64 * CHAR_WIDTH + 4.0;
             let leads = matches!(role.rank, RoleCategory::Leader | RoleCategory::Candidate);
@@ -390,10 +390,16 @@ impl SvgWriter<'_> {
         }
     }
 
-    fn draw_state_band(&mut self, y: f64, (x1, x2): (f64, f64), state: TimelineState, starts_in_range: bool) {
+    fn draw_state_band(
+        &mut self,
+        y: f64,
+        (x1, x2): (f64, f64),
+        state: TimelineActorState,
+        starts_in_range: bool,
+    ) {
         let (top, wide) = (y - ROLE_BAND_THICKNESS / 2.0, (x2 - x1).max(0.5));
         match state {
-            TimelineState::Role(role) => {
+            TimelineActorState::Role(role) => {
                 let colour = hex_colour(self.role_colour(role.rank));
                 let title = escape_xml(&format!(
                     "{}, {} {}",
@@ -415,12 +421,12 @@ impl SvgWriter<'_> {
                     }
                 }
             }
-            TimelineState::Up => {
+            TimelineActorState::Up => {
                 let colour = hex_colour(self.style.follower);
                 self.write_line(format_args!("<path stroke=\"{colour}\" d=\"M{x1:.1} {y:.1}H{x2:.1}\"/>"));
             }
             // Leave a gap, and mark the crash with a cross.
-            TimelineState::Down if starts_in_range => {
+            TimelineActorState::Down if starts_in_range => {
                 let colour = hex_colour(self.style.down);
                 self.write_line(format_args!(
                     "<path stroke=\"{colour}\" stroke-width=\"1.6\" d=\"M{:.1} {:.1}l8 8m0 -8l-8 8\"><title>down</title></path>",
@@ -428,8 +434,8 @@ impl SvgWriter<'_> {
                     y - 4.0
                 ));
             }
-            TimelineState::Down => {}
-            TimelineState::Paused => {
+            TimelineActorState::Down => {}
+            TimelineActorState::Paused => {
                 let colour = hex_colour(self.style.down);
                 self.write_line(format_args!(
                     "<rect x=\"{x1:.1}\" y=\"{top:.1}\" width=\"{wide:.1}\" height=\"{ROLE_BAND_THICKNESS}\" rx=\"2\" fill=\"none\" \
@@ -441,7 +447,7 @@ impl SvgWriter<'_> {
 
     /// Marks timer events with short vertical lines and significant facts with dots. See [`MAX_EVENT_MARKERS`] for how many are
     /// drawn.
-    fn draw_timers_and_facts(&mut self) {
+    fn draw_event_markers(&mut self) {
         let trace = self.source.trace;
         let range = self.selection.event_indices(trace);
         let (first, last) = (EventId(range.start as u64), EventId(range.end as u64));
@@ -467,9 +473,9 @@ impl SvgWriter<'_> {
                 record.at
             ));
         }
-        let facts = trace
-            .facts
-            .range(trace.facts.first_index_at_or_after(first)..trace.facts.first_index_at_or_after(last));
+        let facts = trace.facts.range(
+            trace.facts.first_fact_index_from_event(first)..trace.facts.first_fact_index_from_event(last),
+        );
         let facts = facts.filter(|fact| fact.matters && self.selection.includes_event(fact.event));
         let facts: Vec<_> = facts.take(MAX_EVENT_MARKERS).collect();
         for fact in facts {
@@ -562,7 +568,7 @@ impl SvgWriter<'_> {
 
     // --- commands and violations ---
 
-    fn draw_command_flags(&mut self) {
+    fn draw_command_markers(&mut self) {
         let (source, part) = (self.source, self.selection);
         let nodes = self.lane_y_by_actor.iter().filter(|(actor, _)| actor.is_node()).map(|(_, y)| *y);
         let bottom = nodes.fold(HEADER_HEIGHT, f64::max) + NODE_LANE_HEIGHT / 2.0;
@@ -577,7 +583,7 @@ impl SvgWriter<'_> {
                 mark.at,
                 source.trace.names().reformat_with_aliases(&mark.text)
             ));
-            let word = source.trace.names().display_command_word(&mark.word);
+            let word = source.trace.names().command_display_name(&mark.word);
             self.write_line(format_args!(
                 "<path stroke=\"{}\" stroke-dasharray=\"5 4\" d=\"M{x:.1} {:.1}V{bottom:.1}\"><title>{title}</title></path>",
                 hex_colour(colour),

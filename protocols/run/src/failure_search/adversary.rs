@@ -28,7 +28,7 @@ enum AdversaryMove {
     /// Replaces any partition with one that blocks only what the target sends.
     BlockOutgoing,
     /// Like [`AdversaryMove::IsolateInMinority`], but messages wait at the boundary and arrive, stale, when it ends.
-    HoldMessages,
+    IsolateHoldingMessages,
     /// Ends any partition.
     HealPartition,
     /// Crashes the target, losing its unsynced writes, and restarts it.
@@ -52,9 +52,9 @@ enum AdversaryMove {
 
 /// Every fault that the adversary can inject, as `(move, fault class, weight)`. A move is used only if the lab tolerates its
 /// fault class, and a higher weight makes it more likely.
-const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
+const ADVERSARY_MOVE_WEIGHTS: [(AdversaryMove, FaultClass, usize); 14] = [
     (AdversaryMove::IsolateInMinority, FaultClass::Partition, 8),
-    (AdversaryMove::HoldMessages, FaultClass::Delay, 4),
+    (AdversaryMove::IsolateHoldingMessages, FaultClass::Delay, 4),
     (AdversaryMove::PartitionFromOnePeer, FaultClass::Partition, 2),
     (AdversaryMove::BlockOutgoing, FaultClass::OneWayPartition, 1),
     (AdversaryMove::HealPartition, FaultClass::Partition, 2),
@@ -71,7 +71,7 @@ const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
 
 /// The names of two timers of the standard client: the first makes it give up on its current request, and the second makes it
 /// send the next one.
-const CLIENT_TIMEOUT_AND_THINK_TIMERS: [&str; 2] = ["give-up", "think"];
+const CLIENT_TIMERS_FORCING_NEW_REQUEST: [&str; 2] = ["give-up", "think"];
 
 /// Injects faults into a run in reaction to what the nodes do. It follows a randomly chosen policy, such as "isolate every new
 /// leader".
@@ -82,17 +82,17 @@ pub(super) struct Adversary {
     rng: KeyedRng,
     /// The moves that this policy uses, repeated according to their weight.
     weighted_moves: Vec<AdversaryMove>,
-    is_delay_allowed: bool,
+    may_inject_delay_faults: bool,
     node_count: u16,
     client_count: u16,
     /// The probability, in basis points, that a fault is accompanied by an immediate client request.
-    client_request_basis_points: u32,
+    request_with_fault_basis_points: u32,
     /// The command that would end the current partition, if there is one.
     reconnect_command: Option<Command>,
     /// The adversary injects no faults before this time, so that the cluster can make progress after the previous fault.
-    ignore_triggers_until: Time,
+    fault_cooldown_ends_at: Time,
     /// If no trigger has led to a fault by this time, the adversary injects a random one.
-    fallback_random_move_at: Time,
+    next_untriggered_fault_at: Time,
 }
 
 impl Adversary {
@@ -100,7 +100,7 @@ impl Adversary {
     pub fn new(execution: &RunExecution, policy_seed: u64, mut rng: KeyedRng) -> Self {
         let run = execution.run();
         let faults = run.lab().faults(&run.parameters);
-        let allowed = || WEIGHTED_MOVES.iter().filter(|(_, class, _)| faults.contains(class));
+        let allowed = || ADVERSARY_MOVE_WEIGHTS.iter().filter(|(_, class, _)| faults.contains(class));
         let weighted =
             |(kind, _, weight): &(AdversaryMove, FaultClass, usize)| std::iter::repeat_n(*kind, *weight);
         // As in swarm testing, each policy omits some moves, so that they cannot mask the others.
@@ -113,7 +113,8 @@ impl Adversary {
             weighted_moves = allowed().flat_map(weighted).collect();
         }
         let now = execution.now();
-        let can_prompt = CLIENT_TIMEOUT_AND_THINK_TIMERS.iter().all(|name| run.lab().timers().contains(name));
+        let can_prompt =
+            CLIENT_TIMERS_FORCING_NEW_REQUEST.iter().all(|name| run.lab().timers().contains(name));
         let undo = |timed: &TimedCommand| match timed.command {
             Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. } => {
                 Some(Some(Command::Mend(None)))
@@ -125,10 +126,10 @@ impl Adversary {
         Self {
             policy_seed,
             weighted_moves,
-            is_delay_allowed: faults.contains(&FaultClass::Delay),
+            may_inject_delay_faults: faults.contains(&FaultClass::Delay),
             node_count: run.lab().population(&run.parameters).nodes,
             client_count: run.lab().population(&run.parameters).clients,
-            client_request_basis_points: if can_prompt {
+            request_with_fault_basis_points: if can_prompt {
                 pick_random(&[0, 5_000, 10_000], &mut swarm)
             } else {
                 0
@@ -140,8 +141,8 @@ impl Adversary {
                 .filter(|timed| timed.at.at <= now)
                 .find_map(undo)
                 .flatten(),
-            ignore_triggers_until: now,
-            fallback_random_move_at: now + Span::millis(rng.random_between(1, 1_500)),
+            fault_cooldown_ends_at: now,
+            next_untriggered_fault_at: now + Span::millis(rng.random_between(1, 1_500)),
             rng,
         }
     }
@@ -150,13 +151,13 @@ impl Adversary {
     /// to the run if the policy responds to one of them, or adds a random fault if none has been injected for too long.
     pub fn react_to_triggers(&mut self, triggers: &[FaultTrigger], execution: &mut RunExecution) {
         let now = execution.now();
-        if self.weighted_moves.is_empty() || self.node_count == 0 || now < self.ignore_triggers_until {
+        if self.weighted_moves.is_empty() || self.node_count == 0 || now < self.fault_cooldown_ends_at {
             return;
         }
         let reaction = triggers.iter().find_map(|trigger| self.choose_move_for_trigger(trigger));
         let (kind, target, trigger) = match reaction {
             Some(reaction) => reaction,
-            None if now >= self.fallback_random_move_at => {
+            None if now >= self.next_untriggered_fault_at => {
                 let (kind, target) = (pick_random(&self.weighted_moves, &mut self.rng), self.random_node());
                 (kind, target, triggers.last().copied())
             }
@@ -170,10 +171,10 @@ impl Adversary {
         let mut pace = KeyedRng::new(self.policy_seed, RandomPurpose::RandomFaultInjection, 1, 0, 0);
         let (rest, idle) =
             (pick_random(&[30, 100, 300, 600], &mut pace), pick_random(&[600, 1_200, 2_400], &mut pace));
-        self.ignore_triggers_until = now + Span::millis(self.rng.random_below(rest));
-        self.fallback_random_move_at =
-            self.ignore_triggers_until + Span::millis(self.rng.random_between(idle / 4, idle));
-        if self.rng.random_bool_basis_points(self.client_request_basis_points) {
+        self.fault_cooldown_ends_at = now + Span::millis(self.rng.random_below(rest));
+        self.next_untriggered_fault_at =
+            self.fault_cooldown_ends_at + Span::millis(self.rng.random_between(idle / 4, idle));
+        if self.rng.chance_in_basis_points(self.request_with_fault_basis_points) {
             commands.extend(self.force_new_request_from_client(target, execution, at));
         }
         execution.add_commands(commands);
@@ -187,7 +188,7 @@ impl Adversary {
         execution: &RunExecution,
         at: RunPosition,
     ) -> Vec<TimedCommand> {
-        let ([give_up, think], story) = (CLIENT_TIMEOUT_AND_THINK_TIMERS, &execution.trace().story);
+        let ([give_up, think], story) = (CLIENT_TIMERS_FORCING_NEW_REQUEST, &execution.trace().story);
         let mut recent = story.arrows.range(story.arrows.len().saturating_sub(1_000)..).rev();
         let Some(client) =
             recent.find(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from)
@@ -208,17 +209,22 @@ impl Adversary {
         &mut self,
         trigger: &FaultTrigger,
     ) -> Option<(AdversaryMove, ActorId, Option<FaultTrigger>)> {
-        let mut rule =
-            KeyedRng::new(self.policy_seed, RandomPurpose::RandomFaultInjection, 2, trigger.activity_hash, 0);
+        let mut rule = KeyedRng::new(
+            self.policy_seed,
+            RandomPurpose::RandomFaultInjection,
+            2,
+            trigger.activity_kind_hash,
+            0,
+        );
         let odds: &[u32] = match trigger.is_routine {
             true => &[0, 0, 0, 0, 0, 0, 200, 1_000],
             false => &[0, 0, 0, 0, 2_000, 5_000, 8_000, 10_000],
         };
-        if !self.rng.random_bool_basis_points(pick_random(odds, &mut rule)) {
+        if !self.rng.chance_in_basis_points(pick_random(odds, &mut rule)) {
             return None;
         }
         let (usual, aim) = (pick_random(&self.weighted_moves, &mut rule), rule.random_below(8));
-        let kind = if self.rng.random_bool_basis_points(7_500) {
+        let kind = if self.rng.chance_in_basis_points(7_500) {
             usual
         } else {
             pick_random(&self.weighted_moves, &mut self.rng)
@@ -273,12 +279,12 @@ impl Adversary {
         let commands = match (kind, message) {
             (
                 AdversaryMove::IsolateInMinority
-                | AdversaryMove::HoldMessages
+                | AdversaryMove::IsolateHoldingMessages
                 | AdversaryMove::PartitionFromOnePeer
                 | AdversaryMove::BlockOutgoing
                 | AdversaryMove::HealPartition,
                 _,
-            ) => self.replace_partition(kind, who, peers),
+            ) => self.commands_to_repartition(kind, who, peers),
             (AdversaryMove::Crash, _) => return self.crash_and_restart_commands(who, at).into(),
             (AdversaryMove::CrashAll, _) => {
                 return peers
@@ -298,7 +304,8 @@ impl Adversary {
             (AdversaryMove::DropMessage, Some(which)) => vec![Command::Drop(which)],
             (AdversaryMove::DelayMessage, Some(which)) => vec![Command::Delay { which, by: late }],
             (AdversaryMove::ReplayMessage, Some(which)) => {
-                let delay = self.is_delay_allowed.then(|| Command::Delay { which: which.clone(), by: late });
+                let delay =
+                    self.may_inject_delay_faults.then(|| Command::Delay { which: which.clone(), by: late });
                 [Command::Duplicate(which)].into_iter().chain(delay).collect()
             }
             (
@@ -324,7 +331,7 @@ impl Adversary {
 
     /// Returns the commands that heal the current partition, if any, and then create the partition that `adversary_move` calls for
     /// between `target` and `peers`.
-    fn replace_partition(
+    fn commands_to_repartition(
         &mut self,
         adversary_move: AdversaryMove,
         target: ActorSelector,
@@ -335,7 +342,10 @@ impl Adversary {
             return commands;
         }
         // In a cluster of five or more, some peers may join the target's minority.
-        let companions = if matches!(adversary_move, AdversaryMove::IsolateInMinority | AdversaryMove::HoldMessages) {
+        let companions = if matches!(
+            adversary_move,
+            AdversaryMove::IsolateInMinority | AdversaryMove::IsolateHoldingMessages
+        ) {
             peers.len() as u64 / 2
         } else {
             0
@@ -344,7 +354,7 @@ impl Adversary {
         let minority: Vec<ActorSelector> = std::iter::once(target).chain(peers.drain(..companions)).collect();
         self.reconnect_command = Some(Command::Mend(None));
         match adversary_move {
-            AdversaryMove::HoldMessages => {
+            AdversaryMove::IsolateHoldingMessages => {
                 self.reconnect_command = Some(Command::Release(LinkSelector::All));
                 let links = minority
                     .iter()

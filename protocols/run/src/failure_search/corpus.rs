@@ -10,7 +10,7 @@ const FEATURE_COUNTER_SLOTS: usize = 1 << 18;
 /// The maximum number of states in the corpus. It bounds memory use, because each may hold a snapshot of the simulation.
 const MAX_CORPUS_ENTRIES: usize = 512;
 /// A state feature counts as rare while at most this many runs have reached it.
-const MAX_RUNS_FOR_RARE_FEATURE: u32 = 6;
+const RARE_FEATURE_RUN_THRESHOLD: u32 = 6;
 /// The number of random entries that are compared when choosing the state to continue from.
 const SELECTION_TOURNAMENT_SIZE: u64 = 32;
 /// How many of a state's rarest features are remembered.
@@ -20,23 +20,23 @@ const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 struct FeatureCounter {
     /// The number of runs that have reached the feature.
     runs_reaching_feature: u32,
-    last_run_number: u32,
+    last_run_reaching_feature: u32,
 }
 
 /// A moment in a run, with the abstract state features that first appeared in the run at that moment.
-pub(super) struct NovelStateMoment {
+pub(super) struct NovelStateVisit {
     pub run_position: sim::RunPosition,
     pub novelty_feature_hashes: Vec<u32>,
 }
 
 struct CorpusEntry {
-    exploration_start_point: Arc<BranchPoint>,
+    exploration_branch_point: Arc<BranchPoint>,
     /// The seed that determined the fault policy of the adversary that reached this state.
     adversary_policy_seed: u64,
     /// The hashes of the state's rarest features, ranked by how many runs had reached them when the entry was added.
     rare_feature_hashes: Vec<u32>,
     /// How many runs have continued from here.
-    use_count: u32,
+    times_explored_from: u32,
 }
 
 /// The states from earlier runs that are worth exploring further, as in a coverage-guided fuzzer, and a count of the runs that
@@ -63,7 +63,7 @@ impl ExplorationCorpus {
             (1 << 24)
                 / u64::from(
                     self.feature_counters[counter_slot_for_feature(*feature)].runs_reaching_feature
-                        + entry.use_count,
+                        + entry.times_explored_from,
                 )
                 .pow(2)
                 .max(1)
@@ -74,20 +74,20 @@ impl ExplorationCorpus {
 
     /// Counts the state features that one run reached, and adds its states with rare features to the corpus. `branch_point_at`
     /// builds the branch point for a given moment of that run.
-    pub fn record_features_and_rare_states(
+    pub fn record_explored_run(
         &mut self,
-        visits: Vec<NovelStateMoment>,
+        visits: Vec<NovelStateVisit>,
         adversary_policy_seed: u64,
         branch_point_at: impl Fn(sim::RunPosition) -> Arc<BranchPoint>,
     ) {
         self.run_count += 1;
-        for NovelStateMoment { run_position, mut novelty_feature_hashes } in visits {
+        for NovelStateVisit { run_position, mut novelty_feature_hashes } in visits {
             novelty_feature_hashes.retain(|feature| {
                 let counter = &mut self.feature_counters[counter_slot_for_feature(*feature)];
-                let is_new_to_run =
-                    std::mem::replace(&mut counter.last_run_number, self.run_count) != self.run_count;
+                let is_new_to_run = std::mem::replace(&mut counter.last_run_reaching_feature, self.run_count)
+                    != self.run_count;
                 counter.runs_reaching_feature += u32::from(is_new_to_run);
-                is_new_to_run && counter.runs_reaching_feature <= MAX_RUNS_FOR_RARE_FEATURE
+                is_new_to_run && counter.runs_reaching_feature <= RARE_FEATURE_RUN_THRESHOLD
             });
             if !novelty_feature_hashes.is_empty() {
                 novelty_feature_hashes.sort_by_key(|feature| {
@@ -96,10 +96,10 @@ impl ExplorationCorpus {
                 novelty_feature_hashes.truncate(MAX_RARE_FEATURES_PER_STATE);
                 novelty_feature_hashes.shrink_to_fit();
                 self.entries.push(CorpusEntry {
-                    exploration_start_point: branch_point_at(run_position),
+                    exploration_branch_point: branch_point_at(run_position),
                     adversary_policy_seed,
                     rare_feature_hashes: novelty_feature_hashes,
-                    use_count: 0,
+                    times_explored_from: 0,
                 });
             }
         }
@@ -113,13 +113,13 @@ impl ExplorationCorpus {
 
     /// Picks a promising state to continue from. Returns its branch point and the policy seed of the adversary that reached it,
     /// or `None` if the corpus is empty.
-    pub fn choose_start_point_and_policy(&mut self, draw: &mut KeyedRng) -> Option<(Arc<BranchPoint>, u64)> {
+    pub fn choose_state_to_explore(&mut self, draw: &mut KeyedRng) -> Option<(Arc<BranchPoint>, u64)> {
         let count = self.entries.len() as u64;
         let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
         let best = sample.max_by_key(|at| self.rarity_score(&self.entries[*at]))?;
         let entry = &mut self.entries[best];
-        entry.use_count += 1;
-        Some((Arc::clone(&entry.exploration_start_point), entry.adversary_policy_seed))
+        entry.times_explored_from += 1;
+        Some((Arc::clone(&entry.exploration_branch_point), entry.adversary_policy_seed))
     }
 }
 

@@ -3,7 +3,7 @@
 //! The first failure is available as soon as it is found. It is seldom the one that shrinks best, so the search continues
 //! briefly, shrinks a few of its failures in turn, and then tries other seeds on the smallest. Jobs may run on any number of
 //! threads: take them with [`FailureSearch::next_job`] and hand in their results with [`FailureSearch::record_job_result`]. The outcome does not depend on
-//! their timing, unless the search is [stopped](FailureSearch::stop_searching_and_start_shrinking). Runs use the lab's [quickest](sim::lab::Lab::quick)
+//! their timing, unless the search is [stopped](FailureSearch::try_start_shrinking). Runs use the lab's [quickest](sim::lab::Lab::quick)
 //! settings, but the failure is reported with the settings that were asked for.
 
 use super::planner::{SearchJobPlanner, SingleFaultCoverage};
@@ -51,7 +51,7 @@ pub struct FailureSearch {
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// The `(runs, events)` totals at which the search stops trying runs and starts shrinking, whichever is reached first. `None`
     /// until the first failure is found.
-    post_failure_limits: Option<(u64, u64)>,
+    totals_that_start_shrinking: Option<(u64, u64)>,
     /// Whether to favour failures of [generated runs](CandidateRunGenerator::candidate_run), which shrink best because those runs
     /// use every class of fault. True unless the lab's nodes run a program.
     prefers_generated_runs: bool,
@@ -59,7 +59,7 @@ pub struct FailureSearch {
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
     /// The shrinkers that have finished with their run's original seed. Those with the smallest runs go on to try other seeds.
-    shrinkers_awaiting_reseed: Vec<Shrinker>,
+    shrinkers_awaiting_other_seeds: Vec<Shrinker>,
     /// How many times a finished shrinker has been picked to continue with other seeds.
     reseeded_shrinker_count: usize,
     /// The total number of events that all shrinkers have simulated.
@@ -86,7 +86,7 @@ struct ViolatingRun {
 /// whose violation comes earliest.
 const SMALLEST_AND_EARLIEST_SHRINK_QUOTAS: [usize; 2] = [4, 2];
 /// How many of the smallest shrunk failures are shrunk further by trying other seeds.
-const MAX_FAILURES_TO_RESEED: usize = 2;
+const MAX_FAILURES_TRYING_OTHER_SEEDS: usize = 2;
 /// The total number of events that shrinking may simulate before the search stops starting new shrinkers. It is scaled down for
 /// labs that run programs, which are slower to simulate.
 const SHRINK_EVENT_BUDGET: u64 = 3_000_000;
@@ -102,7 +102,7 @@ const EXTRA_RUNS_AFTER_FAILURE: u64 = 40;
 impl FailureSearch {
     /// Creates a search for a variation of `base` that violates `goal`. Nothing is simulated yet.
     pub fn new(base: &Run, goal: SearchGoal) -> Self {
-        let (quick, original_setting_values) = with_fastest_settings(base);
+        let (quick, original_setting_values) = with_simulation_speedups(base);
         let candidate_generator = CandidateRunGenerator::new(&quick, goal);
         let runs_program = base.lab().code(&base.parameters).is_some();
         let slowdown = if base.has_external_program() {
@@ -121,11 +121,11 @@ impl FailureSearch {
             simulated_event_count: 0,
             failures: Vec::new(),
             first_failure: None,
-            post_failure_limits: None,
+            totals_that_start_shrinking: None,
             prefers_generated_runs: !runs_program,
             failures_to_shrink: Vec::new(),
             current_shrinker: None,
-            shrinkers_awaiting_reseed: Vec::new(),
+            shrinkers_awaiting_other_seeds: Vec::new(),
             reseeded_shrinker_count: 0,
             events_simulated_while_shrinking: 0,
             shrink_event_budget: SHRINK_EVENT_BUDGET / slowdown,
@@ -162,11 +162,11 @@ impl FailureSearch {
         let in_progress = self.next_job_number.saturating_sub(self.recorded_job_count);
         !self.is_shrinking()
             && self
-                .post_failure_limits
+                .totals_that_start_shrinking
                 .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
     }
 
-    /// The number of finished runs that count towards the run limit in `post_failure_limits`: only the generated runs if
+    /// The number of finished runs that count towards the run limit in `totals_that_start_shrinking`: only the generated runs if
     /// `prefers_generated_runs` is set, and otherwise all of them.
     fn runs_toward_post_failure_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
@@ -200,7 +200,7 @@ impl FailureSearch {
                     2 * self.runs_toward_post_failure_limit() + EXTRA_RUNS_AFTER_FAILURE,
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
-                self.post_failure_limits.get_or_insert(limit);
+                self.totals_that_start_shrinking.get_or_insert(limit);
                 self.failures.push(ViolatingRun {
                     job_number: attempt.number,
                     run,
@@ -208,7 +208,7 @@ impl FailureSearch {
                     is_generated_run,
                 });
             }
-            if self.post_failure_limits.is_some_and(|(runs, events)| {
+            if self.totals_that_start_shrinking.is_some_and(|(runs, events)| {
                 self.runs_toward_post_failure_limit() >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
@@ -218,7 +218,7 @@ impl FailureSearch {
 
     /// Stops trying new runs and starts to shrink the failures found so far. Returns false, and leaves the search running, if
     /// there are none.
-    pub fn stop_searching_and_start_shrinking(&mut self) -> bool {
+    pub fn try_start_shrinking(&mut self) -> bool {
         if !self.is_shrinking() && !self.failures.is_empty() {
             self.start_shrinking();
         }
@@ -254,14 +254,14 @@ impl FailureSearch {
         let commands_left = self.smallest_failure.as_ref().map_or(usize::MAX, |(.., made)| made.after);
         if self.current_shrinker.is_none()
             && commands_left > 1
-            && self.reseeded_shrinker_count < MAX_FAILURES_TO_RESEED
+            && self.reseeded_shrinker_count < MAX_FAILURES_TRYING_OTHER_SEEDS
         {
             self.reseeded_shrinker_count += 1;
-            let smallest = (0..self.shrinkers_awaiting_reseed.len()).min_by_key(|at| {
-                let shrink = &self.shrinkers_awaiting_reseed[*at];
+            let smallest = (0..self.shrinkers_awaiting_other_seeds.len()).min_by_key(|at| {
+                let shrink = &self.shrinkers_awaiting_other_seeds[*at];
                 (shrink.stats().after, shrink.smallest_run().end)
             });
-            self.current_shrinker = smallest.map(|at| self.shrinkers_awaiting_reseed.remove(at));
+            self.current_shrinker = smallest.map(|at| self.shrinkers_awaiting_other_seeds.remove(at));
             self.current_shrinker.iter_mut().for_each(Shrinker::continue_with_other_seeds);
         }
     }
@@ -300,7 +300,7 @@ impl FailureSearch {
             self.smallest_failure = Some(shrunk_failure(&shrink));
         }
         if !shrink.is_reseeding_enabled() {
-            self.shrinkers_awaiting_reseed.push(shrink);
+            self.shrinkers_awaiting_other_seeds.push(shrink);
         }
         self.start_next_shrinker();
         self.is_done()
@@ -337,7 +337,7 @@ impl FailureSearch {
 
     /// Returns how many of the faults that could be injected into the base run have been tried, one per run. `None` until those
     /// faults have been listed, which happens only if the base run passes and has at most
-    /// [`MAX_EVENTS_IN_SHORT_RUN`](super::MAX_EVENTS_IN_SHORT_RUN) events.
+    /// [`MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH`](super::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH) events.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
         self.planner.single_fault_coverage()
     }
@@ -372,7 +372,7 @@ fn shrunk_failure(shrink: &Shrinker) -> (Run, FoundViolation, ShrinkStats) {
 
 /// Applies the lab's settings that speed up simulation without changing its course. Returns the new run, and the ID and original
 /// value of each parameter that was overridden.
-fn with_fastest_settings(run: &Run) -> (Run, Vec<(&'static str, String)>) {
+fn with_simulation_speedups(run: &Run) -> (Run, Vec<(&'static str, String)>) {
     let (mut quick, mut requested) = (run.clone(), Vec::new());
     for assignment in run.lab().quick() {
         let id = assignment.split('=').next().unwrap_or_default();

@@ -1,7 +1,7 @@
 //! One run of a search. A job can be done on any thread, and in slices.
 
 use super::adversary::Adversary;
-use super::corpus::NovelStateMoment;
+use super::corpus::NovelStateVisit;
 use super::novelty::FeatureExtractor;
 use super::origin::BranchPoint;
 use super::single_faults::{self, SingleFaultCandidate};
@@ -50,13 +50,13 @@ struct ActiveExploration {
     feature_extractor: FeatureExtractor,
     /// When the adversary stops.
     faults_end_at: Time,
-    next_sample_at: Time,
+    next_state_sample_at: Time,
 }
 
 enum SearchJobPhase {
     NotStarted,
     /// Replaying an earlier run up to the branch point at which this job starts.
-    ReplayingToStartPoint(RunExecution),
+    ReplayingToBranchPoint(RunExecution),
     Exploring(Box<ActiveExploration>),
     /// Running to the end with no further commands, while checking the goal.
     CheckingGoal(ExecutionUntilViolation),
@@ -73,7 +73,7 @@ pub struct SearchJob {
     phase: SearchJobPhase,
     /// The number of events before the branch point, which the job inherits from an earlier run. They are left out of the job's
     /// event count.
-    events_replayed_to_start_point: u64,
+    events_before_branch_point: u64,
     result: SearchJobResult,
 }
 
@@ -91,7 +91,7 @@ pub(super) struct ExplorationRecord {
     pub run: Run,
     pub start_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
-    pub visited_states: Vec<NovelStateMoment>,
+    pub visited_states: Vec<NovelStateVisit>,
 }
 
 impl From<SearchAttemptResult> for SearchJobResult {
@@ -103,7 +103,7 @@ impl From<SearchAttemptResult> for SearchJobResult {
 impl SearchJob {
     pub(super) fn new(number: u64, goal: SearchGoal, plan: JobPlan) -> Self {
         let result = SearchAttemptResult { number, events: 0, found: None }.into();
-        Self { goal, plan, phase: SearchJobPhase::NotStarted, events_replayed_to_start_point: 0, result }
+        Self { goal, plan, phase: SearchJobPhase::NotStarted, events_before_branch_point: 0, result }
     }
 
     /// The job's position in its search, from 0.
@@ -126,11 +126,11 @@ impl SearchJob {
                 ),
                 JobPlan::SingleFault(SingleFaultCandidate { start_point, .. })
                 | JobPlan::AdversarialExploration(ExplorationPlan { start_point, .. }) => {
-                    SearchJobPhase::ReplayingToStartPoint(start_point.resume_from_nearest_keyframe())
+                    SearchJobPhase::ReplayingToBranchPoint(start_point.resume_from_nearest_snapshot())
                 }
             },
-            SearchJobPhase::ReplayingToStartPoint(execution) => {
-                self.replay_to_start_point(execution, max_events)
+            SearchJobPhase::ReplayingToBranchPoint(execution) => {
+                self.replay_to_branch_point(execution, max_events)
             }
             SearchJobPhase::Exploring(explorer) => self.advance_exploration(explorer, max_events),
             SearchJobPhase::CheckingGoal(mut check) => match check.advance_and_check_done(max_events) {
@@ -139,7 +139,7 @@ impl SearchJob {
             },
             SearchJobPhase::ReplayingToConfirmFailure(mut check) => {
                 match check.advance_and_check_done(max_events) {
-                    true => self.record_outcome(check),
+                    true => self.finish_with_outcome(check),
                     false => SearchJobPhase::ReplayingToConfirmFailure(check),
                 }
             }
@@ -148,19 +148,19 @@ impl SearchJob {
         matches!(self.phase, SearchJobPhase::Done)
     }
 
-    fn replay_to_start_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
+    fn replay_to_branch_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
         match &self.plan {
             JobPlan::SingleFault(fault)
-                if fault.start_point.replay_towards_start_point(&mut execution, max_events) =>
+                if fault.start_point.replay_towards_branch_point(&mut execution, max_events) =>
             {
-                self.events_replayed_to_start_point = execution.event_count().0;
+                self.events_before_branch_point = execution.event_count().0;
                 execution.add_commands(fault.commands.clone());
                 SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
             }
             JobPlan::AdversarialExploration(plan)
-                if plan.start_point.replay_towards_start_point(&mut execution, max_events) =>
+                if plan.start_point.replay_towards_branch_point(&mut execution, max_events) =>
             {
-                self.events_replayed_to_start_point = execution.event_count().0;
+                self.events_before_branch_point = execution.event_count().0;
                 let (start_point, adversary_policy_seed) =
                     (Arc::clone(&plan.start_point), plan.adversary_policy_seed);
                 self.result.exploration_record = Some(ExplorationRecord {
@@ -175,11 +175,11 @@ impl SearchJob {
                     feature_extractor: FeatureExtractor::default(),
                     faults_end_at: (execution.now() + plan.adversary_active_duration)
                         .min(execution.run().end),
-                    next_sample_at: execution.now(),
+                    next_state_sample_at: execution.now(),
                     execution,
                 }))
             }
-            _ => SearchJobPhase::ReplayingToStartPoint(execution),
+            _ => SearchJobPhase::ReplayingToBranchPoint(execution),
         }
     }
 
@@ -188,7 +188,8 @@ impl SearchJob {
         mut explorer: Box<ActiveExploration>,
         max_events: u64,
     ) -> SearchJobPhase {
-        let (JobPlan::AdversarialExploration(plan), Some(explored)) = (&self.plan, &mut self.result.exploration_record)
+        let (JobPlan::AdversarialExploration(plan), Some(explored)) =
+            (&self.plan, &mut self.result.exploration_record)
         else {
             return SearchJobPhase::Done;
         };
@@ -198,10 +199,10 @@ impl SearchJob {
             adversary,
             feature_extractor,
             faults_end_at,
-            next_sample_at,
+            next_state_sample_at,
         } = &mut *explorer;
         for _ in 0..max_events {
-            let is_spent = execution.event_count().0 - self.events_replayed_to_start_point
+            let is_spent = execution.event_count().0 - self.events_before_branch_point
                 > MAX_EVENTS_PER_ADVERSARY_RUN
                 || execution.run().commands.len() > MAX_EXPLORATION_COMMANDS;
             if is_spent || execution.advance_to(RunPosition::end_of(*faults_end_at), 1) {
@@ -216,11 +217,11 @@ impl SearchJob {
             }
             let (run_position, triggers) =
                 (execution.world().moment(), trigger_watcher.poll_triggers(execution));
-            if run_position.at >= *next_sample_at
+            if run_position.at >= *next_state_sample_at
                 || triggers.iter().any(|trigger| !trigger.is_routine && trigger.actor.is_node())
             {
-                *next_sample_at = run_position.at + STATE_SAMPLE_INTERVAL;
-                explored.visited_states.push(NovelStateMoment {
+                *next_state_sample_at = run_position.at + STATE_SAMPLE_INTERVAL;
+                explored.visited_states.push(NovelStateVisit {
                     run_position,
                     novelty_feature_hashes: feature_extractor.sample_novel_features(execution),
                 });
@@ -233,22 +234,26 @@ impl SearchJob {
     fn finish_checking(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
         match &self.plan {
             JobPlan::GeneratedRun(_, 0) if finished_attempt.violation().is_none() => {
-                self.result.base_run_single_faults = single_faults::list_single_faults(&finished_attempt.execution);
+                self.result.base_run_single_faults =
+                    single_faults::list_single_faults(&finished_attempt.execution);
             }
-            JobPlan::AdversarialExploration(_) | JobPlan::SingleFault(_) if finished_attempt.violation().is_some() => {
+            JobPlan::AdversarialExploration(_) | JobPlan::SingleFault(_)
+                if finished_attempt.violation().is_some() =>
+            {
                 self.result.attempt_result.events +=
-                    finished_attempt.event_count() - std::mem::take(&mut self.events_replayed_to_start_point);
+                    finished_attempt.event_count() - std::mem::take(&mut self.events_before_branch_point);
                 return SearchJobPhase::ReplayingToConfirmFailure(ExecutionUntilViolation::new(
-                    finished_attempt.run, self.goal,
+                    finished_attempt.run,
+                    self.goal,
                 ));
             }
             _ => {}
         }
-        self.record_outcome(finished_attempt)
+        self.finish_with_outcome(finished_attempt)
     }
 
-    fn record_outcome(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
-        self.result.attempt_result.events += finished_attempt.event_count() - self.events_replayed_to_start_point;
+    fn finish_with_outcome(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
+        self.result.attempt_result.events += finished_attempt.event_count() - self.events_before_branch_point;
         let (run, broken) = finished_attempt.into_run_and_violation();
         self.result.attempt_result.found = broken.map(|broken| (run, broken));
         SearchJobPhase::Done

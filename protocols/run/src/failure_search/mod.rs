@@ -27,7 +27,7 @@ pub use driver::{FailureSearch, SearchProgress};
 pub use job::{SearchJob, SearchJobResult};
 pub use planner::SingleFaultCoverage;
 pub use shrink::{ShrinkStats, Shrinker};
-pub use single_faults::MAX_EVENTS_IN_SHORT_RUN;
+pub use single_faults::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH;
 
 use crate::guarantee_status::ViolationCause;
 use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution, run_checkers_to_completion};
@@ -236,18 +236,18 @@ impl ExecutionUntilViolation {
     pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let mut left = events;
         while !self.is_done && left > 0 {
-            let ended = self.execution.advance_and_check_ended(EVENTS_PER_INVARIANT_CHECK);
+            let ended = self.execution.poll_run_ended(EVENTS_PER_INVARIANT_CHECK);
             left = left.saturating_sub(EVENTS_PER_INVARIANT_CHECK);
             let events = self.execution.event_count().0;
             if ended {
-                self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET);
+                self.execution.poll_verdicts_done(DEFAULT_CHECKER_STEP_BUDGET);
             }
             self.violation = first_invariant_violation(&self.execution, &self.run, self.property_to_violate);
             let asks = !matches!(self.property_to_violate, SearchGoal::Invariant(_))
                 && (ended || events >= self.event_count_at_last_check + MIN_EVENTS_BETWEEN_GUARANTEE_CHECKS);
             if self.violation.is_none() && asks {
                 self.event_count_at_last_check = events;
-                self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
+                self.execution.poll_verdicts_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
                 self.violation = first_guarantee_violation(&self.execution, self.property_to_violate);
             }
             self.is_done = ended || self.violation.is_some();
@@ -262,7 +262,7 @@ impl ExecutionUntilViolation {
 
     /// Whether the goal is known to have held: the run reached its end without a violation, and the checkers reached a
     /// verdict.
-    pub fn is_goal_known_to_hold(&self) -> bool {
+    pub fn has_passed_conclusively(&self) -> bool {
         let left_open = |promise: &crate::guarantee_status::GuaranteeStatus| match self.property_to_violate {
             SearchGoal::AnyViolation => promise.holds.is_none(),
             SearchGoal::Guarantee(name) => promise.guarantee == name && promise.holds.is_none(),
@@ -272,7 +272,7 @@ impl ExecutionUntilViolation {
         let promises = self.execution.guarantee_statuses();
         whole
             && self.violation.is_none()
-            && !promises.iter().filter(|promise| promise.can_fail_run()).any(left_open)
+            && !promises.iter().filter(|promise| promise.counts_toward_run_failure()).any(left_open)
     }
 
     /// The violation found so far, if any. Its description may lack details that [`Self::into_run_and_violation`] adds.
@@ -334,7 +334,7 @@ fn first_guarantee_violation(execution: &RunExecution, goal: SearchGoal) -> Opti
         SearchGoal::Invariant(_) => false,
     };
     let mut promises = execution.guarantee_statuses();
-    promises.retain(|promise| promise.can_fail_run() && wanted(promise.guarantee));
+    promises.retain(|promise| promise.counts_toward_run_failure() && wanted(promise.guarantee));
     let broken = promises.into_iter();
     let broken = broken.filter_map(|promise| Some((promise.guarantee, promise.broken?)));
     let (guarantee, breach) = broken.min_by_key(|(_, breach)| breach.event)?;

@@ -12,7 +12,7 @@ use sim::random::mix_word;
 use sim::view::ActorView;
 
 /// The maximum number of nodes whose states are compared pairwise to extract features.
-const MAX_COMPARED_NODES: u16 = 5;
+const MAX_NODES_COMPARED_FOR_NOVELTY: u16 = 5;
 /// The maximum number of fields compared between two nodes.
 const MAX_COMPARED_FIELDS: usize = 16;
 
@@ -29,21 +29,23 @@ impl FeatureExtractor {
     /// comparisons, such as "higher term but shorter log") of the pairs whose result is new to this run.
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
         let (run, world) = (execution.run(), execution.world());
-        let nodes = run.lab().population(&run.parameters).nodes.min(MAX_COMPARED_NODES);
+        let nodes = run.lab().population(&run.parameters).nodes.min(MAX_NODES_COMPARED_FOR_NOVELTY);
         let (mut features, mut view) = (Vec::new(), None);
         for first in (1..=nodes).map(ActorId::node) {
             for second in (first.number() + 1..=nodes).map(ActorId::node) {
                 let mut relations = world.compare_nodes(first, second).unwrap_or_else(|| {
                     let view = view.get_or_insert_with(|| world.view());
                     let find = |id| view.actors.iter().find(|actor| actor.id == id);
-                    find(first).zip(find(second)).map_or_else(Vec::new, |(a, b)| compare_views(a, b))
+                    find(first)
+                        .zip(find(second))
+                        .map_or_else(Vec::new, |(a, b)| compare_inspector_fields(a, b))
                 });
                 relations.truncate(MAX_COMPARED_FIELDS);
                 let hash = relations
                     .iter()
                     .fold(0, |hash, (field, relation)| mix_word(mix_word(hash, *field), *relation as u64));
                 if self.seen_node_comparison_hashes.insert(hash) {
-                    add_relation_combination_features(&relations, &mut features);
+                    add_features_from_field_comparisons(&relations, &mut features);
                 }
             }
         }
@@ -53,7 +55,7 @@ impl FeatureExtractor {
 
 /// Compares two nodes by the fields that the inspector shows, for labs that have no comparison of their own. Returns a hash of
 /// each shared field's ID, with how its two values compare.
-fn compare_views(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldComparison)> {
+fn compare_inspector_fields(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldComparison)> {
     let compare = |field: &sim::view::InspectorField| {
         let other = &second.fields.iter().find(|other| other.id == field.id)?.value;
         let relation = match (field.value.parse::<i64>(), other.parse::<i64>()) {
@@ -68,7 +70,7 @@ fn compare_views(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldCompar
 
 /// Appends to `features` a hash of each pair and triple of `relations`, which say how each field (identified by a hash) compares
 /// between two nodes. Swapping the two nodes gives the same hashes.
-fn add_relation_combination_features(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
+fn add_features_from_field_comparisons(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
     let hashed = |(field, relation): &(u64, FieldComparison)| {
         [*relation, relation.reverse()]
             .map(|relation| sim::random::finalize_hash(mix_word(*field, relation as u64)))

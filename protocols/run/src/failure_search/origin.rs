@@ -18,7 +18,7 @@ enum BranchPointSource {
     /// A replay from the start of the run.
     ReplayFromStart,
     /// Replay from this earlier branch point. Its run is identical to ours up to that point.
-    ReplayFromEarlierStartPoint(Arc<BranchPoint>),
+    ReplayFromEarlierBranchPoint(Arc<BranchPoint>),
     CachedSnapshot(Box<ExecutionSnapshot>),
 }
 
@@ -30,7 +30,7 @@ impl BranchPoint {
             state_source: Mutex::new(
                 earlier.map_or(
                     BranchPointSource::ReplayFromStart,
-                    BranchPointSource::ReplayFromEarlierStartPoint,
+                    BranchPointSource::ReplayFromEarlierBranchPoint,
                 ),
             ),
         })
@@ -41,19 +41,21 @@ impl BranchPoint {
     }
 
     /// Resumes the run from the latest cached snapshot at or before [`BranchPoint::at`].
-    pub fn resume_from_nearest_keyframe(&self) -> RunExecution {
+    pub fn resume_from_nearest_snapshot(&self) -> RunExecution {
         let mut execution = match &*self.lock_state_source() {
             BranchPointSource::ReplayFromStart => return RunExecution::new(&self.run),
-            BranchPointSource::ReplayFromEarlierStartPoint(earlier) => earlier.resume_from_nearest_keyframe(),
+            BranchPointSource::ReplayFromEarlierBranchPoint(earlier) => {
+                earlier.resume_from_nearest_snapshot()
+            }
             BranchPointSource::CachedSnapshot(keyframe) => keyframe.resume(),
         };
         execution.set_commands(self.run.commands.clone());
         execution
     }
 
-    /// Replays `execution`, which must come from [`BranchPoint::resume_from_nearest_keyframe`], for about `max_events`
+    /// Replays `execution`, which must come from [`BranchPoint::resume_from_nearest_snapshot`], for about `max_events`
     /// more events. Returns true once it has reached this branch point, whose state is then cached.
-    pub fn replay_towards_start_point(&self, execution: &mut RunExecution, max_events: u64) -> bool {
+    pub fn replay_towards_branch_point(&self, execution: &mut RunExecution, max_events: u64) -> bool {
         if !execution.advance_to(self.at, max_events) {
             return false;
         }

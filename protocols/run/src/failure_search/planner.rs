@@ -18,11 +18,11 @@ use std::collections::VecDeque;
 const JOBS_PLANNED_AHEAD: u64 = 48;
 /// The probability, in basis points, that an exploration continues from a state in the corpus instead of starting afresh with a
 /// new seed.
-const CORPUS_FORK_CHANCE_BASIS_POINTS: u32 = 6_000;
+const RESUME_FROM_CORPUS_BASIS_POINTS: u32 = 6_000;
 /// The longest time for which the adversary injects faults in a run that continues from a state in the corpus, in milliseconds.
-const MAX_FORKED_RUN_ADVERSARY_MS: u64 = 3_000;
+const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;
 /// The longest time for which the adversary injects faults in a run that starts afresh with a new seed, in milliseconds.
-const MAX_FRESH_RUN_ADVERSARY_MS: u64 = 8_000;
+const MAX_FRESH_FAULT_PHASE_MS: u64 = 8_000;
 
 /// The progress of injecting every possible fault into a run, one fault at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,11 +70,11 @@ pub(super) struct SearchJobPlanner {
     strategies_of_pending_jobs: VecDeque<SearchStrategy>,
     planned_job_count: u64,
     /// The number of finished jobs and the total events that they simulated, indexed by [`SearchStrategy`].
-    jobs_and_events_by_strategy: [(u64, u64); 3],
+    finished_work_by_strategy: [(u64, u64); 3],
     next_candidate_number: u64,
     /// Generated runs get the largest share of the simulated events until this many have finished. They are favoured because only
     /// they cover every class of fault, and because a challenge requires a number of them to pass.
-    prioritized_candidate_count: u64,
+    generated_runs_to_prioritize: u64,
 }
 
 impl SearchJobPlanner {
@@ -83,7 +83,7 @@ impl SearchJobPlanner {
         let runs_program =
             candidate_generator.base_run.lab().code(&candidate_generator.base_run.parameters).is_some();
         let mut planner = Self {
-            prioritized_candidate_count: if runs_program { 100 } else { u64::MAX },
+            generated_runs_to_prioritize: if runs_program { 100 } else { u64::MAX },
             candidate_generator,
             corpus: ExplorationCorpus::new(),
             untried_single_faults: Vec::new(),
@@ -91,7 +91,7 @@ impl SearchJobPlanner {
             planned_jobs: VecDeque::new(),
             strategies_of_pending_jobs: VecDeque::new(),
             planned_job_count: 0,
-            jobs_and_events_by_strategy: [(0, 0); 3],
+            finished_work_by_strategy: [(0, 0); 3],
             next_candidate_number: 0,
         };
         (0..JOBS_PLANNED_AHEAD).for_each(|_| planner.plan_next_job());
@@ -118,7 +118,7 @@ impl SearchJobPlanner {
 
     /// The number of finished jobs that executed a run from the [`CandidateRunGenerator`].
     pub fn generated_run_count(&self) -> u64 {
-        self.jobs_and_events_by_strategy[SearchStrategy::GeneratedRun as usize].0
+        self.finished_work_by_strategy[SearchStrategy::GeneratedRun as usize].0
     }
 
     /// Updates the statistics, the corpus and the list of faults to try with `result`, which must belong to the oldest pending
@@ -126,7 +126,7 @@ impl SearchJobPlanner {
     pub fn record_result(&mut self, result: SearchJobResult) -> SearchAttemptResult {
         let SearchJobResult { attempt_result, exploration_record, base_run_single_faults } = result;
         let strategy = self.strategies_of_pending_jobs.pop_front().unwrap_or(SearchStrategy::GeneratedRun);
-        let (jobs, events) = &mut self.jobs_and_events_by_strategy[strategy as usize];
+        let (jobs, events) = &mut self.finished_work_by_strategy[strategy as usize];
         (*jobs, *events) = (*jobs + 1, *events + attempt_result.events);
         self.single_fault_coverage.tried_fault_count += u64::from(strategy == SearchStrategy::SingleFault);
         self.single_fault_coverage.total_fault_count += base_run_single_faults.len() as u64;
@@ -137,7 +137,7 @@ impl SearchJobPlanner {
             let own = &self.candidate_generator.base_run.commands;
             // A branch from the very end of a run would have nothing left to do.
             visited_states.retain(|visit| visit.run_position.at + Span::millis(100) < run.end);
-            self.corpus.record_features_and_rare_states(visited_states, adversary_policy_seed, |at| {
+            self.corpus.record_explored_run(visited_states, adversary_policy_seed, |at| {
                 // What the adversary did later is forgotten, but a node that is down must still restart.
                 let mut run = run.clone();
                 let mut down = Vec::new();
@@ -155,12 +155,12 @@ impl SearchJobPlanner {
     /// jobs count at their strategy's average cost.
     fn next_strategy(&self) -> SearchStrategy {
         let load = |strategy: SearchStrategy, share: u64| {
-            let (jobs, events) = self.jobs_and_events_by_strategy[strategy as usize];
+            let (jobs, events) = self.finished_work_by_strategy[strategy as usize];
             let pending =
                 self.strategies_of_pending_jobs.iter().filter(|other| **other == strategy).count() as u64;
             ((events + pending * (events + 1_000) / (jobs + 1)) * 100 / share, strategy)
         };
-        let is_early = self.generated_run_count() < self.prioritized_candidate_count;
+        let is_early = self.generated_run_count() < self.generated_runs_to_prioritize;
         let candidates = if is_early { 150 } else { 15 };
         let shares = [
             (SearchStrategy::GeneratedRun, candidates),
@@ -176,7 +176,9 @@ impl SearchJobPlanner {
         let strategy = self.next_strategy();
         let plan = match self.untried_single_faults.pop_if(|_| strategy == SearchStrategy::SingleFault) {
             Some(fault) => JobPlan::SingleFault(fault),
-            None if strategy == SearchStrategy::AdversarialExploration => JobPlan::AdversarialExploration(self.plan_exploration()),
+            None if strategy == SearchStrategy::AdversarialExploration => {
+                JobPlan::AdversarialExploration(self.plan_exploration())
+            }
             None => {
                 self.next_candidate_number += 1;
                 JobPlan::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
@@ -200,24 +202,20 @@ impl SearchJobPlanner {
             self.planned_job_count,
             0,
         );
-        let earlier = if rng.random_bool_basis_points(CORPUS_FORK_CHANCE_BASIS_POINTS) {
-            self.corpus.choose_start_point_and_policy(&mut rng)
+        let earlier = if rng.chance_in_basis_points(RESUME_FROM_CORPUS_BASIS_POINTS) {
+            self.corpus.choose_state_to_explore(&mut rng)
         } else {
             None
         };
         let (start_point, adversary_policy_seed, adversary_active_duration) = match earlier {
             Some((start_point, adversary_policy_seed)) => (
                 start_point,
-                if rng.random_bool_basis_points(5_000) { adversary_policy_seed } else { rng.random_u64() },
-                MAX_FORKED_RUN_ADVERSARY_MS,
+                if rng.chance_in_basis_points(5_000) { adversary_policy_seed } else { rng.random_u64() },
+                MAX_RESUMED_FAULT_PHASE_MS,
             ),
             None => {
                 let run = base.with_seed((base.seed + self.planned_job_count) % crate::run::SEED_UPPER_BOUND);
-                (
-                    BranchPoint::new(run, RunPosition::START, None),
-                    rng.random_u64(),
-                    MAX_FRESH_RUN_ADVERSARY_MS,
-                )
+                (BranchPoint::new(run, RunPosition::START, None), rng.random_u64(), MAX_FRESH_FAULT_PHASE_MS)
             }
         };
         let adversary_active_duration =

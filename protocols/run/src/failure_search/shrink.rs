@@ -10,7 +10,7 @@
 //! fast. When nothing more can be removed, other seeds are tried, because another seed may reach directly a state that needed
 //! a long prelude.
 //!
-//! Each attempt is one run, and [`Shrinker::run_attempts_and_check_finished`] makes a given number of attempts.
+//! Each attempt is one run, and [`Shrinker::advance_by_attempts`] makes a given number of attempts.
 
 use super::{ExecutionUntilViolation, FoundViolation, moment_before_event};
 use crate::guarantee_status::ViolationCause;
@@ -53,7 +53,7 @@ pub struct Shrinker {
     tries_other_seeds: bool,
     /// Whether the current pass through the shrink stages has made the run smaller, in which case another pass follows.
     has_shrunk_this_round: bool,
-    round_count: u32,
+    shrink_round_count: u32,
     current_attempt: Option<ExecutionUntilViolation>,
 }
 
@@ -61,7 +61,7 @@ pub struct Shrinker {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ShrinkStage {
     /// Replace the random faults that the run's chaos level generates with explicit commands.
-    ExpandChaosToCommands,
+    ExpandRandomFaultsToCommands,
     /// Truncate the run after the violation.
     TruncateAfterViolation,
     /// Replace the lossy link command at this index with explicit drops.
@@ -70,7 +70,7 @@ enum ShrinkStage {
     ExpandWorkloadToCommands,
     /// Replace roles in the commands, such as `@leader`, with actor IDs.
     ResolveRoleSelectors,
-    /// Shift all commands so that the first is at the time with this index in [`FIRST_COMMAND_TIMES_TO_TRY`].
+    /// Shift all commands so that the first is at the time with this index in [`TARGET_TIMES_FOR_FIRST_COMMAND`].
     ShiftCommandsEarlier(usize),
     /// Remove `chunk_size` commands starting at `start_index`.
     RemoveCommandChunk { chunk_size: usize, start_index: usize },
@@ -94,7 +94,8 @@ const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
 const MAX_SHRINK_ROUNDS: u32 = 12;
 /// The times to which the shrinker tries to move a run's first command, earliest first. None is zero, because a cluster needs
 /// time to start up.
-const FIRST_COMMAND_TIMES_TO_TRY: [Time; 3] = [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
+const TARGET_TIMES_FOR_FIRST_COMMAND: [Time; 3] =
+    [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
 /// How many other seeds to try after removing a chunk of commands. The second, larger number applies to runs within both
 /// [`MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING`] and [`MAX_EVENTS_FOR_EXTRA_SEEDS`].
 const SEEDS_TRIED_PER_REMOVED_CHUNK: [u64; 2] = [16, 64];
@@ -115,7 +116,7 @@ impl Shrinker {
     pub fn new(run: &Run, violation: FoundViolation) -> Self {
         let mut smallest_run = run.clone();
         smallest_run.commands = crate::run::enabled_commands(&smallest_run.commands);
-        let drawn = smallest_run.lab().start(smallest_run.kernel_setup()).chaos().len();
+        let drawn = smallest_run.lab().start(smallest_run.simulator_setup()).chaos().len();
         Self {
             initial_command_count: smallest_run.commands.len() + drawn,
             smallest_run,
@@ -123,10 +124,10 @@ impl Shrinker {
             attempt_count: 0,
             simulated_event_count: 0,
             smallest_run_event_count: u64::MAX,
-            stage: ShrinkStage::ExpandChaosToCommands,
+            stage: ShrinkStage::ExpandRandomFaultsToCommands,
             tries_other_seeds: true,
             has_shrunk_this_round: false,
-            round_count: 0,
+            shrink_round_count: 0,
             current_attempt: None,
         }
     }
@@ -141,8 +142,8 @@ impl Shrinker {
     pub fn continue_with_other_seeds(&mut self) {
         if !self.tries_other_seeds {
             self.tries_other_seeds = true;
-            self.round_count = 0;
-            self.stage = self.first_stage_trying_other_seeds();
+            self.shrink_round_count = 0;
+            self.stage = self.first_reseeding_stage();
         }
     }
 
@@ -152,7 +153,7 @@ impl Shrinker {
     }
 
     /// Returns the stage at which shrinking with other seeds begins: removing the highest-numbered node.
-    fn first_stage_trying_other_seeds(&self) -> ShrinkStage {
+    fn first_reseeding_stage(&self) -> ShrinkStage {
         ShrinkStage::RemoveNode { node: node_count(&self.smallest_run).unwrap_or(0), seed_offset: 0 }
     }
 
@@ -186,7 +187,7 @@ impl Shrinker {
     }
 
     /// Makes up to `attempts` attempts. Returns true when shrinking is finished.
-    pub fn run_attempts_and_check_finished(&mut self, attempts: u64) -> bool {
+    pub fn advance_by_attempts(&mut self, attempts: u64) -> bool {
         let until = self.attempt_count + attempts;
         while !self.is_done() && self.attempt_count < until {
             self.advance_and_check_done(u64::MAX);
@@ -198,7 +199,7 @@ impl Shrinker {
     pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let trying = match self.current_attempt.take() {
             Some(trying) => Some(trying),
-            None => self.candidate_run().filter(|run| self.is_worth_trying(run)).map(|run| {
+            None => self.candidate_run().filter(|run| self.is_eligible_candidate(run)).map(|run| {
                 self.attempt_count += 1;
                 ExecutionUntilViolation::new(run, self.violation.goal)
             }),
@@ -221,17 +222,17 @@ impl Shrinker {
             }
         };
         self.stage = self.next_stage(kept);
-        let more = self.has_shrunk_this_round && self.round_count < MAX_SHRINK_ROUNDS;
+        let more = self.has_shrunk_this_round && self.shrink_round_count < MAX_SHRINK_ROUNDS;
         if self.stage == ShrinkStage::Done && more && self.attempt_count < MAX_SHRINK_ATTEMPTS {
             // The simplifications may allow more removals.
-            self.round_count += 1;
+            self.shrink_round_count += 1;
             self.has_shrunk_this_round = false;
             self.stage = ShrinkStage::TruncateAfterViolation;
         }
         self.is_done()
     }
 
-    fn is_worth_trying(&self, run: &Run) -> bool {
+    fn is_eligible_candidate(&self, run: &Run) -> bool {
         *run != self.smallest_run && run.commands.len() <= MAX_COMMANDS
     }
 
@@ -261,7 +262,7 @@ impl Shrinker {
     /// the transformation does not apply.
     fn candidate_run(&self) -> Option<Run> {
         match self.stage {
-            ShrinkStage::ExpandChaosToCommands => chaos_to_commands(&self.smallest_run),
+            ShrinkStage::ExpandRandomFaultsToCommands => expand_random_faults_to_commands(&self.smallest_run),
             ShrinkStage::TruncateAfterViolation => {
                 Some(truncate_after_violation(&self.smallest_run, &self.violation))
             }
@@ -318,7 +319,7 @@ impl Shrinker {
             _ => ShrinkStage::RemoveCommandChunk { chunk_size: commands.div_ceil(2), start_index: 0 },
         };
         match self.stage {
-            ShrinkStage::ExpandChaosToCommands => ShrinkStage::TruncateAfterViolation,
+            ShrinkStage::ExpandRandomFaultsToCommands => ShrinkStage::TruncateAfterViolation,
             ShrinkStage::TruncateAfterViolation => ShrinkStage::ResolveRoleSelectors,
             ShrinkStage::ResolveRoleSelectors => ShrinkStage::ReplaceLossyLinkWithDrops(0),
             ShrinkStage::ReplaceLossyLinkWithDrops(command_index) if command_index < commands => {
@@ -332,7 +333,7 @@ impl Shrinker {
             ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::ExpandWorkloadToCommands,
             ShrinkStage::ExpandWorkloadToCommands => ShrinkStage::ShiftCommandsEarlier(0),
             ShrinkStage::ShiftCommandsEarlier(which)
-                if !was_adopted && which + 1 < FIRST_COMMAND_TIMES_TO_TRY.len() =>
+                if !was_adopted && which + 1 < TARGET_TIMES_FOR_FIRST_COMMAND.len() =>
             {
                 ShrinkStage::ShiftCommandsEarlier(which + 1)
             }
@@ -387,7 +388,7 @@ impl Shrinker {
                 let count = self.smallest_run.parameters.specs().len();
                 match (command_index < count, simplification_index, was_adopted) {
                     (false, ..) if !self.tries_other_seeds => ShrinkStage::Done,
-                    (false, ..) => self.first_stage_trying_other_seeds(),
+                    (false, ..) => self.first_reseeding_stage(),
                     // A decremented count may shrink further.
                     (true, 1, true) => ShrinkStage::SimplifyParameter {
                         parameter_index: command_index,
@@ -458,11 +459,11 @@ impl Shrinker {
 
 /// Replaces the random faults that the run's chaos level generates with the equivalent explicit commands. Returns `None` if chaos
 /// is off.
-fn chaos_to_commands(run: &Run) -> Option<Run> {
+fn expand_random_faults_to_commands(run: &Run) -> Option<Run> {
     if run.chaos == ChaosLevel::None {
         return None;
     }
-    let drawn = run.lab().start(run.kernel_setup()).chaos().to_vec();
+    let drawn = run.lab().start(run.simulator_setup()).chaos().to_vec();
     let mut explicit = run.clone();
     explicit.chaos = ChaosLevel::None;
     explicit.commands.extend(drawn);
@@ -481,9 +482,10 @@ fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
 }
 
 /// Shifts all commands and the end of the run earlier, so that the first command is at
-/// `FIRST_COMMAND_TIMES_TO_TRY[start_time_index]`. Returns `None` if there is no command or the first is already that early.
+/// `TARGET_TIMES_FOR_FIRST_COMMAND[start_time_index]`. Returns `None` if there is no command or the first is already that early.
 fn shift_commands_earlier(run: &Run, start_time_index: usize) -> Option<Run> {
-    let (first, wanted) = (run.commands.first()?.at.at, *FIRST_COMMAND_TIMES_TO_TRY.get(start_time_index)?);
+    let (first, wanted) =
+        (run.commands.first()?.at.at, *TARGET_TIMES_FOR_FIRST_COMMAND.get(start_time_index)?);
     if first <= wanted {
         return None;
     }
@@ -500,7 +502,7 @@ fn shift_commands_earlier(run: &Run, start_time_index: usize) -> Option<Run> {
 fn execute_with_trace(run: &Run) -> RunExecution {
     let mut execution = RunExecution::new(run);
     execution.set_max_events(super::MAX_EVENTS_PER_CANDIDATE);
-    execution.advance_and_check_ended(u64::MAX);
+    execution.poll_run_ended(u64::MAX);
     execution
 }
 
@@ -583,7 +585,7 @@ fn resolve_role_selectors(run: &Run) -> Option<Run> {
         return None;
     }
     let mut explicit = run.clone();
-    let mut world = run.lab().start(run.kernel_setup());
+    let mut world = run.lab().start(run.simulator_setup());
     for (at, timed) in run.commands.iter().enumerate().filter(|(_, timed)| named(timed)) {
         let before = match timed.at.after {
             0 => RunPosition::end_of(Time(timed.at.at.0.saturating_sub(1))),
@@ -712,7 +714,8 @@ fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
     let count = node_count(run).filter(|count| *count > 1 && node <= *count)?;
     let mut fewer = run.with_seed((run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
     fewer.parameters.set(NODE_COUNT_PARAMETER, &(count - 1).to_string()).ok()?;
-    let texts = run.commands.iter().map(|timed| renumber_nodes(&timed.command.to_string(), node));
+    let texts =
+        run.commands.iter().map(|timed| renumber_nodes_after_removal(&timed.command.to_string(), node));
     let kept = run.commands.iter().zip(texts).filter_map(|(timed, text)| Some((timed, text?)));
     let parsed =
         kept.map(|(timed, text)| Some(TimedCommand::new(timed.at, command::parse_command(&text).ok()?)));
@@ -721,7 +724,7 @@ fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
 }
 
 /// Renumbers the nodes after `removed_node` in a command's text. Returns `None` if the command names that node.
-fn renumber_nodes(command_text: &str, removed_node: u32) -> Option<String> {
+fn renumber_nodes_after_removal(command_text: &str, removed_node: u32) -> Option<String> {
     let (mut new, mut from) = (String::new(), 0);
     for (range, number) in find_node_ids(command_text) {
         new.push_str(&command_text[from..range.start]);
@@ -751,11 +754,11 @@ crate::deprecated::aliases!(failure_search::shrink);
 
 #[cfg(test)]
 mod tests {
-    use super::renumber_nodes;
+    use super::renumber_nodes_after_removal;
 
     #[test]
     fn removing_a_node_renumbers_only_node_ids() {
-        let renamed = |text| renumber_nodes(text, 3);
+        let renamed = |text| renumber_nodes_after_removal(text, 3);
         for gone in ["crash n3", "cut n7 n3 | n5", "drop next 1 n5→n3 append"] {
             assert_eq!(renamed(gone), None, "{gone}");
         }

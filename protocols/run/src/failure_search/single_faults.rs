@@ -13,7 +13,7 @@ use sim::trace::{EventKind, Trace};
 use std::sync::Arc;
 
 /// The maximum number of events in a base run for the search to try every possible fault on it, one at a time.
-pub const MAX_EVENTS_IN_SHORT_RUN: u64 = 1_000;
+pub const MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH: u64 = 1_000;
 /// The number of events between the snapshots of the base run from which single-fault runs resume.
 const EVENTS_PER_KEYFRAME: u64 = 64;
 /// How long an injected crash, partition or delay lasts. It is capped at half of the time that remains in the run.
@@ -27,11 +27,11 @@ pub(super) struct SingleFaultCandidate {
 
 /// Lists each fault that the lab's fault model allows to be injected into a finished run: a message lost or delayed, or a node
 /// crashed or isolated after an event. The list is shuffled, so that any part of it samples the whole run. It is empty if the run
-/// has more than [`MAX_EVENTS_IN_SHORT_RUN`] events.
+/// has more than [`MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH`] events.
 pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCandidate> {
     let (run, trace) = (execution.run(), execution.trace());
     let (mut faults, classes) = (Vec::new(), run.lab().faults(&run.parameters));
-    if execution.event_count().0 > MAX_EVENTS_IN_SHORT_RUN {
+    if execution.event_count().0 > MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH {
         return faults;
     }
     let nodes = run.lab().population(&run.parameters).nodes;
@@ -108,16 +108,16 @@ mod tests {
         run.parameters.assign("nodes=3").unwrap();
         run.end = sim::Time::millis(700);
         let mut base = RunExecution::new(&run);
-        base.advance_and_check_ended(u64::MAX);
+        base.poll_run_ended(u64::MAX);
         assert!(base.event_count().0 > EVENTS_PER_KEYFRAME);
         for fault in list_single_faults(&base).into_iter().take(testkit::pick_by_test_depth(60, usize::MAX)) {
-            let mut fork = fault.start_point.resume_from_nearest_keyframe();
-            assert!(fault.start_point.replay_towards_start_point(&mut fork, u64::MAX));
+            let mut fork = fault.start_point.resume_from_nearest_snapshot();
+            assert!(fault.start_point.replay_towards_branch_point(&mut fork, u64::MAX));
             fork.add_commands(fault.commands.clone());
-            fork.advance_and_check_ended(u64::MAX);
+            fork.poll_run_ended(u64::MAX);
             assert!(!fork.trace().story.marks[0].nothing_to_do, "{}", fault.commands[0]);
             let mut fresh = RunExecution::new(fork.run());
-            fresh.advance_and_check_ended(u64::MAX);
+            fresh.poll_run_ended(u64::MAX);
             assert_eq!(fork.trace_digest(), fresh.trace_digest(), "{}", fault.commands[0]);
         }
     }
@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn a_long_run_is_not_enumerated() {
         let mut base = RunExecution::new(&Run::new(catalog::lab("raft").unwrap()));
-        base.advance_and_check_ended(MAX_EVENTS_IN_SHORT_RUN + 1);
+        base.poll_run_ended(MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH + 1);
         assert!(list_single_faults(&base).is_empty());
     }
 }

@@ -16,14 +16,14 @@ use sim::time::{RunPosition, Span, Time};
 use sim::trace::Trace;
 
 /// How many events at the start of a run are scanned for facts to inject a fault after.
-const MAX_EVENTS_SCANNED_FOR_FACTS: u64 = 30_000;
+const MAX_EVENTS_SCANNED_FOR_TARGETS: u64 = 30_000;
 /// The maximum number of targeted faults added to one generated run.
 const MAX_TARGETED_FAULTS: u64 = 3;
 /// The maximum time between consecutive faults.
 const MAX_TIME_BETWEEN_FAULTS: Span = Span::millis(3_000);
 /// One time in this many, the fact to inject a fault after is chosen uniformly from all eligible facts. Otherwise a kind of fact
 /// is chosen first, so that rare kinds are as likely as common ones.
-const UNIFORM_CHOICE_ONE_IN: u64 = 3;
+const UNIFORM_TARGET_CHOICE_ONE_IN: u64 = 3;
 
 /// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added, each just after the protocol reports a fact such as a vote. The
 /// result depends only on `run` and `candidate_number`.
@@ -44,10 +44,12 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
     let mut since = Time::ZERO;
     for _ in 0..=rng.random_below(MAX_TARGETED_FAULTS) {
         let mut once = RunExecution::new(&aimed);
-        once.advance_and_check_ended(MAX_EVENTS_SCANNED_FOR_FACTS);
+        once.poll_run_ended(MAX_EVENTS_SCANNED_FOR_TARGETS);
         let trace = once.trace();
         let until = if since == Time::ZERO { Time::MAX } else { since + MAX_TIME_BETWEEN_FAULTS };
-        let Some((moment, actor)) = pick_random_fact_between(trace, (since, until), &mut rng) else { break };
+        let Some((moment, actor)) = pick_random_injection_point(trace, (since, until), &mut rng) else {
+            break;
+        };
         since = moment.at;
         let near = if actor.is_node() {
             actor
@@ -66,7 +68,7 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
 }
 
 /// Picks a random fact after `since` and up to `until`. Returns the moment just after its event, and its actor.
-fn pick_random_fact_between(
+fn pick_random_injection_point(
     trace: &Trace,
     (since, until): (Time, Time),
     rng: &mut KeyedRng,
@@ -75,12 +77,12 @@ fn pick_random_fact_between(
     let to = trace.facts.partition_point(|fact| fact.at <= until);
     let mut places: Vec<usize> = (from..to).collect();
     let name = |at: &usize| trace.facts.get(*at).map(|fact| fact.name);
-    if rng.random_below(UNIFORM_CHOICE_ONE_IN) > 0 {
+    if rng.random_below(UNIFORM_TARGET_CHOICE_ONE_IN) > 0 {
         let names: SortedSet<_> = places.iter().filter_map(name).collect();
         let wanted = random_index(names.len(), rng).and_then(|at| names.iter().nth(at).copied());
         places.retain(|at| name(at) == wanted);
     }
-    moment_after_fact(trace, *places.get(random_index(places.len(), rng)?)?)
+    moment_after_trace_fact(trace, *places.get(random_index(places.len(), rng)?)?)
 }
 
 /// Picks a random index below `length`, or `None` if that is 0.
@@ -88,8 +90,8 @@ fn random_index(length: usize, rng: &mut KeyedRng) -> Option<usize> {
     (length > 0).then(|| rng.random_below(length as u64) as usize)
 }
 
-/// Returns the moment just after the event of the fact at index `fact_index`, and the fact's actor.
-fn moment_after_fact(trace: &Trace, fact_index: usize) -> Option<(RunPosition, ActorId)> {
+/// Returns the moment just after the event of the fact at index `trace_fact_index`, and the fact's actor.
+fn moment_after_trace_fact(trace: &Trace, fact_index: usize) -> Option<(RunPosition, ActorId)> {
     let fact = trace.facts.get(fact_index)?;
     let before = super::moment_before_event(trace, fact.event)?;
     Some((RunPosition { after: before.after.saturating_add(1), ..before }, fact.actor))

@@ -5,19 +5,19 @@ use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::random::mix_word;
 use sim::time::{Span, Time};
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 
 /// An activity that repeats sooner than this, such as a heartbeat, is routine.
-const ROUTINE_ACTIVITY_MAX_INTERVAL: Span = Span::millis(250);
+const RECENT_REPEAT_WINDOW: Span = Span::millis(250);
 
 /// Something that a node or client has just done, such as becoming leader, to which the adversary may react with a fault.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FaultTrigger {
     /// A hash of the activity, such as "becomes a leader" or "sends a vote", and of whether it was recently repeated. It does not
     /// depend on the actor.
-    pub activity_hash: u64,
+    pub activity_kind_hash: u64,
     pub actor: ActorId,
-    /// Whether the actor performed the same activity within [`ROUTINE_ACTIVITY_MAX_INTERVAL`], as it does with heartbeats.
+    /// Whether the actor performed the same activity within [`RECENT_REPEAT_WINDOW`], as it does with heartbeats.
     pub is_routine: bool,
     /// The message that the actor sent, if that is the activity.
     pub sent_message: Option<SentMessage>,
@@ -36,7 +36,7 @@ pub(super) struct SentMessage {
 #[derive(Clone, Copy)]
 enum TriggeringActivityKind {
     ChangesRole,
-    ReportsFact,
+    RecordsTraceFact,
     SendsToNode,
     RepliesToClient,
     SendsRequest,
@@ -48,7 +48,7 @@ pub(super) struct TriggerWatcher {
     /// The number of the trace's messages that have been examined.
     processed_message_count: usize,
     /// The number of the trace's facts that have been examined.
-    processed_fact_count: usize,
+    processed_trace_fact_count: usize,
     /// When each actor last performed each activity, keyed by the actor and a hash of the activity.
     last_trigger_times: SortedMap<(ActorId, u64), Time>,
     /// The writes that each node had not yet synced after its previous event.
@@ -56,14 +56,14 @@ pub(super) struct TriggerWatcher {
 }
 
 impl TriggerWatcher {
-    /// Creates a watcher for an execution in progress. It scans the last [`ROUTINE_ACTIVITY_MAX_INTERVAL`] of the trace, so that
+    /// Creates a watcher for an execution in progress. It scans the last [`RECENT_REPEAT_WINDOW`] of the trace, so that
     /// repeated activities such as heartbeats are recognised from the start.
     pub fn new(execution: &RunExecution) -> Self {
         let trace = execution.trace();
-        let recent = |at: Time| at + ROUTINE_ACTIVITY_MAX_INTERVAL < execution.now();
+        let recent = |at: Time| at + RECENT_REPEAT_WINDOW < execution.now();
         let mut watcher = Self {
             processed_message_count: trace.story.arrows.partition_point(|arrow| recent(arrow.sent)),
-            processed_fact_count: trace.facts.partition_point(|fact| recent(fact.at)),
+            processed_trace_fact_count: trace.facts.partition_point(|fact| recent(fact.at)),
             last_trigger_times: SortedMap::new(),
             unsynced_write_counts: SortedMap::new(),
         };
@@ -77,9 +77,9 @@ impl TriggerWatcher {
         let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {
             let kind = mix_word(activity as u64, sim::digest::hash_of(name));
             let previous = self.last_trigger_times.insert((actor, kind), now);
-            let is_routine = previous.is_some_and(|previous| now < previous + ROUTINE_ACTIVITY_MAX_INTERVAL);
+            let is_routine = previous.is_some_and(|previous| now < previous + RECENT_REPEAT_WINDOW);
             triggers.push(FaultTrigger {
-                activity_hash: mix_word(kind, is_routine.into()),
+                activity_kind_hash: mix_word(kind, is_routine.into()),
                 actor,
                 is_routine,
                 sent_message,
@@ -90,7 +90,7 @@ impl TriggerWatcher {
         if let Some(node) = node {
             let band =
                 trace.story.lanes.iter().find(|lane| lane.actor == node).and_then(|lane| lane.bands.last());
-            if let Some(TimelineState::Role(role)) =
+            if let Some(TimelineActorState::Role(role)) =
                 band.filter(|band| Some(band.event) == event).map(|band| band.state)
             {
                 add(TriggeringActivityKind::ChangesRole, role.label, node, None);
@@ -100,8 +100,8 @@ impl TriggerWatcher {
                 add(TriggeringActivityKind::StartsDiskSync, "", node, None);
             }
         }
-        for fact in trace.facts.range(self.processed_fact_count..).filter(|fact| fact.actor.is_node()) {
-            add(TriggeringActivityKind::ReportsFact, fact.name, fact.actor, None);
+        for fact in trace.facts.range(self.processed_trace_fact_count..).filter(|fact| fact.actor.is_node()) {
+            add(TriggeringActivityKind::RecordsTraceFact, fact.name, fact.actor, None);
         }
         for arrow in trace.story.arrows.range(self.processed_message_count..) {
             let kind = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
@@ -112,7 +112,7 @@ impl TriggerWatcher {
             };
             add(activity, kind, arrow.from, Some(SentMessage { from: arrow.from, to: arrow.to, kind }));
         }
-        (self.processed_message_count, self.processed_fact_count) =
+        (self.processed_message_count, self.processed_trace_fact_count) =
             (trace.story.arrows.len(), trace.facts.len());
         triggers
     }

@@ -1,7 +1,7 @@
 //! Compares simulated results with a figure's reference values, by pairing quantiles, table cells or points.
 
 use super::SimulatedCurve;
-use sim::figure::{self, Figure, FigureMethod};
+use sim::figure::{self, Figure, FigureReproductionMethod};
 
 /// The quantiles at which distributions are compared, with their labels.
 pub const COMPARED_QUANTILES: &[(f64, &str)] = &[(0.05, "p5"), (0.5, "median"), (0.95, "p95"), (0.99, "p99")];
@@ -64,7 +64,7 @@ fn pair_curve_with_reference(
         published,
         ours,
     };
-    if matches!(figure.ours, FigureMethod::Distribution { .. }) {
+    if matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
         let quantile = |(share, what): &(f64, &str)| {
             let ours = simulated.and_then(|curve| curve.spread.as_ref()?.quantile(*share));
             pair((*what).to_owned(), published.and_then(|curve| quantile_of_cdf(curve, *share)), ours)
@@ -158,7 +158,7 @@ mod tests {
                 name: "a",
                 points: &[(0.0, 1.0), (30.0, 7.0), (60.0, 7.0)],
             }],
-            ours: FigureMethod::Computed { names: &["a"], parts: 1, part: |_| Vec::new() },
+            ours: FigureReproductionMethod::Computed { names: &["a"], parts: 1, part: |_| Vec::new() },
             tolerance: "",
         };
         let points = vec![(0.102_000_001, 1.1), (20.0, 5.0), (30.1, 7.1)];

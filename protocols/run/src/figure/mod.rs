@@ -17,7 +17,7 @@ use crate::run::{DEFAULT_MAX_EVENTS, MAX_RUN_LENGTH, Run, SEED_UPPER_BOUND};
 use crate::text_format::{self, ParseRunErrorKind};
 use distribution::EmpiricalDistribution;
 use sim::command::TimedCommand;
-use sim::figure::{CurveScenario, Figure, FigureMethod, Statistic};
+use sim::figure::{CurveScenario, Figure, FigureReproductionMethod, Statistic};
 use sim::lab::{Lab, Running, StopReason};
 use sim::parameter::ParameterKind;
 use sim::random::{KeyedRng, RandomPurpose};
@@ -30,7 +30,7 @@ pub const MAX_RUNS_PER_FIGURE: u64 = 100_000;
 /// The maximum number of values in a parameter sweep.
 pub const MAX_SWEPT_VALUES: usize = 64;
 /// How many simulated events a task that needs no simulation is charged as. Such a task takes a few milliseconds.
-const COMPUTED_TASK_EVENT_COST: u64 = 4_000;
+const EVENTS_CHARGED_PER_DIRECT_COMPUTATION: u64 = 4_000;
 
 /// The reason why a plan is invalid.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -66,7 +66,7 @@ struct RunTemplate {
 }
 
 #[derive(Clone)]
-enum FigurePlanKind {
+enum FigureDataMethod {
     /// The distribution of a metric over many seeds, with one run template per curve.
     Distribution {
         run_templates: Vec<RunTemplate>,
@@ -83,20 +83,20 @@ enum FigurePlanKind {
     },
 }
 
-impl FigurePlanKind {
+impl FigureDataMethod {
     /// The number of scenarios (sets of parameters and commands) that the plan simulates. It is 1 for a figure that needs no
     /// simulation.
     fn scenario_count(&self) -> u64 {
         match self {
-            FigurePlanKind::Distribution { run_templates } => run_templates.len() as u64,
-            FigurePlanKind::ParameterSweep { run_templates, .. } => run_templates.len() as u64,
-            FigurePlanKind::ComputedWithoutSimulation { .. } => 1,
+            FigureDataMethod::Distribution { run_templates } => run_templates.len() as u64,
+            FigureDataMethod::ParameterSweep { run_templates, .. } => run_templates.len() as u64,
+            FigureDataMethod::ComputedWithoutSimulation { .. } => 1,
         }
     }
 
     /// The number of x values at which each scenario is simulated: one per swept value in a parameter sweep, and otherwise 1.
     fn points_per_scenario(&self) -> u64 {
-        if let FigurePlanKind::ParameterSweep { swept_values, .. } = self {
+        if let FigureDataMethod::ParameterSweep { swept_values, .. } = self {
             swept_values.len() as u64
         } else {
             1
@@ -108,7 +108,7 @@ impl FigurePlanKind {
 #[derive(Clone)]
 pub struct FigurePlan {
     curve_names: Vec<String>,
-    kind: FigurePlanKind,
+    kind: FigureDataMethod,
     measure_index: usize,
     seed_count: u64,
     task_count: u64,
@@ -128,7 +128,7 @@ impl FigurePlan {
         let named =
             |settings: &[CurveScenario]| settings.iter().map(|setting| setting.name.to_owned()).collect();
         match figure.ours {
-            FigureMethod::Distribution { measure, settings, seeds, length } => {
+            FigureReproductionMethod::Distribution { measure, settings, seeds, length } => {
                 let run_templates =
                     settings.iter().map(|setting| build_run_template(lab, setting, length, None));
                 let run_templates = run_templates.collect::<Result<_, _>>()?;
@@ -136,11 +136,19 @@ impl FigurePlan {
                     lab,
                     named(settings),
                     measure,
-                    FigurePlanKind::Distribution { run_templates },
+                    FigureDataMethod::Distribution { run_templates },
                     runs.unwrap_or(seeds),
                 )
             }
-            FigureMethod::Along { parameter, values, measure, summary, settings, seeds, length } => {
+            FigureReproductionMethod::Along {
+                parameter,
+                values,
+                measure,
+                summary,
+                settings,
+                seeds,
+                length,
+            } => {
                 let (at, x_unit) = axis_positions_and_unit(values);
                 let written = values.iter().map(|value| (*value).to_owned());
                 let swept_values: Vec<SweptValue> = at.into_iter().zip(written).collect();
@@ -151,7 +159,7 @@ impl FigurePlan {
                         .collect::<Result<Vec<_>, _>>()
                 };
                 let run_templates = settings.iter().map(of).collect::<Result<_, _>>()?;
-                let kind = FigurePlanKind::ParameterSweep {
+                let kind = FigureDataMethod::ParameterSweep {
                     run_templates,
                     swept_values,
                     x_unit,
@@ -159,9 +167,9 @@ impl FigurePlan {
                 };
                 Self::from_templates(lab, named(settings), measure, kind, runs.unwrap_or(seeds))
             }
-            FigureMethod::Computed { names, parts, part: compute_points } => Ok(Self {
+            FigureReproductionMethod::Computed { names, parts, part: compute_points } => Ok(Self {
                 curve_names: names.iter().map(|name| (*name).to_owned()).collect(),
-                kind: FigurePlanKind::ComputedWithoutSimulation { compute_points },
+                kind: FigureDataMethod::ComputedWithoutSimulation { compute_points },
                 measure_index: 0,
                 seed_count: 0,
                 task_count: u64::from(parts),
@@ -179,7 +187,7 @@ impl FigurePlan {
         seeds: u64,
     ) -> Result<Self, FigurePlanError> {
         let run_templates = vec![RunTemplate { run: run.clone(), randomly_timed_commands: Vec::new() }];
-        let kind = FigurePlanKind::Distribution { run_templates };
+        let kind = FigureDataMethod::Distribution { run_templates };
         Self::from_templates(run.lab(), vec![run.lab().about().title.to_owned()], measure, kind, seeds)
     }
 
@@ -209,8 +217,8 @@ impl FigurePlan {
         let written: Vec<&str> = values.iter().map(String::as_str).collect();
         let (at, x_unit) = axis_positions_and_unit(&written);
         let swept_values = at.into_iter().zip(values.iter().cloned()).collect();
-        let names = summaries.iter().map(|summary| summary_label(*summary)).collect();
-        let kind = FigurePlanKind::ParameterSweep {
+        let names = summaries.iter().map(|summary| statistic_label(*summary)).collect();
+        let kind = FigureDataMethod::ParameterSweep {
             run_templates: vec![templates],
             swept_values,
             x_unit,
@@ -223,7 +231,7 @@ impl FigurePlan {
         lab: &'static dyn Lab,
         curve_names: Vec<String>,
         measure_id: &str,
-        kind: FigurePlanKind,
+        kind: FigureDataMethod,
         seed_count: u64,
     ) -> Result<Self, FigurePlanError> {
         let measures = lab.measures();
@@ -259,12 +267,16 @@ impl FigurePlan {
 
     /// The swept values in order. Empty unless the plan is a parameter sweep.
     pub fn swept_values(&self) -> &[SweptValue] {
-        if let FigurePlanKind::ParameterSweep { swept_values, .. } = &self.kind { swept_values } else { &[] }
+        if let FigureDataMethod::ParameterSweep { swept_values, .. } = &self.kind {
+            swept_values
+        } else {
+            &[]
+        }
     }
 
     /// The unit of the x axis in a parameter sweep.
     pub fn x_unit(&self) -> &'static str {
-        if let FigurePlanKind::ParameterSweep { x_unit, .. } = self.kind { x_unit } else { "" }
+        if let FigureDataMethod::ParameterSweep { x_unit, .. } = self.kind { x_unit } else { "" }
     }
 
     /// The number of seeds simulated for each distribution, or for each point of a sweep. Zero if the figure needs no simulation.
@@ -273,7 +285,7 @@ impl FigurePlan {
     }
 
     /// Returns the `(scenario index, swept value index, seed)` that the task at `task_index` simulates.
-    fn decode_task_index(&self, task_index: u64) -> (usize, usize, u64) {
+    fn scenario_point_seed_for_task(&self, task_index: u64) -> (usize, usize, u64) {
         let (settings, points) = (self.kind.scenario_count().max(1), self.kind.points_per_scenario().max(1));
         let (seed, rest) = (task_index / (settings * points), task_index % (settings * points));
         ((rest / points) as usize, (rest % points) as usize, seed)
@@ -281,9 +293,9 @@ impl FigurePlan {
 
     /// Creates the task at `task_index`, ready to run. The index must be less than [`FigurePlan::task_count`].
     pub fn start_task(&self, task_index: u64) -> FigureTask {
-        let (setting, point, seed) = self.decode_task_index(task_index);
+        let (setting, point, seed) = self.scenario_point_seed_for_task(task_index);
         let template = match &self.kind {
-            FigurePlanKind::ComputedWithoutSimulation { compute_points } => {
+            FigureDataMethod::ComputedWithoutSimulation { compute_points } => {
                 return FigureTask {
                     kind: FigureTaskKind::DirectComputation(
                         *compute_points,
@@ -291,8 +303,8 @@ impl FigurePlan {
                     ),
                 };
             }
-            FigurePlanKind::Distribution { run_templates } => &run_templates[setting],
-            FigurePlanKind::ParameterSweep { run_templates, .. } => &run_templates[setting][point],
+            FigureDataMethod::Distribution { run_templates } => &run_templates[setting],
+            FigureDataMethod::ParameterSweep { run_templates, .. } => &run_templates[setting][point],
         };
         FigureTask {
             kind: FigureTaskKind::Simulation(Box::new(SingleMetricSimulation::new(
@@ -340,8 +352,11 @@ fn build_run_template(
 /// command's text with only the start time (`2s crash n1`). Without a range, returns zero, `None` and the unchanged text.
 fn split_time_range(command_text: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
     let (moment, rest) = command_text.split_once(' ').unwrap_or((command_text, ""));
-    let Some((from, to)) = moment.split_once("..") else { return Ok((Time::ZERO, None, command_text.to_owned())) };
-    let time = |text: &str| text.parse::<Time>().map_err(|wrong| invalid_setting_error(command_text, wrong.into()));
+    let Some((from, to)) = moment.split_once("..") else {
+        return Ok((Time::ZERO, None, command_text.to_owned()));
+    };
+    let time =
+        |text: &str| text.parse::<Time>().map_err(|wrong| invalid_setting_error(command_text, wrong.into()));
     Ok((time(from)?, Some(time(to)?), format!("{from} {rest}")))
 }
 
@@ -393,7 +408,7 @@ pub fn axis_positions_and_unit(values: &[&str]) -> (Vec<f64>, &'static str) {
 }
 
 /// The label of a summary statistic, such as `mean`, `median` or `p99`.
-pub fn summary_label(statistic: Statistic) -> String {
+pub fn statistic_label(statistic: Statistic) -> String {
     match statistic {
         Statistic::Mean => "mean".to_owned(),
         Statistic::Percentile(5_000) => "median".to_owned(),
@@ -438,21 +453,29 @@ struct SingleMetricSimulation {
 
 impl SingleMetricSimulation {
     fn new(run: Run, measure_index: usize) -> Self {
-        Self { simulation: run.lab().start(run.kernel_setup()), trace: Trace::default(), run, measure_index }
+        Self {
+            simulation: run.lab().start(run.simulator_setup()),
+            trace: Trace::default(),
+            run,
+            measure_index,
+        }
     }
 
     /// Simulates at most `max_events` events. Returns the metric once the run has ended.
-    fn advance_and_measure_if_finished(&mut self, max_events: u64) -> Option<f64> {
+    fn poll_for_metric(&mut self, max_events: u64) -> Option<f64> {
         let room = DEFAULT_MAX_EVENTS.saturating_sub(self.simulation.events().0);
         let until = RunPosition::end_of(self.run.end);
-        let stop =
-            self.simulation.advance(until, max_events.min(room), &mut TraceRecorder::for_trace(&mut self.trace));
-        if stop == StopReason::EventLimit && max_events < room {
+        let stop = self.simulation.advance(
+            until,
+            max_events.min(room),
+            &mut TraceRecorder::for_trace(&mut self.trace),
+        );
+        if stop == StopReason::EventLimitReached && max_events < room {
             return None;
         }
         let values = self.run.lab().measure(&self.trace, self.simulation.moment().at);
         // A run that was stopped early has no valid value.
-        let whole = !matches!(stop, StopReason::EventLimit | StopReason::Stuck(_));
+        let whole = !matches!(stop, StopReason::EventLimitReached | StopReason::Stuck(_));
         Some(values.get(self.measure_index).copied().filter(|_| whole).unwrap_or(f64::NAN))
     }
 }
@@ -482,12 +505,11 @@ impl FigureTask {
     pub fn advance(&mut self, max_events: u64) -> (Option<FigureTaskResult>, u64) {
         match &mut self.kind {
             FigureTaskKind::DirectComputation(part, number) => {
-                (Some(FigureTaskResult::Points(part(*number))), COMPUTED_TASK_EVENT_COST)
+                (Some(FigureTaskResult::Points(part(*number))), EVENTS_CHARGED_PER_DIRECT_COMPUTATION)
             }
             FigureTaskKind::Simulation(metric_run) => {
                 let before = metric_run.simulation.events().0;
-                let made =
-                    metric_run.advance_and_measure_if_finished(max_events).map(FigureTaskResult::Value);
+                let made = metric_run.poll_for_metric(max_events).map(FigureTaskResult::Value);
                 (made, (metric_run.simulation.events().0 - before).max(1))
             }
         }
@@ -601,14 +623,14 @@ impl FigureComputation {
     /// Builds the curves from the results so far.
     pub fn curves(&self) -> Vec<SimulatedCurve> {
         match &self.plan.kind {
-            FigurePlanKind::Distribution { .. } => {
+            FigureDataMethod::Distribution { .. } => {
                 let of = |(curve, name): (usize, &String)| {
                     let spread = EmpiricalDistribution::new(self.measurements_at(curve, 0));
                     SimulatedCurve { name: name.clone(), points: spread.cdf_points(), spread: Some(spread) }
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
             }
-            FigurePlanKind::ParameterSweep { swept_values, plotted_statistics, .. } => {
+            FigureDataMethod::ParameterSweep { swept_values, plotted_statistics, .. } => {
                 let of = |(curve, name): (usize, &String)| {
                     let (setting, summary) = (
                         curve / plotted_statistics.len(),
@@ -626,7 +648,7 @@ impl FigureComputation {
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
             }
-            FigurePlanKind::ComputedWithoutSimulation { .. } => self.directly_computed_curves(),
+            FigureDataMethod::ComputedWithoutSimulation { .. } => self.curves_computed_without_simulation(),
         }
     }
 
@@ -648,7 +670,7 @@ impl FigureComputation {
             .collect()
     }
 
-    fn directly_computed_curves(&self) -> Vec<SimulatedCurve> {
+    fn curves_computed_without_simulation(&self) -> Vec<SimulatedCurve> {
         let empty = |name: &String| SimulatedCurve { name: name.clone(), points: Vec::new(), spread: None };
         let mut curves: Vec<SimulatedCurve> = self.plan.curve_names.iter().map(empty).collect();
         for made in self.task_results.iter().flatten() {
@@ -766,14 +788,14 @@ mod tests {
         }
         let plan = FigurePlan {
             curve_names: vec!["a".to_owned(), "b".to_owned()],
-            kind: FigurePlanKind::ComputedWithoutSimulation { compute_points: part },
+            kind: FigureDataMethod::ComputedWithoutSimulation { compute_points: part },
             measure_index: 0,
             seed_count: 0,
             task_count: 3,
         };
         let mut making = FigureComputation::new(plan);
         assert!(!making.advance_and_check_done(1));
-        while !making.advance_and_check_done(COMPUTED_TASK_EVENT_COST) {}
+        while !making.advance_and_check_done(EVENTS_CHARGED_PER_DIRECT_COMPUTATION) {}
         assert_eq!(making.curves()[0].points, [(8.0, 1.0), (9.0, 1.0), (10.0, 1.0)]);
         assert_eq!(making.fraction_done(), 1.0);
     }

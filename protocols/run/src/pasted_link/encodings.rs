@@ -132,7 +132,7 @@ fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
     let addresses = joined.split("/v3/__").skip(1).filter_map(|wrapped| {
         let (address, tail) = wrapped.split_once("__;")?;
         let replaced = URL_SAFE_NO_PAD.decode(super::leading_base64_chars(tail)).ok()?;
-        Some(restore_proofpoint_chars(address, &String::from_utf8_lossy(&replaced)))
+        Some(restore_chars_masked_by_proofpoint(address, &String::from_utf8_lossy(&replaced)))
     });
     let addresses: Vec<String> = addresses.collect();
     (!addresses.is_empty()).then(|| addresses.join("\n\n"))
@@ -140,7 +140,7 @@ fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
 
 /// Restores the characters that Proofpoint's URL Defense replaced with asterisks in `address`, taking them in order from
 /// `original_chars`. `*` stands for one character, `**A` for two, `**B` for three, and so on.
-fn restore_proofpoint_chars(address: &str, original_chars: &str) -> String {
+fn restore_chars_masked_by_proofpoint(address: &str, original_chars: &str) -> String {
     const PROOFPOINT_RUN_LENGTH_ALPHABET: &str =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     let (mut restored, mut original_chars) = (String::new(), original_chars.chars());

@@ -14,7 +14,7 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 
 use crate::link::{DecodeLinkError, MAX_LINK_CHARS, decode_run_text};
-use crate::text_format::MAX_TEXT_BYTES;
+use crate::text_format::MAX_RUN_TEXT_BYTES;
 
 /// The link options that take no value, such as `&embed`.
 const VALUELESS_LINK_OPTIONS: &[&str] = &["embed", "present", "play"];
@@ -40,9 +40,9 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
 /// surrounding text.
-const SENTENCE_VALUED_OPTIONS: &[&str] = &["say=", "stop=", "task="];
+const LINK_OPTIONS_TAKING_SENTENCES: &[&str] = &["say=", "stop=", "task="];
 /// The link options whose value may contain unescaped spaces, as it can in a hand-written link.
-const OPTIONS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
+const LINK_OPTIONS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
 /// The minimum length of an encoded run, in characters.
 const MIN_ENCODED_RUN_CHARS: usize = 12;
 /// The maximum number of characters that one call to [`extract_link`] may parse. It bounds the running time for any input.
@@ -132,7 +132,7 @@ struct FoundLink {
     link_parts: Vec<String>,
     /// How many entries of `link_parts` were parsed intact. If the text has several copies of a link, the one with the
     /// highest count is kept.
-    undamaged_part_count: usize,
+    intact_link_part_count: usize,
 }
 
 struct LinkScanner {
@@ -173,7 +173,7 @@ impl LinkScanner {
 
     fn add_or_replace_link(&mut self, link: FoundLink) {
         match self.found_links.iter_mut().find(|known| known.dedup_key == link.dedup_key) {
-            Some(known) if known.undamaged_part_count < link.undamaged_part_count => *known = link,
+            Some(known) if known.intact_link_part_count < link.intact_link_part_count => *known = link,
             Some(_) => {}
             None => self.found_links.push(link),
         }
@@ -224,11 +224,11 @@ impl LinkScanner {
             && let Some((word, run, rest)) = self.parse_encoded_run(text)
             && run.contains("potholes")
         {
-            let is_whole = word.starts_with('2') || crate::text_format::has_shown_line(&run);
+            let is_whole = word.starts_with('2') || crate::text_format::has_saved_playhead_line(&run);
             link.kind = if is_whole { PastedLinkKind::Run } else { PastedLinkKind::TruncatedRun };
             link.dedup_key = Some(word.clone());
             link.link_parts.push(word);
-            link.undamaged_part_count += 1;
+            link.intact_link_part_count += 1;
             return Some(rest);
         }
         let (name, rest) = parse_option_name(text)?;
@@ -254,7 +254,7 @@ impl LinkScanner {
             };
         }
         link.link_parts.push(part);
-        link.undamaged_part_count += usize::from(intact);
+        link.intact_link_part_count += usize::from(intact);
         Some(rest)
     }
 
@@ -294,7 +294,7 @@ fn encoded_run_len(base64_text: &str) -> Option<usize> {
     let bytes = URL_SAFE_NO_PAD.decode(format!("{body}{padding}")).ok()?;
     let used = if version == "2" {
         let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-        let mut output = vec![0; MAX_TEXT_BYTES + 1];
+        let mut output = vec![0; MAX_RUN_TEXT_BYTES + 1];
         let (status, used, _) = decompress(&mut DecompressorOxide::new(), &bytes, &mut output, 0, flags);
         (status == TINFLStatus::Done).then_some(used)?
     } else {
@@ -332,12 +332,12 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
         next.strip_prefix('&').is_some_and(|next| parse_option_name(skip_line_break(next)).is_some());
     let (value, rest) = if has_next && (is_whole_input || !leaves_link) {
         return (stretch.replace('\n', "").replace('#', "%23"), next);
-    } else if is_whole_input && OPTIONS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
+    } else if is_whole_input && LINK_OPTIONS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
         (stretch.trim_end_matches('#').replace('#', "%23"), next)
     } else {
-        parse_last_option_value(text)
+        parse_unterminated_option_value(text)
     };
-    if is_whole_input && SENTENCE_VALUED_OPTIONS.contains(&name) {
+    if is_whole_input && LINK_OPTIONS_TAKING_SENTENCES.contains(&name) {
         return (value, rest);
     }
     (trim_trailing_punctuation(&value).to_owned(), rest)
@@ -345,7 +345,7 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
 
 /// Parses the value of a link's last option, which no `&` terminates, and returns it with the remaining text. The value continues
 /// across a line break only if the next line looks like part of a URL.
-fn parse_last_option_value(text: &str) -> (String, &str) {
+fn parse_unterminated_option_value(text: &str) -> (String, &str) {
     let piece_length = |text: &str| {
         text.find(|c: char| c.is_whitespace() || "&#<>\"[]{}|`“”«»".contains(c)).unwrap_or(text.len())
     };

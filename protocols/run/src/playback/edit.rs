@@ -6,7 +6,7 @@
 use super::{Playback, ShownMomentCache};
 use crate::live_checker::LiveChecker;
 use crate::run::{MAX_COMMANDS, Run, enabled_commands};
-use crate::text_format::MAX_TEXT_BYTES;
+use crate::text_format::MAX_RUN_TEXT_BYTES;
 use sim::code::ProgramSource;
 use sim::command::{Command, CommandError, TimedCommand};
 use sim::parameter::ParameterError;
@@ -32,7 +32,7 @@ pub enum RunEditError {
     #[error("a run is limited to {MAX_COMMANDS} commands. Remove some first")]
     TooManyCommands,
     /// The run would no longer fit in a link or file.
-    #[error("this run would exceed the limit of {} kB of text. Remove some commands first", MAX_TEXT_BYTES / 1024)]
+    #[error("this run would exceed the limit of {} kB of text. Remove some commands first", MAX_RUN_TEXT_BYTES / 1024)]
     RunTooLong,
 }
 
@@ -77,8 +77,8 @@ impl TimelineBranch {
 #[derive(Clone, Debug)]
 pub(super) struct UndoEntry {
     label: String,
-    before_edit: (u64, Run),
-    after_edit: (u64, Run),
+    branch_run_before_edit: (u64, Run),
+    branch_run_after_edit: (u64, Run),
     /// The branch that the edit created, in its initial state.
     created_branch: Option<TimelineBranch>,
     /// The ID of the branch that preserves the edited run while the edit is undone.
@@ -104,19 +104,19 @@ impl Playback {
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
     pub fn issue_command(&mut self, mut command: Command) -> Result<IssuedCommand, RunEditError> {
         self.lab().names().resolve_aliases(&mut command);
-        self.finish_seek_if_view_stale();
+        self.finish_seek_after_edit();
         self.validate_command(&command)?;
         if self.run.commands.len() >= MAX_COMMANDS {
             return Err(RunEditError::TooManyCommands);
         }
         let text = self.lab().names().format_with_aliases(&command);
-        if !self.run.fits_size_limit(command.to_string().len()) {
+        if !self.run.has_room_for_command(command.to_string().len()) {
             return Err(RunEditError::RunTooLong);
         }
         let at = self.position_for_new_command();
         let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
         let branched = later || self.is_showing_past();
-        let before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
+        let branch_run_before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if branched {
             self.save_branch_position();
             self.run.commands.retain(|timed| timed.at <= self.shown_moment);
@@ -126,16 +126,16 @@ impl Playback {
         self.run.commands.insert(index, TimedCommand::new(at, command));
         self.truncate_to_shown_moment();
         let created_branch = branched.then(|| self.branches[self.current_branch_index].clone());
-        let after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
+        let branch_run_after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: text.clone(),
-            before_edit,
-            after_edit,
+            branch_run_before_edit,
+            branch_run_after_edit,
             created_branch,
             redo_branch_id: None,
         });
         // If the command is scheduled at exactly the moment shown, that moment is complete only after this advance.
-        self.simulate_one_slice(self.shown_moment.max(at), u64::MAX);
+        self.simulate_event_batch(self.shown_moment.max(at), u64::MAX);
         self.jump_to(self.latest_simulated_moment);
         Ok(IssuedCommand { at, branched, text })
     }
@@ -143,7 +143,7 @@ impl Playback {
     /// Returns the position at which to schedule a command that the user issues at the moment shown. It is before the next event,
     /// but never before a command that has already run.
     fn position_for_new_command(&mut self) -> RunPosition {
-        let at = self.shown_world_mut().hand_moment();
+        let at = self.shown_simulation_mut().hand_moment();
         let ran = self
             .enabled_commands
             .iter()
@@ -157,30 +157,34 @@ impl Playback {
     /// moment are discarded.
     fn truncate_to_shown_moment(&mut self) {
         self.enabled_commands = enabled_commands(&self.run.commands).into();
-        if let Some(shown_state) = self.separate_shown_world.take() {
-            self.latest_world = shown_state;
-            self.truncate_trace_to_latest_world();
-            self.keyframes.retain_up_to(self.shown_moment, self.latest_world.events().0);
+        if let Some(shown_state) = self.forked_shown_simulation.take() {
+            self.latest_simulation = shown_state;
+            self.truncate_trace_to_latest_simulation();
+            self.keyframes.retain_up_to(self.shown_moment, self.latest_simulation.events().0);
             self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
             self.stop_reason = None;
         }
-        self.latest_world.set_commands(Arc::clone(&self.enabled_commands));
+        self.latest_simulation.set_commands(Arc::clone(&self.enabled_commands));
         self.latest_simulated_moment = self.shown_moment;
         self.cancel_seek();
     }
 
-    /// Discards the trace records that are later than the state of `latest_world`, after that has been rewound.
-    fn truncate_trace_to_latest_world(&mut self) {
+    /// Discards the trace records that are later than the state of `latest_simulation`, after that has been rewound.
+    fn truncate_trace_to_latest_simulation(&mut self) {
         self.trace_version = self.trace_version.wrapping_add(1);
-        let Self { trace, latest_world, .. } = self;
-        trace.truncate(latest_world.events(), latest_world.messages(), latest_world.moment().at);
+        let Self { trace, latest_simulation, .. } = self;
+        trace.truncate(
+            latest_simulation.events(),
+            latest_simulation.messages(),
+            latest_simulation.moment().at,
+        );
     }
 
     fn cancel_seek(&mut self) {
         self.seek_target = None;
-        self.unfinished_seek_world = None;
+        self.seeking_simulation = None;
         self.resimulation_target = RunPosition::START;
-        self.pending_digest_check = None;
+        self.expected_trace_digest = None;
         self.shown_moment_cache = ShownMomentCache::default();
     }
 
@@ -190,7 +194,7 @@ impl Playback {
     /// # Errors
     /// Fails if the parameter is unknown or the value is invalid.
     pub fn set_parameter(&mut self, assignment: &str) -> Result<IssuedCommand, RunEditError> {
-        self.finish_seek_if_view_stale();
+        self.finish_seek_after_edit();
         let mut parameters = self.parameters().clone();
         parameters.assign(assignment)?;
         let (id, value) = assignment.split_once('=').unwrap_or((assignment, ""));
@@ -201,8 +205,10 @@ impl Playback {
         }
         let mut run = self.run.clone();
         run.parameters.assign(assignment)?;
-        let text =
-            format!("set {}", self.lab().names().assignment_with_aliases(&format!("{}={value}", spec.id)));
+        let text = format!(
+            "set {}",
+            self.lab().names().format_setting_with_aliases(&format!("{}={value}", spec.id))
+        );
         self.replace_run(run, &text, true);
         Ok(IssuedCommand { at: RunPosition::START, branched: true, text })
     }
@@ -312,18 +318,18 @@ impl Playback {
 
     /// Replaces the run as an undoable edit, on a new branch if `on_new_branch` is true.
     pub(super) fn replace_run(&mut self, run: Run, label: &str, on_new_branch: bool) {
-        let before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
+        let branch_run_before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if on_new_branch {
             self.save_branch_position();
             self.add_branch(label);
         }
         self.switch_to_run(run);
         let created_branch = on_new_branch.then(|| self.branches[self.current_branch_index].clone());
-        let after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
+        let branch_run_after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: label.to_owned(),
-            before_edit,
-            after_edit,
+            branch_run_before_edit,
+            branch_run_after_edit,
             created_branch,
             redo_branch_id: None,
         });
@@ -332,9 +338,9 @@ impl Playback {
     /// Undoes the last edit and forgets it, together with any branch that it created.
     pub fn discard_last_edit(&mut self) {
         let Some(edit) = self.undo_stack.pop() else { return };
-        self.restore_branch_and_run(&edit.before_edit);
+        self.restore_branch_and_run(&edit.branch_run_before_edit);
         self.branches.retain(|branch| edit.created_branch.as_ref().is_none_or(|new| new.id != branch.id));
-        self.select_branch_by_id(edit.before_edit.0);
+        self.select_branch_by_id(edit.branch_run_before_edit.0);
     }
 
     /// Makes `run` the current run and starts seeking to the moment shown, or to the target of a seek in progress. The simulation
@@ -347,11 +353,11 @@ impl Playback {
         let commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         self.view();
         self.run = run;
-        self.unfinished_seek_world = None;
+        self.seeking_simulation = None;
         self.resimulation_target = RunPosition::START;
-        self.pending_digest_check = None;
+        self.expected_trace_digest = None;
         if same_start {
-            self.rewind_and_install_commands(commands);
+            self.apply_enabled_commands(commands);
         } else {
             self.enabled_commands = commands;
             self.restart();
@@ -361,10 +367,10 @@ impl Playback {
 
     /// Restarts the simulation from time zero with an empty trace. The old state stays on display until the next seek finishes.
     fn restart(&mut self) {
-        self.ensure_shown_world_forked();
+        self.ensure_shown_simulation_forked();
         self.shown_state_predates_edit = true;
-        let start = self.run.lab().start(self.run.kernel_setup());
-        self.latest_world = start.fork();
+        let start = self.run.lab().start(self.run.simulator_setup());
+        self.latest_simulation = start.fork();
         self.keyframes.discard_all_and_start_from(start);
         self.reset_trace();
     }
@@ -378,21 +384,21 @@ impl Playback {
         self.simulate_events_at_time_zero();
     }
 
-    /// Runs whatever is scheduled at the very start of the run, so that `latest_world` never holds a partly simulated moment.
+    /// Runs whatever is scheduled at the very start of the run, so that `latest_simulation` never holds a partly simulated moment.
     fn simulate_events_at_time_zero(&mut self) {
         let mut budget = u64::MAX;
-        self.simulate_within_budget(RunPosition::START, &mut budget);
+        self.simulate_within_event_budget(RunPosition::START, &mut budget);
     }
 
-    fn ensure_shown_world_forked(&mut self) {
-        if self.separate_shown_world.is_none() {
-            self.separate_shown_world = Some(self.latest_world.fork());
+    fn ensure_shown_simulation_forked(&mut self) {
+        if self.forked_shown_simulation.is_none() {
+            self.forked_shown_simulation = Some(self.latest_simulation.fork());
         }
     }
 
     /// Makes `commands` the enabled commands. If the simulation has already reached the first command that differs from the old
     /// list, it is rewound to the last keyframe before that command.
-    fn rewind_and_install_commands(&mut self, commands: Arc<[TimedCommand]>) {
+    fn apply_enabled_commands(&mut self, commands: Arc<[TimedCommand]>) {
         let same =
             self.enabled_commands.iter().zip(commands.iter()).take_while(|(old, new)| old == new).count();
         let at = |list: &[TimedCommand]| list.get(same).map(|timed| timed.at);
@@ -409,28 +415,28 @@ impl Playback {
         self.enabled_commands = commands;
         let Some(first) = first else { return };
         if first > self.latest_simulated_moment {
-            self.latest_world.set_commands(Arc::clone(&self.enabled_commands));
-            if let Some(shown_state) = &mut self.separate_shown_world {
+            self.latest_simulation.set_commands(Arc::clone(&self.enabled_commands));
+            if let Some(shown_state) = &mut self.forked_shown_simulation {
                 shown_state.set_commands(Arc::clone(&self.enabled_commands));
             }
             return;
         }
-        self.ensure_shown_world_forked();
+        self.ensure_shown_simulation_forked();
         self.shown_state_predates_edit = true;
         self.keyframes.retain_before(first);
         let (bound, mut frontier) = self.keyframes.clone_latest_keyframe();
         frontier.set_commands(Arc::clone(&self.enabled_commands));
-        self.latest_world = frontier;
+        self.latest_simulation = frontier;
         let Some(bound) = bound else {
             self.reset_trace();
             return;
         };
-        self.truncate_trace_to_latest_world();
+        self.truncate_trace_to_latest_simulation();
         self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
         self.stop_reason = None;
         self.latest_simulated_moment = bound;
         // The keyframe lacks any command that was added later at exactly its moment.
-        self.latest_world.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
+        self.latest_simulation.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
         self.checker.feed_new_history_steps(&self.trace);
     }
 
@@ -468,7 +474,7 @@ impl Playback {
         if edit.created_branch.is_none() && !self.is_prefix_of_another_branch() {
             edit.redo_branch_id = Some(self.save_as_branch(&edit.label));
         }
-        self.restore_branch_and_run(&edit.before_edit);
+        self.restore_branch_and_run(&edit.branch_run_before_edit);
         let label = edit.label.clone();
         self.redo_stack.push(edit);
         Some(label)
@@ -483,10 +489,10 @@ impl Playback {
             self.save_branch_position();
             self.branches.push(created_branch.clone());
         }
-        self.restore_branch_and_run(&edit.after_edit);
+        self.restore_branch_and_run(&edit.branch_run_after_edit);
         if let Some(saved_branch) = edit.redo_branch_id.take() {
             self.branches.retain(|branch| branch.id != saved_branch);
-            self.select_branch_by_id(edit.after_edit.0);
+            self.select_branch_by_id(edit.branch_run_after_edit.0);
         }
         let label = edit.label.clone();
         self.undo_stack.push(edit);

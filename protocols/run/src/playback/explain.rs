@@ -26,7 +26,7 @@ impl Playback {
                 self.shown_moment.at,
                 self.first_violation(),
             );
-            self.shown_world().whiteboard(&past)
+            self.shown_simulation().whiteboard(&past)
         };
         self.shown_moment_cache.whiteboard.get_or_init(draw).as_ref()
     }
@@ -39,9 +39,9 @@ impl Playback {
             let breach = promise.broken.as_ref()?;
             let violation =
                 Violation { id: promise.guarantee, at: breach.at, operations: &breach.operations };
-            Some((!promise.can_fail_run(), breach.event, violation))
+            Some((!promise.counts_toward_run_failure(), breach.event, violation))
         });
-        let standings = self.lab().invariants().iter().zip(self.shown_world().standings());
+        let standings = self.lab().invariants().iter().zip(self.shown_simulation().standings());
         let invariants = standings.filter_map(|(invariant, standing)| {
             let (event, at, _) = *standing.broken.as_ref()?;
             Some((
@@ -69,9 +69,11 @@ impl Playback {
             let names_responses =
                 responses.len() > 1 && responses.last().is_some_and(|it| it.end_event == step.event);
             let mut events: Vec<EventId> = match names_responses {
-                true => {
-                    responses.iter().rev().flat_map(|arrow| self.possible_decision_events(arrow)).collect()
-                }
+                true => responses
+                    .iter()
+                    .rev()
+                    .flat_map(|arrow| self.possible_send_decision_events(arrow))
+                    .collect(),
                 false => vec![step.event],
             };
             events.retain(|event| !explained.contains(event));
@@ -86,7 +88,7 @@ impl Playback {
 
     /// Returns the events in which the sender may have decided to send `message`: the event that started the disk sync, if the
     /// message waited for one, and then the event that sent it.
-    fn possible_decision_events(&self, message: &MessageArrow) -> Vec<EventId> {
+    fn possible_send_decision_events(&self, message: &MessageArrow) -> Vec<EventId> {
         let sync = self.trace.event(message.sent_by).filter(|record| record.kind == EventKind::DiskSynced);
         sync.map(|record| record.trigger).into_iter().chain([message.sent_by]).collect()
     }
@@ -94,7 +96,10 @@ impl Playback {
     /// The lines of the learner's program that ran during an event, in ascending order and counted from 1. This replays the run
     /// from the previous keyframe.
     pub fn executed_program_lines(&self, event: EventId) -> Vec<u32> {
-        self.rules_fired_in(event).into_iter().flat_map(|firing| firing.program_lines).collect()
+        self.rules_fired_in(event)
+            .into_iter()
+            .flat_map(|firing| firing.executed_program_line_numbers)
+            .collect()
     }
 
     /// The rules that fired during an event. This replays the run from the previous keyframe.

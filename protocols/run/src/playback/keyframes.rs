@@ -14,7 +14,7 @@ pub const EVENTS_PER_KEYFRAME: u64 = 2_000;
 pub const DEFAULT_MEMORY_BUDGET_BYTES: u64 = 192 << 20;
 /// The number of snapshot bytes that take as long to copy as one event takes to simulate. It is used to space large keyframes
 /// further apart.
-const BYTES_COPIED_PER_EVENT: u64 = 2_048;
+const SNAPSHOT_BYTES_COSTING_ONE_EVENT: u64 = 2_048;
 
 /// A snapshot of the simulation.
 struct Keyframe {
@@ -83,7 +83,8 @@ impl Keyframes {
     /// Returns how many more events may be simulated before the next keyframe is due, when `events` events have been simulated so
     /// far. The result is at least 1.
     pub fn events_until_next_keyframe(&self, events: u64) -> u64 {
-        let distance = self.events_per_keyframe.max(self.last().size_bytes / BYTES_COPIED_PER_EVENT);
+        let distance =
+            self.events_per_keyframe.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);
         (self.last().event_count + distance).saturating_sub(events).max(1)
     }
 
@@ -95,7 +96,12 @@ impl Keyframes {
         }
         let size_bytes = simulation.weight();
         self.size_bytes += size_bytes;
-        self.frames.push(Keyframe { taken_at: Some(moment), event_count, size_bytes, simulation: simulation.fork() });
+        self.frames.push(Keyframe {
+            taken_at: Some(moment),
+            event_count,
+            size_bytes,
+            simulation: simulation.fork(),
+        });
         self.evict_to_fit_budget();
     }
 

@@ -25,13 +25,15 @@ mod seek;
 pub use crate::run::DEFAULT_MAX_EVENTS;
 pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
-pub use seek::{PlaybackProgress, SignificantEventReached};
+pub use seek::{PlaybackProgress, SignificantEventKind};
 
 use crate::blame;
 use crate::counterfactual::{CounterfactualCauses, CounterfactualSearch};
 use crate::explanation::{ExplanationStep, TraceExplainer};
 use crate::failure_search::SearchGoal;
-use crate::guarantee_status::{GuaranteeStatus, GuaranteeViolation, InvariantApplicability, ViolationCause};
+use crate::guarantee_status::{
+    GuaranteeStatus, GuaranteeViolation, InvariantGuaranteeStatus, ViolationCause,
+};
 use crate::ineffective_commands::IneffectiveCommand;
 use crate::live_checker::{Counterexample, LiveChecker, LiveVerdict};
 use crate::outage::Outage;
@@ -62,7 +64,7 @@ pub struct Playback {
     /// The run's commands without the disabled ones, shared with the simulator.
     enabled_commands: Arc<[TimedCommand]>,
     /// The simulation at `latest_simulated_moment`, the furthest point computed so far. It records its events in `trace`.
-    latest_world: Box<dyn Running>,
+    latest_simulation: Box<dyn Running>,
     /// How far the simulation has got: everything at or before this moment has been simulated.
     latest_simulated_moment: RunPosition,
     trace: Trace,
@@ -70,8 +72,8 @@ pub struct Playback {
     /// truncated.
     trace_version: u64,
     keyframes: Keyframes,
-    /// The simulation state at the moment shown, or `None` if `latest_world` itself is being shown.
-    separate_shown_world: Option<Box<dyn Running>>,
+    /// The simulation state at the moment shown, or `None` if `latest_simulation` itself is being shown.
+    forked_shown_simulation: Option<Box<dyn Running>>,
     shown_moment: RunPosition,
     /// Whether the state on display still belongs to the run as it was before an edit. It is true from the edit until the seek in
     /// the edited run finishes.
@@ -79,7 +81,7 @@ pub struct Playback {
     /// The moment that [`Playback::advance_pending_work`] is seeking to, or `None` if no seek is in progress.
     seek_target: Option<RunPosition>,
     /// The simulation that is replaying towards `seek_target`, kept here between calls when the event budget runs out.
-    unfinished_seek_world: Option<Box<dyn Running>>,
+    seeking_simulation: Option<Box<dyn Running>>,
     /// After a switch back to a branch, how far that branch had been simulated before. [`Playback::advance_pending_work`]
     /// simulates up to this moment again.
     resimulation_target: RunPosition,
@@ -95,11 +97,11 @@ pub struct Playback {
     redo_stack: Vec<UndoEntry>,
     /// For a run opened from a link, the moment saved in the link and the trace digest expected at that moment. Cleared once the
     /// digest has been compared with this replay's.
-    pending_digest_check: Option<(RunPosition, u64)>,
-    replay_warning: Option<String>,
+    expected_trace_digest: Option<(RunPosition, u64)>,
+    version_mismatch_warning: Option<String>,
     /// The result of the last search for a failing run, if it found none: the parameters that it used and the number of runs that
     /// it tried.
-    last_clean_search: Option<(Parameters, u64)>,
+    last_search_without_violation: Option<(Parameters, u64)>,
 }
 
 /// Values derived lazily from the moment shown. Reset whenever that moment changes.
@@ -110,7 +112,7 @@ struct ShownMomentCache {
     whiteboard: OnceCell<Option<Whiteboard>>,
     verdict: OnceCell<LiveVerdict>,
     guarantee_statuses: OnceCell<Vec<GuaranteeStatus>>,
-    invariant_applicability: OnceCell<Vec<InvariantApplicability>>,
+    invariant_applicability: OnceCell<Vec<InvariantGuaranteeStatus>>,
     counterexample: OnceCell<Option<Counterexample>>,
     outage: OnceCell<Option<Outage>>,
 }
@@ -144,21 +146,21 @@ impl Playback {
     pub fn new(mut run: Run) -> Self {
         run.sort_commands();
         let enabled_commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
-        let start = run.lab().start(run.kernel_setup());
+        let start = run.lab().start(run.simulator_setup());
         let checker = LiveChecker::new(run.lab(), &run.parameters);
         let branch = TimelineBranch::initial(run.clone());
         let mut playback = Self {
             enabled_commands,
-            latest_world: start.fork(),
+            latest_simulation: start.fork(),
             latest_simulated_moment: RunPosition::START,
             trace: Trace::default(),
             trace_version: sim::digest::hash_of(&run.to_text(None, None)),
             keyframes: Keyframes::new(start),
-            separate_shown_world: None,
+            forked_shown_simulation: None,
             shown_moment: RunPosition::START,
             shown_state_predates_edit: false,
             seek_target: None,
-            unfinished_seek_world: None,
+            seeking_simulation: None,
             resimulation_target: RunPosition::START,
             stop_reason: None,
             max_events: DEFAULT_MAX_EVENTS,
@@ -169,9 +171,9 @@ impl Playback {
             current_branch_index: 0,
             undo_stack: Vec::new(),
             redo_stack: Vec::new(),
-            pending_digest_check: None,
-            replay_warning: None,
-            last_clean_search: None,
+            expected_trace_digest: None,
+            version_mismatch_warning: None,
+            last_search_without_violation: None,
             run,
         };
         playback.jump_to(RunPosition::START);
@@ -183,8 +185,8 @@ impl Playback {
     pub fn open(opened: ParsedRun) -> Self {
         let ParsedRun { run, shown, digest, warning } = opened;
         let mut playback = Self::new(run);
-        playback.replay_warning = warning;
-        playback.pending_digest_check = digest.map(|digest| (shown, digest));
+        playback.version_mismatch_warning = warning;
+        playback.expected_trace_digest = digest.map(|digest| (shown, digest));
         playback.seek(shown);
         playback
     }
@@ -192,7 +194,7 @@ impl Playback {
     /// A warning that explains why this replay may differ from what the link's sender saw. A digest mismatch is
     /// detected only once the saved moment has been reached.
     pub fn replay_mismatch_warning(&self) -> Option<&str> {
-        self.replay_warning.as_deref()
+        self.version_mismatch_warning.as_deref()
     }
 
     // --- the moment shown ---
@@ -213,26 +215,26 @@ impl Playback {
     }
 
     /// The state of the simulation at the moment that the user is looking at.
-    fn shown_world(&self) -> &dyn Running {
-        self.separate_shown_world.as_deref().unwrap_or(self.latest_world.as_ref())
+    fn shown_simulation(&self) -> &dyn Running {
+        self.forked_shown_simulation.as_deref().unwrap_or(self.latest_simulation.as_ref())
     }
 
-    fn shown_world_mut(&mut self) -> &mut dyn Running {
-        match &mut self.separate_shown_world {
+    fn shown_simulation_mut(&mut self) -> &mut dyn Running {
+        match &mut self.forked_shown_simulation {
             Some(shown_state) => shown_state.as_mut(),
-            None => self.latest_world.as_mut(),
+            None => self.latest_simulation.as_mut(),
         }
     }
 
     /// The number of events up to the moment shown, which is also the ID of the next event.
     pub fn shown_event_count(&self) -> EventId {
-        self.shown_world().events()
+        self.shown_simulation().events()
     }
 
     /// The cluster at the moment shown.
     pub fn view(&self) -> &ClusterView {
         self.shown_moment_cache.view.get_or_init(|| {
-            let mut view = self.shown_world().view();
+            let mut view = self.shown_simulation().view();
             view.moment = self.shown_moment;
             view
         })
@@ -261,7 +263,7 @@ impl Playback {
 
     /// Whether any event has been computed after the moment shown.
     pub fn is_showing_past(&self) -> bool {
-        self.shown_world().events() < self.latest_world.events()
+        self.shown_simulation().events() < self.latest_simulation.events()
     }
 
     /// The reason why the simulation cannot continue, if it has stopped.
@@ -271,19 +273,19 @@ impl Playback {
 
     /// The parameters in force at the moment shown.
     pub fn parameters(&self) -> &Parameters {
-        self.shown_world().parameters()
+        self.shown_simulation().parameters()
     }
 
     /// Records that `runs` runs were tried with these parameters and none violated a guarantee.
     pub fn record_violation_free_runs(&mut self, parameters: &Parameters, runs: u64) {
-        self.last_clean_search = Some((parameters.clone(), runs));
+        self.last_search_without_violation = Some((parameters.clone(), runs));
     }
 
     /// The number of other runs that were tried with the current parameters and program and violated no guarantee. It is zero if
     /// this run has a violation at the moment shown.
-    pub fn other_runs_without_violation_count(&self) -> u64 {
+    pub fn violation_free_search_run_count(&self) -> u64 {
         let noted = self
-            .last_clean_search
+            .last_search_without_violation
             .as_ref()
             .filter(|(of, _)| of == self.parameters() && !self.has_violation());
         noted.map_or(0, |(_, runs)| *runs)
@@ -292,33 +294,33 @@ impl Playback {
     /// Whether a guarantee or an invariant has been violated by the moment shown.
     pub fn has_violation(&self) -> bool {
         self.first_violated_guarantee().is_some()
-            || self.shown_world().standings().iter().any(|standing| standing.broken.is_some())
+            || self.shown_simulation().standings().iter().any(|standing| standing.broken.is_some())
     }
 
     /// The trace hash of everything up to the moment shown.
     pub fn trace_digest(&self) -> u64 {
-        self.shown_world().digest()
+        self.shown_simulation().digest()
     }
 
     /// A hash of all state at the moment shown.
     pub fn state_digest(&self) -> u64 {
-        self.shown_world().state_digest()
+        self.shown_simulation().state_digest()
     }
 
     /// The commands that random fault injection (chaos) adds to the run.
     pub fn chaos_generated_commands(&self) -> &[TimedCommand] {
-        self.latest_world.chaos()
+        self.latest_simulation.chaos()
     }
 
     /// Returns each invariant with its status at the moment shown.
     pub fn invariant_statuses(&self) -> Vec<(&'static Invariant, InvariantStatus)> {
-        self.lab().invariants().iter().zip(self.shown_world().standings().iter().cloned()).collect()
+        self.lab().invariants().iter().zip(self.shown_simulation().standings().iter().cloned()).collect()
     }
 
     /// Checks every invariant with a full scan of the state shown, which is slow. Returns the name and message of each
     /// violated invariant.
     pub fn scan_for_violations(&self) -> Vec<(&'static str, String)> {
-        self.shown_world().scan()
+        self.shown_simulation().scan()
     }
 
     /// The link to this run at this moment, without `#`.
@@ -362,15 +364,15 @@ impl Playback {
     // --- verdicts ---
 
     /// Returns the main guarantee, and whether the lab claims it under the run's settings. The main guarantee is the lab's first
-    /// that can be checked from the history, and the one that [`Self::main_verdict`] reports on.
-    pub fn main_guarantee_and_whether_claimed(&self) -> (check::names::Guarantee, bool) {
+    /// that can be checked from the history, and the one that [`Self::first_checked_guarantee_verdict`] reports on.
+    pub fn first_checked_guarantee_claim_status(&self) -> (check::names::Guarantee, bool) {
         (self.checker.main(), self.checker.is_main_guarantee_claimed())
     }
 
-    /// Whether the verdict of a history checker serves as this lab's overall result. If not, ignore [`Self::main_verdict`] and
+    /// Whether the verdict of a history checker serves as this lab's overall result. If not, ignore [`Self::first_checked_guarantee_verdict`] and
     /// use [`Self::guarantee_statuses`].
-    pub fn has_history_verdict(&self) -> bool {
-        self.checker.is_history_verdict_the_headline()
+    pub fn is_checker_verdict_overall_result(&self) -> bool {
+        self.checker.is_verdict_overall_result()
     }
 
     /// The reason why the history cannot be checked, if there is one.
@@ -379,7 +381,7 @@ impl Playback {
     }
 
     /// The verdict on the main guarantee for the history up to the moment shown.
-    pub fn main_verdict(&self) -> &LiveVerdict {
+    pub fn first_checked_guarantee_verdict(&self) -> &LiveVerdict {
         self.shown_moment_cache
             .verdict
             .get_or_init(|| self.checker.main_guarantee_verdict(&self.trace, self.shown_event_count()))
@@ -401,15 +403,18 @@ impl Playback {
 
     /// Returns the earliest violation up to the moment shown. Guarantees that the settings do not offer are ignored.
     pub fn first_violated_guarantee(&self) -> Option<(&GuaranteeStatus, &GuaranteeViolation)> {
-        let counts = self.guarantee_statuses().iter().filter(|promise| promise.can_fail_run());
+        let counts = self.guarantee_statuses().iter().filter(|promise| promise.counts_toward_run_failure());
         let broken = counts.filter_map(|promise| Some((promise, promise.broken.as_ref()?)));
         broken.min_by_key(|(_, breach)| breach.event)
     }
 
     /// Returns every violation of an offered guarantee or an invariant up to the moment shown.
     pub(crate) fn all_violations(&self) -> Vec<(SearchGoal, Time, EventId)> {
-        let promises =
-            self.guarantee_statuses().iter().filter(|promise| promise.can_fail_run()).filter_map(|promise| {
+        let promises = self
+            .guarantee_statuses()
+            .iter()
+            .filter(|promise| promise.counts_toward_run_failure())
+            .filter_map(|promise| {
                 let breach = promise.broken.as_ref()?;
                 Some((SearchGoal::Guarantee(promise.guarantee), breach.at, breach.event))
             });
@@ -449,20 +454,20 @@ impl Playback {
 
     /// Returns whether the named invariant is guaranteed at the moment shown, guaranteed only once the faults have healed, or not
     /// guaranteed. Use it for an invariant that has not been violated.
-    pub fn invariant_applicability(&self, invariant: &str) -> InvariantApplicability {
+    pub fn invariant_applicability(&self, invariant: &str) -> InvariantGuaranteeStatus {
         let dues = self.shown_moment_cache.invariant_applicability.get_or_init(|| {
-            blame::invariant_applicability_after_events(&self.run, &self.trace, self.shown_event_count())
+            blame::invariant_guarantee_statuses_at(&self.run, &self.trace, self.shown_event_count())
         });
         let index = self.lab().invariants().iter().position(|known| known.name == invariant);
-        index.and_then(|index| dues.get(index)).copied().unwrap_or(InvariantApplicability::NotGuaranteed)
+        index.and_then(|index| dues.get(index)).copied().unwrap_or(InvariantGuaranteeStatus::NotGuaranteed)
     }
 
     /// The counterexample to the main guarantee, if that is violated at the moment shown and [`Playback::advance_pending_work`]
     /// has found one.
     pub fn counterexample(&self) -> Option<&Counterexample> {
-        let broken = matches!(self.main_verdict(), LiveVerdict::Broken { .. });
+        let broken = matches!(self.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. });
         let evidence = self.shown_moment_cache.counterexample.get_or_init(|| {
-            let mut evidence = self.checker.main_counterexample(&self.trace)?;
+            let mut evidence = self.checker.first_checked_guarantee_counterexample(&self.trace)?;
             let decisive = self.find_counterfactual_causes(|found| {
                 found.goal == SearchGoal::Guarantee(self.checker.main().name())
             });
@@ -518,7 +523,7 @@ impl Playback {
                 }
             }
         };
-        if search.simulate_and_report_if_done(self, max_events) {
+        if search.advance_search(self, max_events) {
             self.counterfactual_searches.finished_searches.push(search.into_causes());
             self.shown_moment_cache.counterexample.take();
         } else {
@@ -613,9 +618,9 @@ impl Playback {
 
     /// Returns the time and event of the actor's latest fact with this name, up to the moment shown. This tells when a
     /// field got its current value.
-    pub fn latest_fact_occurrence(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> {
+    pub fn when_actor_last_recorded_fact(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> {
         let last = EventId(self.shown_event_count().0.checked_sub(1)?);
-        let mut facts = self.trace.named_facts_at_or_before(last, fact);
+        let mut facts = self.trace.facts_by_name_up_to(last, fact);
         facts.find(|fact| fact.actor == actor).map(|fact| (fact.at, fact.event))
     }
 
@@ -658,17 +663,17 @@ impl Playback {
 
     /// Describes in one sentence what a command would do at the moment shown.
     pub fn describe_command_effect(&self, command: &Command) -> String {
-        self.shown_world().preview(command)
+        self.shown_simulation().preview(command)
     }
 
     /// When playback reaches the moment saved in the link that it was opened from, compares the trace digest with the link's and
-    /// sets `replay_warning` if they differ.
-    fn warn_on_digest_mismatch(&mut self) {
-        if let Some((at, digest)) = self.pending_digest_check.take_if(|(at, _)| *at == self.shown_moment)
+    /// sets `version_mismatch_warning` if they differ.
+    fn warn_if_replay_diverged(&mut self) {
+        if let Some((at, digest)) = self.expected_trace_digest.take_if(|(at, _)| *at == self.shown_moment)
             && digest != short_digest(self.trace_digest())
-            && self.replay_warning.is_none()
+            && self.version_mismatch_warning.is_none()
         {
-            self.replay_warning = Some(format!(
+            self.version_mismatch_warning = Some(format!(
                 "this run was saved by another version of Potholes, and the events up to {at} replay differently in this version"
             ));
         }

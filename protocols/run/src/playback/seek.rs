@@ -20,7 +20,7 @@ pub enum PlaybackProgress {
 
 /// The kind of significant event at which [`Playback::seek_next_significant_event`] stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SignificantEventReached {
+pub enum SignificantEventKind {
     /// An actor recorded a significant fact. Holds its index in [`sim::Trace::facts`].
     Fact(u32),
     /// A command ran. Holds its index in [`sim::TimelineData::marks`].
@@ -34,7 +34,7 @@ pub enum SignificantEventReached {
 /// The maximum number of events simulated in one search for the next significant event.
 const MAX_EVENTS_TO_SEARCH_AHEAD: u64 = 1_000_000;
 /// The budget of search steps that [`Playback::run_until`] gives the consistency checkers after each simulated event.
-const CHECKER_STEPS_PER_EVENT: u64 = 100_000;
+const CHECKER_STEP_BUDGET_PER_EVENT: u64 = 100_000;
 
 impl Playback {
     // --- incremental seeking ---
@@ -42,7 +42,7 @@ impl Playback {
     /// Starts seeking to `to`. [`Playback::advance_pending_work`] does the seeking, and the state shown changes only on arrival.
     pub fn seek(&mut self, to: RunPosition) {
         self.seek_target = Some(self.clamp_to_end(to));
-        self.unfinished_seek_world = None;
+        self.seeking_simulation = None;
     }
 
     /// The target of the seek in progress, if any.
@@ -56,19 +56,19 @@ impl Playback {
         let mut budget = max_events;
         if self.latest_simulated_moment < self.resimulation_target && self.stop_reason.is_none() {
             let to = self.clamp_to_end(self.resimulation_target);
-            self.detach_shown_world();
-            if !self.simulate_within_budget(to, &mut budget) {
+            self.fork_displayed_simulation();
+            if !self.simulate_within_event_budget(to, &mut budget) {
                 return self.progress_towards(to);
             }
         }
         self.resimulation_target = RunPosition::START;
         if let Some(to) = self.seek_target
-            && !self.seek_within_budget(to, &mut budget, true)
+            && !self.seek_within_event_budget(to, &mut budget, true)
         {
             return self.progress_towards(to);
         }
         self.checker.feed_new_history_steps(&self.trace);
-        if self.checker.advance_and_check_new_result(budget.max(1)) {
+        if self.checker.poll_for_new_result(budget.max(1)) {
             self.shown_moment_cache.verdict.take();
             self.shown_moment_cache.guarantee_statuses.take();
             self.shown_moment_cache.counterexample.take();
@@ -82,9 +82,9 @@ impl Playback {
     }
 
     fn progress_towards(&self, to: RunPosition) -> PlaybackProgress {
-        let (done, all) = match &self.unfinished_seek_world {
+        let (done, all) = match &self.seeking_simulation {
             Some(replaying) => (replaying.events().0, self.event_count_until(to)),
-            None => (self.latest_world.moment().at.0, to.at.0),
+            None => (self.latest_simulation.moment().at.0, to.at.0),
         };
         let share = if all == 0 { 0.0 } else { (done as f64 / all as f64).min(1.0) as f32 };
         PlaybackProgress::Working { share }
@@ -104,9 +104,9 @@ impl Playback {
     /// Moves to `to` immediately, however long the simulation takes.
     pub fn jump_to(&mut self, to: RunPosition) {
         let to = self.clamp_to_end(to);
-        self.unfinished_seek_world = None;
+        self.seeking_simulation = None;
         let mut unlimited = u64::MAX;
-        self.seek_within_budget(to, &mut unlimited, false);
+        self.seek_within_event_budget(to, &mut unlimited, false);
         self.checker.feed_new_history_steps(&self.trace);
     }
 
@@ -117,7 +117,7 @@ impl Playback {
 
     /// If the state on display belongs to the run as it was before an edit, finishes the pending seek now, so that the state
     /// belongs to the edited run.
-    pub(super) fn finish_seek_if_view_stale(&mut self) {
+    pub(super) fn finish_seek_after_edit(&mut self) {
         if self.shown_state_predates_edit {
             self.jump_to(self.seek_target.unwrap_or(self.shown_moment));
         }
@@ -125,32 +125,37 @@ impl Playback {
 
     /// Moves towards `to`, simulating at most `budget` events and subtracting those used. Returns true if the seek finished. Set
     /// `keep_shown_state` if the state on display must stay valid when the budget runs out first.
-    fn seek_within_budget(&mut self, to: RunPosition, budget: &mut u64, keep_shown_state: bool) -> bool {
+    fn seek_within_event_budget(
+        &mut self,
+        to: RunPosition,
+        budget: &mut u64,
+        keep_shown_state: bool,
+    ) -> bool {
         self.seek_target = Some(to);
-        if to >= self.latest_simulated_moment && self.unfinished_seek_world.is_none() {
+        if to >= self.latest_simulated_moment && self.seeking_simulation.is_none() {
             if keep_shown_state {
-                self.detach_shown_world();
+                self.fork_displayed_simulation();
             }
-            if !self.simulate_within_budget(to, budget) {
+            if !self.simulate_within_event_budget(to, budget) {
                 return false;
             }
-            self.separate_shown_world = None;
+            self.forked_shown_simulation = None;
             self.finish_seek(self.latest_simulated_moment);
             return true;
         }
-        let mut replaying = match self.unfinished_seek_world.take() {
+        let mut replaying = match self.seeking_simulation.take() {
             Some(replaying) => replaying,
             None => self.nearest_state_to_replay_from(to, keep_shown_state),
         };
         let before = replaying.events().0;
         let stop = replaying.advance(to, *budget, &mut TraceRecorder::discarding());
-        if stop == StopReason::EventLimit {
+        if stop == StopReason::EventLimitReached {
             *budget = 0;
-            self.unfinished_seek_world = Some(replaying);
+            self.seeking_simulation = Some(replaying);
             return false;
         }
         *budget = budget.saturating_sub(replaying.events().0 - before);
-        self.separate_shown_world = Some(replaying);
+        self.forked_shown_simulation = Some(replaying);
         self.finish_seek(to);
         true
     }
@@ -162,12 +167,15 @@ impl Playback {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
         if !self.shown_state_predates_edit
             && self.shown_moment <= to
-            && self.separate_shown_world.as_ref().is_some_and(|shown_state| shown_state.events().0 >= events)
+            && self
+                .forked_shown_simulation
+                .as_ref()
+                .is_some_and(|shown_state| shown_state.events().0 >= events)
         {
             let shown_state = if keep_shown_state {
-                self.separate_shown_world.as_ref().map(|shown_state| shown_state.fork())
+                self.forked_shown_simulation.as_ref().map(|shown_state| shown_state.fork())
             } else {
-                self.separate_shown_world.take()
+                self.forked_shown_simulation.take()
             };
             if let Some(mut shown_state) = shown_state {
                 shown_state.set_commands(self.enabled_commands.clone());
@@ -181,9 +189,9 @@ impl Playback {
 
     /// If the user is looking at the latest simulated state, gives the display its own copy, so that the simulation can advance
     /// without changing what is shown.
-    fn detach_shown_world(&mut self) {
-        if self.separate_shown_world.is_none() {
-            self.separate_shown_world = Some(self.latest_world.fork());
+    fn fork_displayed_simulation(&mut self) {
+        if self.forked_shown_simulation.is_none() {
+            self.forked_shown_simulation = Some(self.latest_simulation.fork());
         }
     }
 
@@ -192,17 +200,17 @@ impl Playback {
         self.shown_state_predates_edit = false;
         self.seek_target = None;
         self.shown_moment_cache = ShownMomentCache::default();
-        self.warn_on_digest_mismatch();
+        self.warn_if_replay_diverged();
     }
 
     /// Simulates towards `to`, recording the trace, saving keyframes and subtracting the events from `budget`. Returns true if
     /// the simulation reached `to` or cannot continue, and false if the budget ran out first.
-    pub(super) fn simulate_within_budget(&mut self, to: RunPosition, budget: &mut u64) -> bool {
-        while to > self.latest_simulated_moment || self.latest_world.events().0 == 0 {
+    pub(super) fn simulate_within_event_budget(&mut self, to: RunPosition, budget: &mut u64) -> bool {
+        while to > self.latest_simulated_moment || self.latest_simulation.events().0 == 0 {
             if self.stop_reason.is_some() {
                 return true;
             }
-            let events = self.latest_world.events().0;
+            let events = self.latest_simulation.events().0;
             let left = self.max_events.saturating_sub(events);
             if left == 0 {
                 self.stop_reason = Some(
@@ -215,9 +223,9 @@ impl Playback {
                 return false;
             }
             let slice = self.keyframes.events_until_next_keyframe(events).min(left).min(*budget);
-            let done = self.simulate_one_slice(to, slice);
+            let done = self.simulate_event_batch(to, slice);
             // If the slice ran out, charge all of it: slow handlers count as several events.
-            let used = if done { self.latest_world.events().0 - events } else { slice };
+            let used = if done { self.latest_simulation.events().0 - events } else { slice };
             *budget = budget.saturating_sub(used);
             if done {
                 return true;
@@ -228,33 +236,33 @@ impl Playback {
 
     /// Simulates at most `events` events towards `to`, recording the trace, and saves a keyframe if one is due. Returns true if
     /// the simulation reached `to` or cannot continue.
-    pub(super) fn simulate_one_slice(&mut self, to: RunPosition, events: u64) -> bool {
-        let stop = self.latest_world.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
+    pub(super) fn simulate_event_batch(&mut self, to: RunPosition, events: u64) -> bool {
+        let stop = self.latest_simulation.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         let done = match stop {
             StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                 self.latest_simulated_moment = to;
                 true
             }
-            StopReason::EventLimit => {
-                self.run_remaining_due_commands();
+            StopReason::EventLimitReached => {
+                self.finish_commands_at_current_instant();
                 false
             }
             StopReason::Stuck(reason) => {
                 self.stop_reason = Some(reason);
-                self.latest_simulated_moment = self.moment_after_events(self.latest_world.events().0);
+                self.latest_simulated_moment = self.moment_after_events(self.latest_simulation.events().0);
                 true
             }
         };
-        self.keyframes.save_if_due(self.latest_world.as_ref(), self.latest_simulated_moment);
-        self.trace.story.end = self.latest_world.moment().at;
+        self.keyframes.save_if_due(self.latest_simulation.as_ref(), self.latest_simulated_moment);
+        self.trace.story.end = self.latest_simulation.moment().at;
         done
     }
 
     /// After the event budget has stopped the simulation, runs any commands that are still due at the moment reached, so that
-    /// `latest_world` does not hold a partly simulated moment.
-    fn run_remaining_due_commands(&mut self) {
-        let bound = self.moment_after_events(self.latest_world.events().0);
-        self.latest_world.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
+    /// `latest_simulation` does not hold a partly simulated moment.
+    fn finish_commands_at_current_instant(&mut self) {
+        let bound = self.moment_after_events(self.latest_simulation.events().0);
+        self.latest_simulation.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
         self.latest_simulated_moment = self.latest_simulated_moment.max(bound);
     }
 
@@ -283,7 +291,7 @@ impl Playback {
                 .map_or(RunPosition::START, |command| command.at)
         };
         let hand = at(&self.enabled_commands, ran - by_chaos);
-        raw.max(hand).max(at(self.latest_world.chaos(), by_chaos))
+        raw.max(hand).max(at(self.latest_simulation.chaos(), by_chaos))
     }
 
     /// The moment just after `event`, or `None` if the event has not been computed.
@@ -308,39 +316,39 @@ impl Playback {
 
     /// The time of the first event after the moment shown, if there is one before the run ends.
     pub fn next_event_time(&mut self) -> Option<Time> {
-        self.finish_seek_if_view_stale();
+        self.finish_seek_after_edit();
         let end = self.run.end;
-        self.shown_world_mut().next().map(|next| next.at).filter(|at| *at <= end)
+        self.shown_simulation_mut().next().map(|next| next.at).filter(|at| *at <= end)
     }
 
     /// Moves to just after the next event. Returns false if there is none.
-    pub fn step_one_event(&mut self) -> bool {
+    pub fn try_step_one_event(&mut self) -> bool {
         let stepped = self.step_without_checkers();
         self.checker.feed_new_history_steps(&self.trace);
         stepped
     }
 
     fn step_without_checkers(&mut self) -> bool {
-        self.finish_seek_if_view_stale();
+        self.finish_seek_after_edit();
         let events = self.shown_event_count().0;
-        if events < self.latest_world.events().0 {
+        if events < self.latest_simulation.events().0 {
             let to = self.moment_after_events(events + 1);
-            self.unfinished_seek_world = None;
+            self.seeking_simulation = None;
             let mut unlimited = u64::MAX;
-            self.seek_within_budget(to, &mut unlimited, false);
+            self.seek_within_event_budget(to, &mut unlimited, false);
             return true;
         }
         if self.stop_reason.is_some() || events >= self.max_events {
             return false;
         }
-        match self.latest_world.next() {
+        match self.latest_simulation.next() {
             Some(next) if next.at <= self.run.end => {}
             _ => return false,
         }
-        self.simulate_one_slice(RunPosition::end_of(self.run.end), 1);
-        let stepped = self.latest_world.events().0 > events;
-        self.separate_shown_world = None;
-        self.unfinished_seek_world = None;
+        self.simulate_event_batch(RunPosition::end_of(self.run.end), 1);
+        let stepped = self.latest_simulation.events().0 > events;
+        self.forked_shown_simulation = None;
+        self.seeking_simulation = None;
         self.finish_seek(self.latest_simulated_moment);
         stepped
     }
@@ -348,7 +356,7 @@ impl Playback {
     /// Moves back one event. From a time between two events, moves to just after the earlier one. Returns false if
     /// there is nothing to go back to.
     pub fn step_back(&mut self) -> bool {
-        self.finish_seek_if_view_stale();
+        self.finish_seek_after_edit();
         let events = self.shown_event_count().0;
         let last = self.moment_after_events(events);
         if last.at < self.shown_moment.at {
@@ -369,34 +377,35 @@ impl Playback {
     }
 
     /// Returns the first significant event at or after `from`, and its kind.
-    fn first_significant_event(&self, from: EventId) -> Option<(EventId, SignificantEventReached)> {
+    fn first_significant_event(&self, from: EventId) -> Option<(EventId, SignificantEventKind)> {
         let trace = &self.trace;
-        let fact = trace.facts.next_significant_fact_index(trace.facts.first_index_at_or_after(from));
+        let fact = trace.facts.next_significant_fact_index(trace.facts.first_fact_index_from_event(from));
         let fact =
-            fact.and_then(|at| Some((trace.facts.get(at)?.event, SignificantEventReached::Fact(at as u32))));
+            fact.and_then(|at| Some((trace.facts.get(at)?.event, SignificantEventKind::Fact(at as u32))));
         let marks = trace.story.marks.partition_point(|mark| mark.event < from);
         let mark = trace
             .story
             .marks
             .get(marks)
-            .map(|mark| (mark.event, SignificantEventReached::Command(marks as u32)));
+            .map(|mark| (mark.event, SignificantEventKind::Command(marks as u32)));
         let steps = trace.history.partition_point(|(event, _)| *event < from);
         let answer =
             trace.history[steps..].iter().position(|(_, step)| matches!(step, HistoryStep::Completed(_)));
-        let answer = answer
-            .map(|at| (trace.history[steps + at].0, SignificantEventReached::Answer((steps + at) as u32)));
+        let answer =
+            answer.map(|at| (trace.history[steps + at].0, SignificantEventKind::Answer((steps + at) as u32)));
         let broken = trace.violations.partition_point(|violation| violation.event < from);
         let violation = trace
             .violations
             .get(broken)
-            .map(|violation| (violation.event, SignificantEventReached::Violation(broken as u32)));
+            .map(|violation| (violation.event, SignificantEventKind::Violation(broken as u32)));
         [violation, fact, mark, answer].into_iter().flatten().min_by_key(|(event, _)| *event)
     }
 
     /// Returns the last significant event before `before`.
     fn last_significant_event(&self, before: EventId) -> Option<EventId> {
         let trace = &self.trace;
-        let fact = trace.facts.previous_significant_index(trace.facts.first_index_at_or_after(before));
+        let fact =
+            trace.facts.previous_significant_fact_index(trace.facts.first_fact_index_from_event(before));
         let fact = fact.and_then(|at| trace.facts.get(at)).map(|fact| fact.event);
         let marks = &trace.story.marks[..trace.story.marks.partition_point(|mark| mark.event < before)];
         let history = &trace.history[..trace.history.partition_point(|(event, _)| *event < before)];
@@ -415,8 +424,8 @@ impl Playback {
 
     /// Moves to just after the next significant event: a fact that the lab marks as significant, a command, a completed
     /// operation or a violation. Returns its kind, or `None` if none was found.
-    pub fn seek_next_significant_event(&mut self) -> Option<SignificantEventReached> {
-        self.finish_seek_if_view_stale();
+    pub fn seek_next_significant_event(&mut self) -> Option<SignificantEventKind> {
+        self.finish_seek_after_edit();
         let from = self.shown_event_count();
         if let Some((event, what)) = self.first_significant_event(from) {
             self.jump_to(self.moment_after_events(event.0 + 1));
@@ -445,8 +454,8 @@ impl Playback {
     }
 
     /// Moves back to just after the previous significant event. Returns false if there is none.
-    pub fn step_to_previous_significant_event(&mut self) -> bool {
-        self.finish_seek_if_view_stale();
+    pub fn try_seek_previous_significant_event(&mut self) -> bool {
+        self.finish_seek_after_edit();
         let mut before = self.shown_event_count();
         while let Some(event) = self.last_significant_event(before) {
             let to = self.moment_after_events(event.0 + 1);
@@ -465,7 +474,7 @@ impl Playback {
         for _ in 0..max_events {
             // The condition may depend on a verdict that the checkers are still searching for.
             if self.checker.has_pending_work() {
-                self.advance_pending_work(CHECKER_STEPS_PER_EVENT);
+                self.advance_pending_work(CHECKER_STEP_BUDGET_PER_EVENT);
             }
             if condition(self) {
                 return true;
@@ -477,7 +486,7 @@ impl Playback {
                     return condition(self);
                 }
             }
-            if !self.step_one_event() {
+            if !self.try_step_one_event() {
                 return condition(self);
             }
         }

@@ -11,17 +11,17 @@ use sim::time::{RunPosition, Time};
 use sim::trace::{Trace, TraceRecorder};
 
 /// The number of evenly spaced times in a run at which the lab's metrics are computed for plotting.
-const SAMPLES_PER_RUN: u64 = 150;
+const METRIC_SAMPLES_PER_RUN: u64 = 150;
 /// How many simulated events take as long as computing the metrics over 1,000 trace records. It is used to charge each sample to
 /// the event budget.
-const EVENT_COST_PER_1000_RECORDS: u64 = 10;
+const EVENT_EQUIVALENTS_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
     simulation: Box<dyn Running>,
     trace: Trace,
     commands: Vec<TimedCommand>,
     series: Vec<TimeSeries>,
-    /// The number of the next sample to take, from 1 to [`SAMPLES_PER_RUN`]. Sample `n` is taken at `n / SAMPLES_PER_RUN` of the
+    /// The number of the next sample to take, from 1 to [`METRIC_SAMPLES_PER_RUN`]. Sample `n` is taken at `n / METRIC_SAMPLES_PER_RUN` of the
     /// run's length.
     next_sample_number: u64,
     is_simulation_stuck: bool,
@@ -30,7 +30,7 @@ pub(super) struct MeasureSampler {
 impl MeasureSampler {
     pub fn new(run: &Run) -> Self {
         Self {
-            simulation: run.lab().start(run.kernel_setup()),
+            simulation: run.lab().start(run.simulator_setup()),
             trace: Trace::default(),
             commands: enabled_commands(&run.commands),
             series: run.lab().measures().iter().map(|_| TimeSeries::new_linearly_interpolated()).collect(),
@@ -51,11 +51,11 @@ impl MeasureSampler {
         let mut left = max_events;
         loop {
             let at = Time(
-                (u128::from(run.end.0) * u128::from(self.next_sample_number) / u128::from(SAMPLES_PER_RUN))
-                    as u64,
+                (u128::from(run.end.0) * u128::from(self.next_sample_number)
+                    / u128::from(METRIC_SAMPLES_PER_RUN)) as u64,
             );
             if self.is_simulation_stuck
-                || self.next_sample_number > SAMPLES_PER_RUN
+                || self.next_sample_number > METRIC_SAMPLES_PER_RUN
                 || RunPosition::end_of(at) > simulated_until.max(RunPosition::end_of(simulated_until.at))
             {
                 return false;
@@ -72,15 +72,15 @@ impl MeasureSampler {
             );
             left = left.saturating_sub((self.simulation.events().0 - before).max(1));
             match stop {
-                StopReason::EventLimit if events_left > 0 => continue,
-                StopReason::EventLimit | StopReason::Stuck(_) => self.is_simulation_stuck = true,
+                StopReason::EventLimitReached if events_left > 0 => continue,
+                StopReason::EventLimitReached | StopReason::Stuck(_) => self.is_simulation_stuck = true,
                 StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                     for (series, value) in self.series.iter_mut().zip(run.lab().measure(&self.trace, at)) {
                         series.push(at.seconds(), value);
                     }
                     self.next_sample_number += 1;
                     let records = self.trace.facts.len() + self.trace.story.operations.len();
-                    left = left.saturating_sub(records as u64 * EVENT_COST_PER_1000_RECORDS / 1_000);
+                    left = left.saturating_sub(records as u64 * EVENT_EQUIVALENTS_PER_1000_RECORDS / 1_000);
                 }
             }
         }

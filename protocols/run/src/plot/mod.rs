@@ -117,10 +117,10 @@ impl Plot {
 
     /// Creates a plot of the field at index `field_index` of the named fact, with one curve per actor.
     pub fn for_fact_field(name: &'static str, field_index: u8) -> Self {
-        Self::for_fact_field_with_names(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
+        Self::for_titled_fact_field(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
     }
 
-    fn for_fact_field_with_names(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
+    fn for_titled_fact_field(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
         let event = names.title(NameKind::Fact, name);
         let title = format!("Field {} of “{event}” events", u16::from(field_index) + 1);
         let doc = format!(
@@ -181,9 +181,9 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
 /// fact.
 pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {
     let measures = (0..lab.measures().len()).filter_map(|at| Plot::for_measure(lab, at));
-    let facts = numeric_fact_fields(trace)
+    let facts = plottable_fact_fields(trace)
         .into_iter()
-        .map(|(name, value)| Plot::for_fact_field_with_names(lab.names(), name, value));
+        .map(|(name, value)| Plot::for_titled_fact_field(lab.names(), name, value));
     default_plots(lab).into_iter().chain(measures).chain(facts).collect()
 }
 
@@ -197,12 +197,12 @@ pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     }
     let (name, value) = id.strip_prefix("fact ")?.rsplit_once(' ')?;
     let fact = trace.facts.iter().rev().find(|fact| fact.name == name)?;
-    Some(Plot::for_fact_field_with_names(lab.names(), fact.name, value.parse().ok()?))
+    Some(Plot::for_titled_fact_field(lab.names(), fact.name, value.parse().ok()?))
 }
 
 /// Returns `(fact name, field index)` for each integer field of the facts that actors have recorded. Only the most recent facts
 /// are scanned, because every kind of fact recurs.
-fn numeric_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
+fn plottable_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
     const MAX_FACTS_SCANNED: usize = 4_000;
     let mut found = SortedSet::new();
     for fact in trace.facts.iter().rev().take(MAX_FACTS_SCANNED) {
@@ -228,7 +228,7 @@ pub struct PlotDataCache {
 impl PlotDataCache {
     /// Brings the points of `selected_plots` up to date with `playback`. Plots of the lab's metrics need a second simulation of
     /// the run, which advances by about `max_events` events at most. Returns true if another call is needed to catch up.
-    pub fn update_and_check_work_remains(
+    pub fn update_incrementally(
         &mut self,
         playback: &Playback,
         selected_plots: &[Plot],

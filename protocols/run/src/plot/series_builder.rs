@@ -6,7 +6,7 @@ use sim::figure::PlottedQuantity;
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
 use sim::time::{Span, Time};
-use sim::timeline_data::{OperationOutcome, TimelineState, Value};
+use sim::timeline_data::{OperationOutcome, TimelineActorState, Value};
 use sim::trace::{HistoryStep, Trace};
 
 /// Builds the time series of one plotted quantity, such as a rate or a latency percentile, incrementally as the trace grows.
@@ -37,7 +37,7 @@ impl QuantitySeriesBuilder {
             PlottedQuantity::Fact { name, value: field_index, sum: with_sum } => {
                 SeriesAccumulator::Fact(FactFieldTimeSeries::new(name, field_index, with_sum))
             }
-            PlottedQuantity::RoleTermOrView => {
+            PlottedQuantity::TermOrViewNumber => {
                 SeriesAccumulator::TermsByNode(FactFieldTimeSeries::new("", 0, false), SortedMap::new())
             }
         };
@@ -88,7 +88,7 @@ impl QuantitySeriesBuilder {
                 for lane in &trace.story.lanes {
                     let processed_record_count = processed_record_count.entry(lane.actor).or_default();
                     for band in lane.bands.iter().skip(*processed_record_count) {
-                        if let TimelineState::Role(role) = band.state {
+                        if let TimelineActorState::Role(role) = band.state {
                             facts.add_sample(lane.actor, band.from, role.version as f64);
                         }
                     }
@@ -103,7 +103,9 @@ impl QuantitySeriesBuilder {
         let line = |series, tail| PlotLine { name: name.to_owned(), actor: None, series, tail };
         match &self.accumulator {
             SeriesAccumulator::Rate(rate) => vec![line(&rate.series, rate.point_for_incomplete_bucket())],
-            SeriesAccumulator::Latency(latency) => vec![line(&latency.series, latency.provisional_point())],
+            SeriesAccumulator::Latency(latency) => {
+                vec![line(&latency.series, latency.point_for_unclosed_bucket())]
+            }
             SeriesAccumulator::Fact(facts) | SeriesAccumulator::TermsByNode(facts, _) => {
                 facts.plot_lines(name)
             }
@@ -291,7 +293,7 @@ impl LatencySeries {
         }
     }
 
-    fn provisional_point(&self) -> Option<(f64, f64)> {
+    fn point_for_unclosed_bucket(&self) -> Option<(f64, f64)> {
         let at = self.processed_until.seconds();
         let begun = at
             > self.buckets.end_seconds(self.closed_bucket_count) - Span(self.buckets.width_nanos).seconds();

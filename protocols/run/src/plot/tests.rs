@@ -41,7 +41,7 @@ fn wanted(playback: &Playback) -> Vec<Plot> {
 /// Computes and formats all curves from scratch in one step.
 fn from_scratch(playback: &Playback) -> String {
     let (mut plots, wanted) = (PlotDataCache::default(), wanted(playback));
-    assert!(!plots.update_and_check_work_remains(playback, &wanted, u64::MAX));
+    assert!(!plots.update_incrementally(playback, &wanted, u64::MAX));
     format_curves(&plots, &wanted)
 }
 
@@ -61,9 +61,9 @@ fn incremental_curves_match_curves_from_scratch() {
     let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
     for step in 0..400 {
         playback.jump_to(at(step * 37));
-        plots.update_and_check_work_remains(&playback, &wanted, 500);
+        plots.update_incrementally(&playback, &wanted, 500);
     }
-    while plots.update_and_check_work_remains(&playback, &wanted, 500) {}
+    while plots.update_incrementally(&playback, &wanted, 500) {}
     assert_eq!(format_curves(&plots, &wanted), from_scratch(&playback));
     assert!(format_curves(&plots, &wanted).len() > 5_000);
 }
@@ -73,7 +73,7 @@ fn curves_follow_branching_and_undo() {
     let mut playback = playback(3, ChaosLevel::None);
     let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
     let keep_up = |plots: &mut PlotDataCache, playback: &Playback| {
-        while plots.update_and_check_work_remains(playback, &wanted, 9_000) {}
+        while plots.update_incrementally(playback, &wanted, 9_000) {}
     };
     playback.jump_to(at(9_000));
     keep_up(&mut plots, &playback);
@@ -101,7 +101,7 @@ fn rates_count_what_happened_in_the_window() {
     let mut playback = playback(1, ChaosLevel::None);
     playback.jump_to(at(12_345));
     let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
-    plots.update_and_check_work_remains(&playback, &wanted, 0);
+    plots.update_incrementally(&playback, &wanted, 0);
     let plot = wanted.iter().find(|plot| plot.id == "operations").unwrap();
     let lines = plots.lines(plot);
     let asked = lines.iter().find(|line| line.name == "sent").unwrap();
@@ -121,7 +121,7 @@ fn percentiles_cover_the_trailing_window() {
     let mut playback = playback(5, ChaosLevel::Low);
     playback.jump_to(at(20_000));
     let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
-    plots.update_and_check_work_remains(&playback, &wanted, 0);
+    plots.update_incrementally(&playback, &wanted, 0);
     let plot = wanted.iter().find(|plot| plot.id == "latency").unwrap();
     let lines = plots.lines(plot);
     let mut gaps = 0;
@@ -157,7 +157,7 @@ fn facts_are_plotted_per_actor_or_summed() {
     let mut playback = playback(1, ChaosLevel::None);
     playback.jump_to(at(8_000));
     let (mut plots, wanted) = (PlotDataCache::default(), wanted(&playback));
-    plots.update_and_check_work_remains(&playback, &wanted, 0);
+    plots.update_incrementally(&playback, &wanted, 0);
     let each = plots.lines(&Plot::for_fact_field("committed", 0));
     assert_eq!(
         each.iter().map(|line| line.name.as_str()).collect::<Vec<_>>(),
@@ -177,7 +177,7 @@ fn a_metric_covers_the_run_up_to_each_point() {
     let plot = Plot::for_measure(lab, 0).unwrap();
     let mut plots = PlotDataCache::default();
     let mut slices = 0;
-    while plots.update_and_check_work_remains(&playback, std::slice::from_ref(&plot), 300) {
+    while plots.update_incrementally(&playback, std::slice::from_ref(&plot), 300) {
         slices += 1;
     }
     assert!(slices > 3, "{slices}");
@@ -221,7 +221,7 @@ fn a_fact_that_reports_only_changes_starts_at_its_initial_value() {
     let mut playback = Playback::new(Run::parse(text, catalog::LABS).unwrap().run);
     playback.jump_to(at(2_000));
     let (mut plots, wanted) = (PlotDataCache::default(), default_plots(playback.lab()));
-    plots.update_and_check_work_remains(&playback, &wanted[..1], u64::MAX);
+    plots.update_incrementally(&playback, &wanted[..1], u64::MAX);
     let in_sync: Vec<f64> = plots.lines(&wanted[0])[0].series.points().iter().map(|point| point.1).collect();
     assert_eq!(in_sync, [3.0, 2.0]);
 }

@@ -50,7 +50,9 @@ impl TimeSeries {
         let (before, value) = *self.points.get(next.checked_sub(1)?)?;
         let sloping = self.points.get(next).filter(|_| !self.is_step_function);
         let value = match sloping {
-            Some((after, to)) if *after > before => value + (to - value) * (at_seconds - before) / (after - before),
+            Some((after, to)) if *after > before => {
+                value + (to - value) * (at_seconds - before) / (after - before)
+            }
             _ => value,
         };
         value.is_finite().then_some(value)

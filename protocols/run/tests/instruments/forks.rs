@@ -2,7 +2,9 @@
 
 use super::played;
 use run::compare::RunComparison;
-use run::failure_forecast::{self, FailureForecaster, FailureProbabilityEstimate, ForkPlan, PointOfNoReturn};
+use run::failure_forecast::{
+    self, FailureForecaster, FailureProbabilityEstimate, ForecastSamplingPlan, ViolationOnsetEstimate,
+};
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
 use run::{Playback, Run};
 use sim::command::parse_command;
@@ -44,7 +46,7 @@ fn branches_diverge_at_the_added_command() {
     let first = playback.branches()[0].run.clone();
     let mut other = RunComparison::new(&first);
     let mut slices = 0;
-    while !other.compare_until_decided(playback.trace(), 50) {
+    while !other.advance_comparison(playback.trace(), 50) {
         slices += 1;
     }
     assert!(slices > 3);
@@ -54,7 +56,7 @@ fn branches_diverge_at_the_added_command() {
     assert!(difference.there.is_some());
     // A run does not differ from itself.
     let mut same = RunComparison::new(playback.run());
-    while !same.compare_until_decided(playback.trace(), 1_000) {}
+    while !same.advance_comparison(playback.trace(), 1_000) {}
     assert_eq!(same.divergence(), None);
 }
 
@@ -81,7 +83,7 @@ fn failure_probability_rises_towards_the_violation() {
     }
     let playback = lost_write();
     let (goal, broken, _) = failure_forecast::first_violation(&playback).unwrap();
-    let plan = ForkPlan::new(&playback, 24).unwrap();
+    let plan = ForecastSamplingPlan::new(&playback, 24).unwrap();
     assert!(
         plan.fork_points().len() >= 4 && plan.fork_points().len() <= failure_forecast::MAX_FORK_POINTS,
         "{}",
@@ -90,7 +92,7 @@ fn failure_probability_rises_towards_the_violation() {
     assert!(plan.fork_points().iter().all(|step| step.at.at <= broken));
     let mut fate = FailureForecaster::new(plan.clone());
     while !fate.advance_and_check_done(50_000) {}
-    assert_eq!(fate.finished_future_count(), plan.future_count());
+    assert_eq!(fate.finished_continuation_count(), plan.continuation_count());
     let points = fate.estimates();
     assert!(points.iter().all(|point| point.tried == 24 && point.broken <= 24));
     let share = |at: usize| points[at].failure_fraction().unwrap();
@@ -98,15 +100,17 @@ fn failure_probability_rises_towards_the_violation() {
     assert!(share(last) > share(0) || share(0) == 1.0, "{points:?}");
     // The results do not depend on how or in which order the futures are run.
     let mut alone = FailureForecaster::new(plan.clone());
-    for number in (0..plan.future_count()).rev().step_by(7) {
-        alone.record_result(number, plan.simulate_future(number));
+    for number in (0..plan.continuation_count()).rev().step_by(7) {
+        alone.record_result(number, plan.simulate_continuation(number));
     }
     let told: u32 = alone.estimates().iter().map(|point| point.broken).sum();
     assert!(told <= points.iter().map(|point| point.broken).sum());
     // Each example future can be reopened and has the reported outcome.
     for (step, point) in points.iter().enumerate().step_by(3) {
         for (which, breaks) in [(point.breaks, true), (point.escapes, false)] {
-            let Some(run) = which.and_then(|which| plan.run_for_forked_future(step, which)) else { continue };
+            let Some(run) = which.and_then(|which| plan.build_continuation_run(step, which)) else {
+                continue;
+            };
             assert_eq!(run::failure_search::run_until_violation(&run, goal).0.is_some(), breaks, "{step}");
         }
     }
@@ -118,7 +122,10 @@ fn failure_probability_rises_towards_the_violation() {
 #[test]
 fn a_run_without_a_violation_has_no_plan() {
     let playback = played("raft", 1, 1_000, &[]);
-    assert!(failure_forecast::first_violation(&playback).is_none() && ForkPlan::new(&playback, 10).is_none());
+    assert!(
+        failure_forecast::first_violation(&playback).is_none()
+            && ForecastSamplingPlan::new(&playback, 10).is_none()
+    );
 }
 
 #[test]
@@ -136,11 +143,11 @@ fn confidence_intervals_match_the_wilson_formula() {
 #[test]
 fn only_significant_jumps_are_reported() {
     let playback = lost_write();
-    let plan = ForkPlan::new(&playback, 40).unwrap();
+    let plan = ForecastSamplingPlan::new(&playback, 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |share: &dyn Fn(u64) -> u64| {
         let mut fate = FailureForecaster::new(plan.clone());
-        for number in 0..plan.future_count() {
+        for number in 0..plan.continuation_count() {
             let (step, which) = (number % steps, number / steps);
             fate.record_result(number, Some(which < share(step)));
         }
@@ -154,7 +161,7 @@ fn only_significant_jumps_are_reported() {
 
 #[test]
 fn conclusions_need_enough_samples() {
-    let plan = ForkPlan::new(&lost_write(), 40).unwrap();
+    let plan = ForecastSamplingPlan::new(&lost_write(), 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |rounds: u64, share: &dyn Fn(u64) -> Option<u64>| {
         let mut fate = FailureForecaster::new(plan.clone());
@@ -162,20 +169,24 @@ fn conclusions_need_enough_samples() {
             let (step, which) = (number % steps, number / steps);
             fate.record_result(number, share(step).map(|share| which < share));
         }
-        assert_eq!(fate.finished_future_count(), rounds * steps);
+        assert_eq!(fate.finished_continuation_count(), rounds * steps);
         fate.estimate_when_violation_became_likely()
     };
-    assert_eq!(told(1, &|_| Some(40)), PointOfNoReturn::TooFewSamples, "one of one is not nearly every one");
+    assert_eq!(
+        told(1, &|_| Some(40)),
+        ViolationOnsetEstimate::TooFewSamples,
+        "one of one is not nearly every one"
+    );
     assert_eq!(
         told(40, &|_| None),
-        PointOfNoReturn::TooFewSamples,
+        ViolationOnsetEstimate::TooFewSamples,
         "what could not be told counts for nothing"
     );
-    assert_eq!(told(40, &|_| Some(39)), PointOfNoReturn::BeforeRunStart);
-    assert_eq!(told(40, &|_| Some(1)), PointOfNoReturn::AvoidableUntilViolation);
+    assert_eq!(told(40, &|_| Some(39)), ViolationOnsetEstimate::LikelyFromTheStart);
+    assert_eq!(told(40, &|_| Some(1)), ViolationOnsetEstimate::AvoidableUntilViolation);
     let gradual = |step: u64| Some(4 + 34 * step / (steps - 1).max(1));
     if steps > 8 {
-        assert_eq!(told(40, &gradual), PointOfNoReturn::ProbabilityRisesGradually);
+        assert_eq!(told(40, &gradual), ViolationOnsetEstimate::ProbabilityRisesGradually);
     }
-    assert!(matches!(told(40, &|step| Some(if step < 2 { 4 } else { 38 })), PointOfNoReturn::At(_)));
+    assert!(matches!(told(40, &|step| Some(if step < 2 { 4 } else { 38 })), ViolationOnsetEstimate::At(_)));
 }

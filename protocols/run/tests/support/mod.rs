@@ -196,7 +196,7 @@ fn ask(actor: &mut Actor, wanted: Option<i64>, context: &mut Context<'_, Noteboo
     }
     *count += 1;
     *next += 1;
-    let write = wanted.is_some() || context.new_rng().random_bool_basis_points(5_000);
+    let write = wanted.is_some() || context.new_rng().chance_in_basis_points(5_000);
     let keeper = ActorId::node(1);
     let operation = if write {
         let value = wanted.unwrap_or(i64::from(context.me().number()) * 1_000_000 + *count);

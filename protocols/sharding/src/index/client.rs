@@ -28,7 +28,12 @@ impl Requests for StatelessClient {
     }
 
     /// Sends the request to a randomly chosen storage server.
-    fn send(&mut self, pending: &mut OpenRequest<()>, _: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        pending: &mut OutstandingRequest<()>,
+        _: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         let node = random_server(context.settings().storage_server_ids(), context);
         pending.node = node;
         context.report_fact(Fact::Asked { node });
@@ -37,7 +42,7 @@ impl Requests for StatelessClient {
         Some(context.settings().client_retry_timeout())
     }
 
-    fn gave_up(&mut self, _: &OpenRequest<()>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, _: &OutstandingRequest<()>, context: &mut Context<'_>) {
         context.report_fact(Fact::ClientGaveUp);
         let limit = context.settings().give_up;
         context.rule("request", || format!("gives up, because no storage server served it within {limit}"));
@@ -46,11 +51,13 @@ impl Requests for StatelessClient {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Here { number } => {
-                let Some(pending) = client.take_request_if_current(number, context) else { return };
+                let Some(pending) = client.take_request_for_response(number, context) else { return };
                 context.report_fact(Fact::Answered { node: from });
                 client.complete_request(pending.id, OperationOutcome::Ok, None, from, context);
             }
-            Message::OutOfService { number } if client.open_request_if_current(number, context).is_some() => {
+            Message::OutOfService { number }
+                if client.outstanding_request_for_response(number, context).is_some() =>
+            {
                 context.report_fact(Fact::TurnedAway { node: from });
                 // Pause briefly, so that a client that every server rejects does not retry in a tight loop.
                 context.set_timer(Timer::ClientRetry, Span::millis(50));

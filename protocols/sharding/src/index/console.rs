@@ -31,7 +31,7 @@ impl OperatorConsole {
     /// Recovers the last restart command, if any, and treats it as incomplete until its target reports otherwise.
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
-        context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
+        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
         let last_command = durable.last_command;
         Self { last_command, is_last_restart_done: last_command.is_none(), ..Self::default() }
     }
@@ -86,7 +86,13 @@ impl OperatorConsole {
 
     /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe.
     /// `last_executed_number` is the sequence number of the last restart command that the server executed.
-    fn on_status_report(&mut self, from: ActorId, serving: bool, last_executed_number: u64, context: &mut Context<'_>) {
+    fn on_status_report(
+        &mut self,
+        from: ActorId,
+        serving: bool,
+        last_executed_number: u64,
+        context: &mut Context<'_>,
+    ) {
         if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
             // The report predates the restart command.
             if last_executed_number < command.command_number {
@@ -108,7 +114,7 @@ impl OperatorConsole {
             self.send_restart_command(command, context);
         }
         self.try_start_next_restart(context);
-        context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
+        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
     }
 
     /// Starts the next queued restart if the previous one has completed and all other index servers are serving.

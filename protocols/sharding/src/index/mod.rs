@@ -70,7 +70,7 @@ pub enum Actor {
 pub enum Timer {
     /// A periodic tick, on which an index server sends its status report and the console resends any unfinished restart command.
     #[named("pace")]
-    StatusTick,
+    RestartStatusTick,
     /// An index server finishes loading its index.
     #[shown]
     #[named("load")]

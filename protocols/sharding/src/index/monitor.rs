@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// The index servers that are in a planned restart.
-    in_planned_restart: SmallVec<[ActorId; 4]>,
+    servers_in_planned_restart: SmallVec<[ActorId; 4]>,
     /// The storage servers that are in service.
     in_service_storage_servers: SmallVec<[ActorId; 16]>,
     /// The lease duration, or `None` if storage servers hold no leases.
@@ -20,7 +20,7 @@ pub struct Monitor {
 #[derive(Clone, Copy, Debug, Default)]
 struct TrackedLease {
     lookup_id: u64,
-    asked_at: Time,
+    lookup_sent_at: Time,
     expires_at: Time,
 }
 
@@ -33,18 +33,18 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
         Invariant::report_coverage(fact, report);
         self.check_lease(id, fact, report);
         if matches!(fact, Fact::Loads { .. } | Fact::IndexLoaded) {
-            self.in_planned_restart.retain(|server| *server != id);
+            self.servers_in_planned_restart.retain(|server| *server != id);
         }
         match fact {
             Fact::Loads { ordered: true } => {
                 report.goal_reached(SometimesPlannedRestart);
-                if let Some(other) = self.in_planned_restart.first() {
+                if let Some(other) = self.servers_in_planned_restart.first() {
                     let sentence = format!(
                         "index server {id} began a planned restart while index server {other} was still restarting"
                     );
                     report.violation(OneRestartAtATime, sentence);
                 }
-                self.in_planned_restart.push(id);
+                self.servers_in_planned_restart.push(id);
             }
 
             Fact::InService => self.in_service_storage_servers.push(id),
@@ -63,7 +63,7 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
     }
 
     fn on_crash(&mut self, actor: ActorId) {
-        self.in_planned_restart.retain(|server| *server != actor);
+        self.servers_in_planned_restart.retain(|server| *server != actor);
         self.in_service_storage_servers.retain(|serving| *serving != actor);
         self.leases.remove(&actor);
     }
@@ -77,9 +77,9 @@ impl Monitor {
         let lease = self.leases.entry(id).or_default();
         match fact {
             Fact::InService => lease.expires_at = now + duration,
-            Fact::Asks { number, .. } => (lease.lookup_id, lease.asked_at) = (*number, now),
+            Fact::Asks { number, .. } => (lease.lookup_id, lease.lookup_sent_at) = (*number, now),
             Fact::Leased { number, .. } if *number == lease.lookup_id => {
-                lease.expires_at = lease.asked_at + duration
+                lease.expires_at = lease.lookup_sent_at + duration
             }
             Fact::Served { client } if now >= lease.expires_at => {
                 let over = now.since(lease.expires_at).rounded();
@@ -100,7 +100,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<(
     if restarting.len() <= 1 {
         return Vec::new();
     }
-    let servers = join_and(restarting.iter().map(|(id, _)| id));
+    let servers = join_as_prose_list(restarting.iter().map(|(id, _)| id));
     let sentence = format!("index servers {servers} are in planned restarts at the same time");
     vec![(OneRestartAtATime, sentence)]
 }

@@ -26,11 +26,11 @@ pub struct IndexServer {
     /// Whether the index is in memory.
     is_index_loaded: bool,
     /// Whether the latest reload was a planned restart, as opposed to crash recovery.
-    is_reload_planned: bool,
+    was_last_reload_planned: bool,
     /// The sequence number of the last restart command that this server executed, or 0 if there was none.
-    last_command_number: u64,
+    last_executed_restart_number: u64,
     /// The restart command that is waiting to become durable, as (the ID of its fsync, its sequence number).
-    pending_restart_sync: Option<(SyncId, u64)>,
+    restart_command_awaiting_fsync: Option<(SyncId, u64)>,
     /// The queue of lookups. The first is being processed.
     lookup_queue: VecDeque<QueuedLookup>,
 }
@@ -38,9 +38,10 @@ pub struct IndexServer {
 impl IndexServer {
     /// Starts the server. The index is already loaded at the start of a run, and must be reloaded after a crash.
     pub fn start(durable: &DurableRestartState, incarnation: u32, context: &mut Context<'_>) -> Self {
-        context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
-        let last_command_number = durable.last_command.map_or(0, |command| command.command_number);
-        let mut server = Self { is_index_loaded: incarnation == 0, last_command_number, ..Self::default() };
+        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
+        let last_executed_restart_number = durable.last_command.map_or(0, |command| command.command_number);
+        let mut server =
+            Self { is_index_loaded: incarnation == 0, last_executed_restart_number, ..Self::default() };
         if server.is_index_loaded {
             context.report_fact(Fact::IndexLoaded);
         } else {
@@ -55,7 +56,7 @@ impl IndexServer {
 
     /// Whether the server is reloading its index because of a restart command, rather than after a crash.
     pub fn is_in_planned_restart(&self) -> bool {
-        !self.is_index_loaded && self.is_reload_planned
+        !self.is_index_loaded && self.was_last_reload_planned
     }
 
     /// The number of queued lookups, including the one being processed.
@@ -73,9 +74,9 @@ impl IndexServer {
                 context.report_fact(Fact::IndexLoaded);
                 self.send_status_report(context);
             }
-            Event::Timer(Timer::StatusTick) => {
+            Event::Timer(Timer::RestartStatusTick) => {
                 self.send_status_report(context);
-                context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
+                context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
             }
             Event::Timer(Timer::LookupProcessed) => self.finish_lookup(context),
             _ => {}
@@ -83,7 +84,7 @@ impl IndexServer {
     }
 
     fn start_loading(&mut self, is_planned: bool, context: &mut Context<'_>) {
-        (self.is_index_loaded, self.is_reload_planned) = (false, is_planned);
+        (self.is_index_loaded, self.was_last_reload_planned) = (false, is_planned);
         if !self.lookup_queue.is_empty() {
             self.lookup_queue.clear();
             context.report_fact(Fact::Queue { length: 0 });
@@ -97,26 +98,28 @@ impl IndexServer {
 
     /// Persists a new restart command, and ignores duplicates.
     fn on_restart_command(&mut self, number: u64, context: &mut Context<'_>) {
-        let last = self.pending_restart_sync.map_or(self.last_command_number, |(_, number)| number);
+        let last = self
+            .restart_command_awaiting_fsync
+            .map_or(self.last_executed_restart_number, |(_, number)| number);
         if number <= last {
             return context.rule("restart", || format!("ignores a duplicate of restart command {number}"));
         }
         context.write(RestartCommand { command_number: number, target_server: context.me() });
-        self.pending_restart_sync = Some((context.sync(), number));
+        self.restart_command_awaiting_fsync = Some((context.sync(), number));
     }
 
     /// Executes the restart command once it is durable.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, number)) = self.pending_restart_sync.take_if(|(id, _)| *id == sync) else {
+        let Some((_, number)) = self.restart_command_awaiting_fsync.take_if(|(id, _)| *id == sync) else {
             return;
         };
-        self.last_command_number = number;
+        self.last_executed_restart_number = number;
         self.start_loading(true, context);
         self.send_status_report(context);
     }
 
     fn send_status_report(&self, context: &mut Context<'_>) {
-        let (serving, order) = (self.is_index_loaded, self.last_command_number);
+        let (serving, order) = (self.is_index_loaded, self.last_executed_restart_number);
         context.send(Settings::CONSOLE_NODE, Report { serving, order });
     }
 

@@ -18,11 +18,11 @@ use sim::prelude::*;
 use std::collections::VecDeque;
 
 /// The maximum number of client requests that may wait for a lookup. Beyond that, the oldest is dropped.
-const MAX_HELD_REQUESTS: usize = 100;
+const MAX_REQUESTS_AWAITING_LOOKUP: usize = 100;
 
 /// A client's request that is waiting for a lookup.
 #[derive(Clone, Copy, Debug, Serialize)]
-struct HeldRequest {
+struct RequestAwaitingLookup {
     /// The ID of the lookup whose response this request is waiting for.
     lookup_id: u64,
     client: ActorId,
@@ -43,16 +43,16 @@ pub struct StorageServer {
     /// The number of consecutive lookup timeouts.
     consecutive_timeouts: u32,
     /// Whether the server does a lookup per request instead of holding a lease.
-    looks_up_per_request: bool,
+    uses_lookup_per_request: bool,
     /// The client requests that are waiting for a lookup.
-    held_requests: VecDeque<HeldRequest>,
+    requests_awaiting_lookup: VecDeque<RequestAwaitingLookup>,
 }
 
 impl StorageServer {
     /// Starts the server. At the start of a run it holds a lease and first renews it at a random time. After a crash it has none.
     pub fn start(incarnation: u32, context: &mut Context<'_>) -> Self {
         let Settings { on_path, lease, .. } = *context.settings();
-        let mut storage = Self { looks_up_per_request: on_path, ..Self::default() };
+        let mut storage = Self { uses_lookup_per_request: on_path, ..Self::default() };
         if on_path {
             context.report_fact(Fact::InService);
         } else if incarnation == 0 {
@@ -71,7 +71,7 @@ impl StorageServer {
     /// Whether the server considers itself in service. One that holds a lease does so until the lease's expiry timer fires; one
     /// that does a lookup per request always does.
     pub fn is_in_service(&self) -> bool {
-        self.looks_up_per_request || self.lease_expires_at.is_some()
+        self.uses_lookup_per_request || self.lease_expires_at.is_some()
     }
 
     /// Returns the lease's expiry time, or `None` if there is no lease or the server's clock shows that it has expired. The
@@ -149,8 +149,8 @@ impl StorageServer {
     /// Handles index server `from`'s response to lookup `number`: renews the lease if that lookup is still outstanding, and
     /// otherwise discards the response. A server that does a lookup per request serves the waiting client instead.
     fn on_lookup_response(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
-        if self.looks_up_per_request {
-            return self.serve_held_request(from, number, context);
+        if self.uses_lookup_per_request {
+            return self.serve_request_after_lookup(from, number, context);
         }
         let (now, lease) = (context.monotonic_time(), context.settings().lease);
         let is_current = |asked: &Time| number == self.last_lookup_id && now < *asked + lease;
@@ -181,8 +181,8 @@ impl StorageServer {
     /// Serves a client's request if the lease is valid, and otherwise rejects it. A server that does a lookup per request holds
     /// the request until the index responds instead.
     fn on_get(&mut self, from: ActorId, request_id: u64, context: &mut Context<'_>) {
-        if self.looks_up_per_request {
-            self.hold_request_and_look_up(from, request_id, context);
+        if self.uses_lookup_per_request {
+            self.defer_request_until_lookup(from, request_id, context);
         } else if let Some(until) = self.valid_lease_expiry(context) {
             let now = context.monotonic_time();
             context.rule("serve", || {
@@ -201,7 +201,7 @@ impl StorageServer {
     }
 
     /// Holds a client's request and sends a lookup for it.
-    fn hold_request_and_look_up(&mut self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
+    fn defer_request_until_lookup(&mut self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
         self.last_lookup_id += 1;
         let node = random_server(context.settings().index_server_ids(), context);
         context.report_fact(Fact::Asks { node, number: self.last_lookup_id, tries: 0 });
@@ -209,15 +209,15 @@ impl StorageServer {
             format!("holds {client}'s request until index server {node} responds to a lookup")
         });
         context.send(node, Ask { number: self.last_lookup_id });
-        let held = HeldRequest { lookup_id: self.last_lookup_id, client, request_id };
-        push_bounded(&mut self.held_requests, held, MAX_HELD_REQUESTS);
+        let held = RequestAwaitingLookup { lookup_id: self.last_lookup_id, client, request_id };
+        push_bounded(&mut self.requests_awaiting_lookup, held, MAX_REQUESTS_AWAITING_LOOKUP);
     }
 
     /// Serves the client request that was waiting for lookup `lookup_id`, which index server `from` has just answered. The server
     /// cannot tell whether the client is still waiting.
-    fn serve_held_request(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
-        let index = self.held_requests.iter().position(|held| held.lookup_id == lookup_id);
-        let Some(held) = index.and_then(|index| self.held_requests.remove(index)) else {
+    fn serve_request_after_lookup(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
+        let index = self.requests_awaiting_lookup.iter().position(|held| held.lookup_id == lookup_id);
+        let Some(held) = index.and_then(|index| self.requests_awaiting_lookup.remove(index)) else {
             return context.report_fact(Fact::Late { node: from, number: lookup_id });
         };
         context.report_fact(Fact::Served { client: held.client });

@@ -60,7 +60,7 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
 fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
     view.introduce(Role::CLIENT, "Client");
     view.subline = "No request in progress".to_owned();
-    let Some(open) = client.open_request() else { return };
+    let Some(open) = client.outstanding_request() else { return };
     view.add_field("waits", "waiting for", open.node, "asked");
     view.subline = format!("Waiting for {}", open.node);
     view.waiting = Some(("get".to_owned(), format!("waiting for {}", open.node)));
@@ -71,20 +71,21 @@ fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
 pub(super) fn state_panels(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
     let legend = "Lookups queued at each index server. Lookups beyond the line will time out before they \
                   are answered.";
-    let queues = StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(queue_bars(cluster)) };
+    let queues =
+        StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(lookup_queue_bar_chart(cluster)) };
     let legend = "How many servers are able to serve requests.";
-    let in_service = StatePanel::gauges("In service", legend, in_service_gauges(cluster));
+    let in_service = StatePanel::gauges("In service", legend, servers_in_service_gauges(cluster));
     vec![queues, storage_status_panel(cluster), in_service]
 }
 
 /// The number of queued lookups that an index server can answer within the lookup timeout.
-pub(super) fn max_answerable_queue_length(settings: &Settings) -> f64 {
+pub(super) fn max_lookups_within_timeout(settings: &Settings) -> f64 {
     let time = settings.timeout.seconds() - (settings.latency_min + settings.latency_max).seconds();
     (time / settings.cost.seconds()).max(0.0)
 }
 
-fn queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
-    let useful = max_answerable_queue_length(cluster.settings);
+fn lookup_queue_bar_chart(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
+    let useful = max_lookups_within_timeout(cluster.settings);
     let bar = |id: ActorId| {
         let server = cluster.actor_state(id).and_then(Actor::index);
         let waiting = server.map_or(0.0, |server| server.queue_length() as f64);
@@ -120,7 +121,7 @@ fn storage_status_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel 
     StatePanel::table("Storage", legend, cluster.settings.storage_server_ids(), [row])
 }
 
-fn in_service_gauges(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Gauge> {
+fn servers_in_service_gauges(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Gauge> {
     let stores_up = cluster.running(Actor::storage).filter(|(_, it)| it.is_in_service()).count() as f64;
     let index_up = cluster.running(Actor::index).filter(|(_, it)| it.is_loaded()).count() as f64;
     let gauge = |name: &str, value: f64, expected: u16| {

@@ -2,7 +2,7 @@
 
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings, fact};
 use sim::prelude::drawing::*;
-use sim::timeline_data::TimelineState;
+use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
 
 /// The length of virtual time that the whiteboard's load chart and outage timeline show, except early in a run.
@@ -14,15 +14,20 @@ pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'
     let violated = past.shown_violation().map_or("", |it| it.id);
     // Early in a run, a shorter period keeps the events from crowding at the left edge.
     let is_early = past.focus_time() < Time::millis(7_000);
-    let period = past.time_window(if is_early { Span::secs(8) } else { TIMELINE_SPAN });
-    let load = load_panel(cluster.settings, past, period, violated);
+    let period = past.timeline_window(if is_early { Span::secs(8) } else { TIMELINE_SPAN });
+    let load = lookup_load_panel(cluster.settings, past, period, violated);
     let outages = outages_panel(cluster.settings, past, period, violated);
     Whiteboard { panels: vec![load, servers_panel(cluster), outages] }
 }
 
 /// Draws the chart of lookups sent and answered in time per second, against the capacity of the index servers. `violated_property_id` is the
 /// ID of the violated guarantee or invariant to highlight, or empty.
-fn load_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, Time), violated_property_id: &str) -> Panel {
+fn lookup_load_panel(
+    settings: &Settings,
+    past: &TraceSoFar<'_>,
+    (from, to): (Time, Time),
+    violated_property_id: &str,
+) -> Panel {
     let capacity = f64::from(settings.index) / settings.cost.seconds();
     let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
     let second = Span::secs(1).0;
@@ -72,7 +77,7 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         value_label: DiagramItem::new(value, Plain),
     };
     let limit = f64::from(settings.queue);
-    let in_time = super::view::max_answerable_queue_length(settings).floor();
+    let in_time = super::view::max_lookups_within_timeout(settings).floor();
     let mut meters = Vec::new();
     for id in settings.index_server_ids() {
         let heading = DiagramItem::new(&format!("index server {id}\nlookup queue"), Plain).selecting(id);
@@ -110,8 +115,13 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
 
 /// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated_property_id`
 /// is the ID of the violated guarantee or invariant to highlight, or empty.
-fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated_property_id: &str) -> Panel {
-    let (focus, loading) = (past.focus_time(), TimelineState::Role(fact::LOADING_ROLE));
+fn outages_panel(
+    settings: &Settings,
+    past: &TraceSoFar<'_>,
+    period: (Time, Time),
+    violated_property_id: &str,
+) -> Panel {
+    let (focus, loading) = (past.focus_time(), TimelineActorState::Role(fact::LOADING_ROLE));
     let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
     for id in settings.index_server_ids() {
@@ -126,7 +136,7 @@ fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time
         lanes.lanes.push(lane);
     }
     if !restarting.is_empty() {
-        let servers = join_and(&restarting);
+        let servers = join_as_prose_list(&restarting);
         note = Some(format!("The operator console restarted {servers} together, instead of one at a time."));
     }
     let served_late = violated_property_id == Invariant::ServesOnlyWithValidLease.name();

@@ -16,7 +16,7 @@ pub fn bin_capacity(balls: u32, bins: u32, load_factor_percent: u32) -> u32 {
 
 /// Assigns keys ("balls") at the given ring positions, in order, each to the first node ("bin") clockwise that holds fewer than
 /// `capacity` keys. Returns (node, number of full virtual nodes skipped) for each key. A key that fits nowhere goes to node 0.
-pub fn assign_balls(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> {
+pub fn assign_with_bounded_loads(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> {
     let bins = ring.virtual_nodes().iter().map(|(_, bin)| *bin + 1).max().unwrap_or(0);
     let mut load = vec![0u32; bins as usize];
     let mut put = |position: &u64| {
@@ -47,7 +47,7 @@ mod tests {
             assert_eq!(most, percent);
             let mut load = [0u32; 200];
             let mut skipped = 0;
-            for (bin, hops) in assign_balls(&HashRing::new(0..200, 1), &positions, most) {
+            for (bin, hops) in assign_with_bounded_loads(&HashRing::new(0..200, 1), &positions, most) {
                 load[bin as usize] += 1;
                 skipped += hops;
             }
@@ -62,6 +62,6 @@ mod tests {
     fn capacity_is_rounded_up() {
         assert_eq!((bin_capacity(10, 4, 100), bin_capacity(10, 4, 125), bin_capacity(0, 3, 200)), (3, 4, 0));
         assert_eq!(bin_capacity(7, 0, 100), 7);
-        assert_eq!(assign_balls(&HashRing::default(), &[1, 2], 3), [(0, 0), (0, 0)]);
+        assert_eq!(assign_with_bounded_loads(&HashRing::default(), &[1, 2], 3), [(0, 0), (0, 0)]);
     }
 }

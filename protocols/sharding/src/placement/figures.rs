@@ -4,9 +4,9 @@ use super::hash::{hash_pair, splitmix};
 use super::maglev::{self, PreferenceList};
 use super::rendezvous::rendezvous_owner;
 use super::ring::HashRing;
-use super::{PlacementScheme, PlacementTuning, assign_shards, bounded};
+use super::{PlacementParameters, PlacementScheme, assign_shards, bounded};
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 
 const SCHEME_NAMES: [&str; 7] = {
     let [a, b, c, d, e, f, g] = PlacementScheme::DISPLAY_ORDER;
@@ -17,7 +17,7 @@ const MAGLEV_SLOT_COUNT: u32 = 65_537;
 /// paper's ε).
 const SPARE_CAPACITY_FRACTIONS: [f64; 5] = [0.1, 0.25, 0.5, 1.0, 2.0];
 /// The x values of the Maglev resilience figure: how many of its 1,000 nodes fail.
-const FAILED_NODE_COUNTS: [u32; 7] = [1, 5, 10, 20, 30, 40, 50];
+const MAGLEV_FIGURE_FAILED_NODE_COUNTS: [u32; 7] = [1, 5, 10, 20, 30, 40, 50];
 
 sim::figures! {
     /// The standard deviation of the shares that 1,000 nodes own on a hash ring, relative to the mean share.
@@ -34,7 +34,7 @@ sim::figures! {
             name: "ring",
             points: &[(1.0, 0.999), (10.0, 0.3161), (100.0, 0.0999), (1_000.0, 0.0316)],
         }],
-        ours: FigureMethod::Computed { names: &["ring"], parts: 4, part: measure_ring_load_deviation },
+        ours: FigureReproductionMethod::Computed { names: &["ring"], parts: 4, part: measure_ring_load_deviation },
         tolerance: "within 8 %",
     }
 
@@ -49,7 +49,7 @@ sim::figures! {
         x: Axis::categories("scheme", &SCHEME_NAMES),
         y: Axis::linear("keys", "%"),
         published: &[bars!("moved" => 50.0, 90.91, 9.09, 9.09, 9.09, 9.09)],
-        ours: FigureMethod::Computed { names: &["moved", "moved needlessly"], parts: 7, part: measure_keys_moved_on_join },
+        ours: FigureReproductionMethod::Computed { names: &["moved", "moved needlessly"], parts: 7, part: measure_keys_moved_on_join },
         tolerance: "within 1 percentage point for the ring, whose virtual nodes are placed at random, and \
              within 0.5 for the other schemes",
     }
@@ -64,7 +64,7 @@ sim::figures! {
         x: Axis::categories("scheme", &["maglev", "rendezvous"]),
         y: Axis::linear("load above the average", "%"),
         published: &[ReferenceCurve { name: "fullest", points: &[(1.0, 49.5)] }],
-        ours: FigureMethod::Computed { names: &["fullest"], parts: 2, part: measure_overprovisioning },
+        ours: FigureReproductionMethod::Computed { names: &["fullest"], parts: 2, part: measure_peak_load_over_mean },
         tolerance: "rendezvous between 36 % and 51 %; Maglev, for which the paper gives no number, between 0.5 % and 1 %",
     }
 
@@ -77,7 +77,7 @@ sim::figures! {
         x: Axis::linear("failed nodes", "%"),
         y: Axis::linear("slots that change", "%"),
         published: &[],
-        ours: FigureMethod::Computed { names: &["65,537 slots", "what must change"], parts: 7, part: measure_maglev_slot_changes },
+        ours: FigureReproductionMethod::Computed { names: &["65,537 slots", "what must change"], parts: 7, part: measure_maglev_slot_changes },
         tolerance: "",
     }
 
@@ -91,7 +91,7 @@ sim::figures! {
         x: Axis::logarithmic("spare capacity ε", "× mean load"),
         y: Axis::linear("keys moved", "× mean load"),
         published: &[],
-        ours: FigureMethod::Computed { names: &["moved"], parts: 5, part: measure_bounded_load_moves },
+        ours: FigureReproductionMethod::Computed { names: &["moved"], parts: 5, part: measure_bounded_load_moves },
         tolerance: "",
     }
 }
@@ -106,7 +106,7 @@ fn measure_ring_load_deviation(point_index: u32) -> Vec<CurvePoint> {
 fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurvePoint> {
     const KEY_COUNT: u32 = 40_000;
     let scheme = PlacementScheme::DISPLAY_ORDER[point_index as usize];
-    let tuning = PlacementTuning { points: 200, percent: 105, slots: MAGLEV_SLOT_COUNT };
+    let tuning = PlacementParameters { points: 200, percent: 105, slots: MAGLEV_SLOT_COUNT };
     let [before, after] = [10, 11].map(|n| assign_shards(scheme, KEY_COUNT, &Vec::from_iter(1..=n), tuning));
     let moved = before.iter().zip(&after).filter(|(old, new)| old != new);
     let (all, needless) = (moved.clone().count(), moved.filter(|(_, new)| **new != 11).count());
@@ -114,7 +114,7 @@ fn measure_keys_moved_on_join(point_index: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(point_index), percent(all)), (1, f64::from(point_index), percent(needless))]
 }
 
-fn measure_overprovisioning(point_index: u32) -> Vec<CurvePoint> {
+fn measure_peak_load_over_mean(point_index: u32) -> Vec<CurvePoint> {
     const NODE_COUNT: u32 = 1_000;
     let owners = match point_index {
         0 => maglev::build_lookup_table(&Vec::from_iter(0..NODE_COUNT), MAGLEV_SLOT_COUNT),
@@ -129,7 +129,7 @@ fn measure_overprovisioning(point_index: u32) -> Vec<CurvePoint> {
 
 fn measure_maglev_slot_changes(point_index: u32) -> Vec<CurvePoint> {
     const MAGLEV_TABLE_SAMPLES: u32 = 4;
-    let failed = FAILED_NODE_COUNTS[point_index as usize];
+    let failed = MAGLEV_FIGURE_FAILED_NODE_COUNTS[point_index as usize];
     let share = |table: u32| {
         let node = |at: u32| PreferenceList::for_node(at + 10_000 * table, MAGLEV_SLOT_COUNT);
         let all: Vec<PreferenceList> = (0..1_000).map(node).collect();
@@ -151,7 +151,8 @@ fn measure_bounded_load_moves(point_index: u32) -> Vec<CurvePoint> {
     let max_load = (100.0 * (1.0 + spare)) as u32;
     let trial = |run: u64| {
         let positions: Vec<u64> = (0..KEY_COUNT).map(|ball| hash_pair(ball, splitmix(run))).collect();
-        let assign = |nodes| bounded::assign_balls(&HashRing::new(nodes, 1), &positions, max_load);
+        let assign =
+            |nodes| bounded::assign_with_bounded_loads(&HashRing::new(nodes, 1), &positions, max_load);
         let first = run as u32 * 200;
         let (before, after) = (assign(first..first + 200), assign(first + 1..first + 200));
         before.iter().zip(&after).filter(|((old, _), (new, _))| old != new).count() as f64 / 100.0
@@ -166,7 +167,9 @@ mod tests {
     /// Computes a figure's values as (curve index, x, y).
     fn ours(id: &str) -> Vec<CurvePoint> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureMethod::Computed { parts, part, .. } = figure.ours else { panic!("{id} is not computed") };
+        let FigureReproductionMethod::Computed { parts, part, .. } = figure.ours else {
+            panic!("{id} is not computed")
+        };
         (0..parts).flat_map(part).collect()
     }
 
@@ -213,7 +216,7 @@ mod tests {
             assert!((value - y).abs() < most, "{}: {value} %, not {y} %", scheme.name());
             let needless = at(&ours, 1, *x);
             assert!(
-                !scheme.has_minimal_join_movement() || *x == 0.0 || needless == 0.0,
+                !scheme.minimizes_moves_on_join() || *x == 0.0 || needless == 0.0,
                 "{}: {needless} %",
                 scheme.name()
             );

@@ -53,19 +53,19 @@ impl PlacementScheme {
     }
 
     /// Returns true if shards move only to the new node when a node joins.
-    pub fn has_minimal_join_movement(self) -> bool {
+    pub fn minimizes_moves_on_join(self) -> bool {
         matches!(self, Self::Range | Self::Ring | Self::Rendezvous | Self::Jump)
     }
 
     /// Returns true if only the departing node's shards move when any node leaves.
-    pub fn has_minimal_leave_movement(self) -> bool {
+    pub fn minimizes_moves_on_leave(self) -> bool {
         matches!(self, Self::Range | Self::Ring | Self::Rendezvous)
     }
 }
 
 /// The parameters of the placement schemes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PlacementTuning {
+pub struct PlacementParameters {
     /// The number of virtual nodes per node on a ring.
     pub points: u32,
     /// For consistent hashing with bounded loads: the most that one node may hold, as a percentage of the average load. 125 means
@@ -83,7 +83,7 @@ pub fn assign_shards(
     scheme: PlacementScheme,
     shard_count: u32,
     nodes: &[u32],
-    tuning: PlacementTuning,
+    tuning: PlacementParameters,
 ) -> Vec<u32> {
     use PlacementScheme::*;
     let (count, shards) = (nodes.len() as u64, u64::from(shard_count));
@@ -111,7 +111,10 @@ pub fn assign_shards(
             let ring = HashRing::new(nodes.iter().copied(), tuning.points);
             let positions: Vec<u64> = keys.collect();
             let capacity = bounded::bin_capacity(shard_count, count as u32, tuning.percent);
-            bounded::assign_balls(&ring, &positions, capacity).into_iter().map(|(node, _)| node).collect()
+            bounded::assign_with_bounded_loads(&ring, &positions, capacity)
+                .into_iter()
+                .map(|(node, _)| node)
+                .collect()
         }
     }
 }
@@ -123,7 +126,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const TUNING: PlacementTuning = PlacementTuning { points: 16, percent: 125, slots: 2_039 };
+    const TUNING: PlacementParameters = PlacementParameters { points: 16, percent: 125, slots: 2_039 };
 
     proptest! {
         /// Every shard has a member as its owner, and joins and leaves move only the minimum where the scheme guarantees that.
@@ -141,11 +144,11 @@ mod tests {
                     continue;
                 }
                 let joined = assign_shards(scheme, shards, &more, TUNING);
-                if scheme.has_minimal_join_movement() {
+                if scheme.minimizes_moves_on_join() {
                     prop_assert!(now.iter().zip(&joined).all(|(a, b)| a == b || *b == count + 1), "{:?}", scheme);
                 }
                 let left = assign_shards(scheme, shards, &fewer, TUNING);
-                if scheme.has_minimal_leave_movement() && !fewer.is_empty() {
+                if scheme.minimizes_moves_on_leave() && !fewer.is_empty() {
                     prop_assert!(now.iter().zip(&left).all(|(a, b)| a == b || *a == gone), "{:?}", scheme);
                 }
             }

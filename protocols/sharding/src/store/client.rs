@@ -6,7 +6,7 @@
 use super::message::{KeyOperation, ServerResponse};
 use super::settings::KeyDistribution;
 use super::{Context, Fact, Message, Settings, Shard, ShardMap, ShardingLab, Timer};
-use sim::client::{UniqueValues, excerpt, split_target_node, unique_value};
+use sim::client::{UniqueValueGenerator, excerpt, strip_target_node_argument, unique_value};
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use sim::timeline_data::ToValue;
@@ -29,7 +29,7 @@ pub struct ClientRequest {
 #[derive(Clone, Debug, Serialize)]
 pub struct ClientState {
     cached_shard_map: Arc<ShardMap>,
-    value_generator: UniqueValues,
+    unique_write_values: UniqueValueGenerator,
     /// Whether the current request has been sent at least once.
     has_sent_request: bool,
     /// Whether the current request got “wrong server”, in which case a newer map triggers an immediate retry.
@@ -39,9 +39,9 @@ pub struct ClientState {
 impl ClientState {
     /// Creates a client's state, with the run's initial shard map in its cache.
     pub fn new(settings: &Settings) -> Self {
-        let (value_generator, has_sent_request, got_wrong_server_response) = Default::default();
-        let cached_shard_map = settings.initial_map().into();
-        Self { cached_shard_map, value_generator, has_sent_request, got_wrong_server_response }
+        let (unique_write_values, has_sent_request, got_wrong_server_response) = Default::default();
+        let cached_shard_map = settings.initial_shard_map().into();
+        Self { cached_shard_map, unique_write_values, has_sent_request, got_wrong_server_response }
     }
 
     pub fn cached_shard_map(&self) -> &ShardMap {
@@ -56,7 +56,7 @@ impl Requests for ClientState {
     sim::default_pacing!(Timer, Settings, |settings| settings.load != KeyDistribution::NoRequests);
 
     fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
-        let (arguments, node) = split_target_node(arguments)?;
+        let (arguments, node) = strip_target_node_argument(arguments)?;
         let (key, value_to_put) = match (verb, arguments) {
             ("get", [key]) => (&**key, None),
             ("put", [pair]) => match pair.split_once('=').ok_or("use “put c1 k3=milk”")? {
@@ -76,7 +76,7 @@ impl Requests for ClientState {
         let key = settings.pick_random_key(&mut draw)?;
         let writes = draw.random_range(0..100) >= settings.reads_share;
         let value_to_put = writes.then(|| {
-            let number = client.memory.value_generator.next_number(context.me(), settings.clients);
+            let number = client.memory.unique_write_values.next_number(context.me(), settings.clients);
             // Use only the first 16 of `unique_value`'s 24 words, so that runs that people have shared stay the same.
             unique_value(number / 16 * 24 + number % 16)
         });
@@ -95,7 +95,7 @@ impl Requests for ClientState {
     /// Routes the request by the cached map. After a timeout it also fetches the map, without waiting for it.
     fn send(
         &mut self,
-        pending: &mut OpenRequest<ClientRequest>,
+        pending: &mut OutstandingRequest<ClientRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -117,7 +117,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OpenRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &OutstandingRequest<ClientRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.to_string().into() });
     }
 
@@ -126,7 +126,7 @@ impl Requests for ClientState {
             Message::Map(map) => on_shard_map(client, map, context),
             Message::Reply { number, answer: ServerResponse::WrongServer { .. } } => {
                 // This attempt had no effect, but an earlier one may have, so retry with a newer map instead of failing.
-                let Some(pending) = client.open_request_if_current(number, context) else { return };
+                let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
                 let text = pending.request.ask.to_string().into();
                 context.report_fact(Fact::Astray { text, node: from });
                 client.memory.got_wrong_server_response = true;
@@ -138,7 +138,7 @@ impl Requests for ClientState {
                 context.set_timer(Timer::ClientRetry, retry_delay.min(context.settings().timeout));
             }
             Message::Reply { number, answer } => {
-                let Some(pending) = client.take_request_if_current(number, context) else { return };
+                let Some(pending) = client.take_request_for_response(number, context) else { return };
                 let (text, answer_label) = (pending.request.ask.to_string().into(), answer.label());
                 context.report_fact(Fact::Answered { text, answer: answer_label.into(), node: from });
                 let output = if let ServerResponse::Found(it) = answer { Some(it.to_value()) } else { None };
@@ -162,7 +162,7 @@ fn on_shard_map(client: &mut Client<ClientState>, map: Arc<ShardMap>, context: &
         format!("adopts the shard map for epoch {epoch}, which is newer than its own (epoch {mine})")
     });
     if client.memory.got_wrong_server_response {
-        client.send_open_request(false, context);
+        client.send_outstanding_request(false, context);
     }
 }
 

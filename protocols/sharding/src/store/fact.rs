@@ -2,7 +2,7 @@
 
 use super::ShardId;
 use super::names::DISPLAY_NAMES;
-use sim::kit::quote_result;
+use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]
 #[display("{range}")]
 #[value(self.range)]
-pub struct NamedShard {
+pub struct ShardIdWithRange {
     pub id: ShardId,
     pub range: Arc<str>,
 }
@@ -35,12 +35,14 @@ fn describe_shard_moves(moves: u64, unnecessary_moves: u64, is_join: bool) -> St
         _ if is_join => {
             format!("{shards} will move, including {unnecessary_moves} from one existing server to another")
         }
-        _ => format!("{shards} will move, including {unnecessary_moves} from one remaining server to another"),
+        _ => {
+            format!("{shards} will move, including {unnecessary_moves} from one remaining server to another")
+        }
     }
 }
 
 fn describe_served_request(me: ActorId, client: ActorId, text: &str, is_retry: bool) -> String {
-    let request = expand_request_label(text);
+    let request = add_verb_to_write_label(text);
     let verb = if is_retry { "recognises a retry of" } else { "serves" };
     format!("server {me} {verb} the request “{request}” from client {client}")
 }
@@ -64,17 +66,17 @@ pub enum Fact {
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]
     #[matters]
-    Moving { shard: NamedShard, to: ActorId, epoch: u64 },
+    Moving { shard: ShardIdWithRange, to: ActorId, epoch: u64 },
     #[says("metadata service {me} records that server {to} owns shard {shard} as of epoch {epoch}")]
     #[matters]
-    Moved { shard: NamedShard, to: ActorId, epoch: u64 },
+    Moved { shard: ShardIdWithRange, to: ActorId, epoch: u64 },
     /// The metadata service found that `shard` receives `share` percent of all requests, which exceeds the threshold for a split.
     /// `room` is false if it cannot be split because the map already has the maximum number of shards.
     #[says("metadata service {me} detects that shard {shard} is hot, with {share} % of all requests")]
     #[values(shard, share)]
     #[matters]
     Hot {
-        shard: NamedShard,
+        shard: ShardIdWithRange,
         share: u64,
         #[serde(skip)]
         room: bool,
@@ -84,7 +86,7 @@ pub enum Fact {
          server {to}"
     )]
     #[matters]
-    Split { lower: NamedShard, upper: NamedShard, to: ActorId },
+    Split { lower: ShardIdWithRange, upper: ShardIdWithRange, to: ActorId },
     /// A server started and is serving `shards` shards, whose highest epoch is `epoch`. `handing` is true if it recovered an
     /// unfinished handoff from its disk.
     #[says(
@@ -98,16 +100,16 @@ pub enum Fact {
     Serves { shards: u64, epoch: u64, handing: bool },
     #[says("server {me} takes over shard {shard} ({}) from server {from} in epoch {epoch}", pluralize(*values, "value"))]
     #[role(server_role(*epoch))]
-    Took { shard: NamedShard, from: ActorId, epoch: u64, values: u64 },
+    Took { shard: ShardIdWithRange, from: ActorId, epoch: u64, values: u64 },
     #[says("server {me} stops serving shard {shard} and hands it off to server {to} in epoch {epoch}")]
     #[matters]
-    HandsOver { shard: NamedShard, to: ActorId, epoch: u64 },
+    HandsOver { shard: ShardIdWithRange, to: ActorId, epoch: u64 },
     /// A server deleted its copy of a shard that now has another owner.
     #[says("server {me} deletes its old copy of shard {shard}")]
-    Dropped { shard: NamedShard },
+    Dropped { shard: ShardIdWithRange },
     #[says("server {me} splits a shard into {lower} and {upper}")]
     #[matters]
-    Cut { lower: NamedShard, upper: NamedShard },
+    Cut { lower: ShardIdWithRange, upper: ShardIdWithRange },
     /// A server received a late or duplicate transfer of `shard` for `epoch`. `mine` is the epoch that it already has for that
     /// shard, which is at least as high.
     #[says(
@@ -122,20 +124,20 @@ pub enum Fact {
     Serving { client: ActorId, text: Arc<str>, position: u16, again: bool },
     /// A server rejected a client's request, labelled `text`, because it does not serve the shard in the requested epoch,
     /// `asked`. `mine` is the server's own epoch for the shard, or 0 if it has never held it.
-    #[says("server {me} rejects the request “{}” from client {client} because {}", expand_request_label(text), describe_wrong_server(*asked, *mine))]
+    #[says("server {me} rejects the request “{}” from client {client} because {}", add_verb_to_write_label(text), describe_wrong_server_rejection(*asked, *mine))]
     #[matters]
     NotHere { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
     /// A server's load changed: `rate` is the requests per second that it received in its last load reporting interval.
     #[says("server {me} receives {} per second", pluralize(*rate, "request"))]
     Load { rate: u64 },
-    #[says("client {me} sends the request “{}” to server {node}", expand_request_label(text))]
+    #[says("client {me} sends the request “{}” to server {node}", add_verb_to_write_label(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("client {me} retries the request “{}” at server {node}", expand_request_label(text))]
+    #[says("client {me} retries the request “{}” at server {node}", add_verb_to_write_label(text))]
     #[matters]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "client {me} learns that {node} is the wrong server for the request “{}”",
-        expand_request_label(text)
+        add_verb_to_write_label(text)
     )]
     #[matters]
     Astray { text: Arc<str>, node: ActorId },
@@ -143,20 +145,20 @@ pub enum Fact {
     Learned { epoch: u64 },
     #[says(
         "client {me} receives {} from server {node} in response to “{}”",
-        quote_result(answer),
-        expand_request_label(text)
+        quote_client_result(answer),
+        add_verb_to_write_label(text)
     )]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says(
         "client {me} gives up on the request “{}” without learning its outcome",
-        expand_request_label(text)
+        add_verb_to_write_label(text)
     )]
     #[matters]
     GaveUp { text: Arc<str> },
 }
 
-pub(super) fn describe_wrong_server(client_epoch: u64, server_epoch: u64) -> String {
+pub(super) fn describe_wrong_server_rejection(client_epoch: u64, server_epoch: u64) -> String {
     match server_epoch {
         0 => "it does not have that shard".to_owned(),
         _ if client_epoch == server_epoch => format!("it does not serve that shard in epoch {server_epoch}"),
@@ -168,6 +170,6 @@ pub(super) fn describe_wrong_server(client_epoch: u64, server_epoch: u64) -> Str
 
 /// Adds the missing verb to the label of a write, for display: `k1=tea` becomes `put k1=tea`, and `get k1` is unchanged. The
 /// stored label stays without the verb because it is part of the trace hash.
-fn expand_request_label(text: &str) -> String {
+fn add_verb_to_write_label(text: &str) -> String {
     if text.contains('=') { format!("put {text}") } else { text.to_owned() }
 }

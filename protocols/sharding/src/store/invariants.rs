@@ -15,10 +15,10 @@ pub enum Invariant {
     MapCoversAllKeys,
     /// When a server joins, shards move only to that server.
     #[always("who joins takes, and nothing else moves")]
-    MinimalMovementOnJoin,
+    JoinMovesOnlyNecessaryShards,
     /// When a server leaves, only its own shards move.
     #[always("who leaves leaves its own, and nothing else moves")]
-    MinimalMovementOnLeave,
+    LeaveMovesOnlyNecessaryShards,
     /// In a healthy cluster, a hot range with more than one key is split within a bounded time, unless there are
     /// already 64 shards or a load window has fewer than 12 requests.
     #[always("a hot range is split")]

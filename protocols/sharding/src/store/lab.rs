@@ -63,9 +63,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
     let mut invariants = vec![SingleOwnerPerKey, ServesOnlyOwnedShards, MapCoversAllKeys];
-    invariants.extend(settings.placement.has_minimal_join_movement().then_some(MinimalMovementOnJoin));
-    invariants.extend(settings.placement.has_minimal_leave_movement().then_some(MinimalMovementOnLeave));
-    invariants.extend(settings.can_guarantee_splits().then_some(HotRangeEventuallySplit));
+    invariants.extend(settings.placement.minimizes_moves_on_join().then_some(JoinMovesOnlyNecessaryShards));
+    invariants.extend(settings.placement.minimizes_moves_on_leave().then_some(LeaveMovesOnlyNecessaryShards));
+    invariants.extend(settings.can_guarantee_hot_range_splits().then_some(HotRangeEventuallySplit));
     let names =
         ["linearizable", "no-lost-write"].into_iter().chain(invariants.into_iter().map(Invariant::name));
     let mut claims: Vec<_> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
@@ -101,7 +101,8 @@ mod tests {
     #[test]
     fn claims_follow_from_the_settings() {
         let split = Invariant::HotRangeEventuallySplit.name();
-        let quiet = [Invariant::MinimalMovementOnJoin.name(), Invariant::MinimalMovementOnLeave.name()];
+        let quiet =
+            [Invariant::JoinMovesOnlyNecessaryShards.name(), Invariant::LeaveMovesOnlyNecessaryShards.name()];
         assert!(quiet.iter().all(|name| claimed(&[]).contains(name)));
         assert!(claimed(&[]).contains(&split) && !claimed(&["placement=ring"]).contains(&split));
         let jump = claimed(&["placement=jump"]);

@@ -8,7 +8,7 @@
 //! load divides most evenly, and the upper half goes to the least loaded server.
 
 use super::client::parse_key;
-use super::fact::NamedShard;
+use super::fact::ShardIdWithRange;
 use super::message::ShardCommand;
 use super::settings::MAX_SHARDS;
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
@@ -28,9 +28,9 @@ pub struct MetadataService {
     unsynced_writes: UnsyncedWrites,
     /// Each server's latest load report, as (key-space position, request count) pairs. Cleared when the reports are summed at the
     /// end of each reporting interval.
-    load_reports: SortedMap<ActorId, Arc<[(u16, u32)]>>,
+    latest_load_report_by_server: SortedMap<ActorId, Arc<[(u16, u32)]>>,
     /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
-    load_by_position: SortedMap<u16, u32>,
+    requests_by_key_position: SortedMap<u16, u32>,
     /// The number of requests that each server received in the last load reporting interval.
     request_count_by_server: SortedMap<ActorId, u32>,
 }
@@ -38,11 +38,22 @@ pub struct MetadataService {
 impl MetadataService {
     /// Starts with the shard map on disk, or with the initial map if there is none.
     pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
-        let shard_map = durable.shard_map.clone().unwrap_or_else(|| context.settings().initial_map().into());
-        let (unsynced_writes, load_reports, load_by_position, request_count_by_server) = Default::default();
-        let keeper =
-            Self { shard_map, unsynced_writes, load_reports, load_by_position, request_count_by_server };
-        keeper.report_epoch(context);
+        let shard_map =
+            durable.shard_map.clone().unwrap_or_else(|| context.settings().initial_shard_map().into());
+        let (
+            unsynced_writes,
+            latest_load_report_by_server,
+            requests_by_key_position,
+            request_count_by_server,
+        ) = Default::default();
+        let keeper = Self {
+            shard_map,
+            unsynced_writes,
+            latest_load_report_by_server,
+            requests_by_key_position,
+            request_count_by_server,
+        };
+        keeper.report_shard_map_epoch(context);
         context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
         keeper
@@ -53,8 +64,8 @@ impl MetadataService {
     }
 
     /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
-    pub fn load_by_position(&self) -> &SortedMap<u16, u32> {
-        &self.load_by_position
+    pub fn requests_by_key_position(&self) -> &SortedMap<u16, u32> {
+        &self.requests_by_key_position
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -62,11 +73,11 @@ impl MetadataService {
             Event::Message { from, message } => match message {
                 Message::Fetch => self.send_map(from, context),
                 Message::Done { shard, epoch } => self.on_move_or_split_done(from, shard, epoch, context),
-                Message::Report { counts } => _ = self.load_reports.insert(from, counts),
+                Message::Report { counts } => _ = self.latest_load_report_by_server.insert(from, counts),
                 _ => {}
             },
             Event::Timer(Timer::AdvanceReconfigurations) => {
-                self.advance_moves_and_splits(context);
+                self.advance_reconfigurations(context);
                 self.broadcast_map(context);
                 context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
             }
@@ -96,7 +107,7 @@ impl MetadataService {
 
     // --- shard map changes ---
 
-    fn report_epoch(&self, context: &mut Context<'_>) {
+    fn report_shard_map_epoch(&self, context: &mut Context<'_>) {
         let (epoch, shards) = (self.shard_map.epoch, self.shard_map.shards.len() as u64);
         context.report_fact(Fact::Epoch { epoch, shards });
     }
@@ -105,7 +116,7 @@ impl MetadataService {
     fn persist_and_publish_map(&mut self, map: ShardMap, context: &mut Context<'_>) {
         self.shard_map = Arc::new(map);
         self.unsynced_writes.write_and_sync(DiskRecord::SetShardMap(Arc::clone(&self.shard_map)), context);
-        self.report_epoch(context);
+        self.report_shard_map_epoch(context);
         self.broadcast_map(context);
     }
 
@@ -132,14 +143,14 @@ impl MetadataService {
     }
 
     /// Starts planned moves up to the concurrency limit, and resends all unconfirmed commands.
-    fn advance_moves_and_splits(&mut self, context: &mut Context<'_>) {
+    fn advance_reconfigurations(&mut self, context: &mut Context<'_>) {
         let mut map = ShardMap::clone(&self.shard_map);
         if map.begin_moves(usize::from(context.settings().moves)) > 0 {
             for shard @ Shard { id, owner, task, .. } in &map.shards {
                 if let Reconfiguration::Moving { to, epoch } = *task
                     && epoch == map.epoch
                 {
-                    let shard = context.settings().named_shard(shard);
+                    let shard = context.settings().shard_id_with_range(shard);
                     context.report_fact(Fact::Moving { shard, to, epoch });
                     context.rule("move", || {
                         format!("tells {owner} to hand off shard {id} to {to} in epoch {epoch}")
@@ -155,16 +166,20 @@ impl MetadataService {
         let Some(shard) = self.shard_map.shard(id).copied() else { return };
         let mut map = ShardMap::clone(&self.shard_map);
         match shard.task {
-            Reconfiguration::Moving { to, .. } if map.complete_move(id, from, epoch) => {
-                context.report_fact(Fact::Moved { shard: context.settings().named_shard(&shard), to, epoch });
+            Reconfiguration::Moving { to, .. } if map.try_complete_move(id, from, epoch) => {
+                context.report_fact(Fact::Moved {
+                    shard: context.settings().shard_id_with_range(&shard),
+                    to,
+                    epoch,
+                });
                 context.rule("commit", || format!("makes {to} the owner of shard {id}, because {to} has confirmed the move for epoch {epoch}"));
             }
             Reconfiguration::Splitting { at: split_position, upper, .. } => {
                 let to = self.least_loaded_server(&map, &shard, split_position);
-                if !map.complete_split(id, epoch, to) {
+                if !map.try_complete_split(id, epoch, to) {
                     return;
                 }
-                let named = |id| map.shard(id).map(|shard| context.settings().named_shard(shard));
+                let named = |id| map.shard(id).map(|shard| context.settings().shard_id_with_range(shard));
                 if let (Some(lower), Some(upper)) = (named(id), named(upper)) {
                     context.report_fact(Fact::Split { lower, upper, to });
                     context.rule("commit", || format!("records the split of shard {id}, and assigns the upper half to the least loaded server, {to}"));
@@ -177,7 +192,7 @@ impl MetadataService {
             }
         }
         self.persist_and_publish_map(map, context);
-        self.advance_moves_and_splits(context);
+        self.advance_reconfigurations(context);
     }
 
     // --- membership ---
@@ -211,7 +226,7 @@ impl MetadataService {
             true => Fact::Joined { node, moves, needless },
             false => Fact::Left { node, moves, needless },
         });
-        let scheme = context.settings().effective_scheme();
+        let scheme = context.settings().effective_placement_scheme();
         context.rule("rebalance", || {
             let (shards, placement) = (pluralize(moves, "shard"), scheme.name());
             let others = (needless > 0).then(|| format!(", including {needless} between other servers"));
@@ -220,17 +235,17 @@ impl MetadataService {
         });
         map.epoch += 1;
         self.persist_and_publish_map(map, context);
-        self.advance_moves_and_splits(context);
+        self.advance_reconfigurations(context);
     }
 
     // --- load ---
 
     fn aggregate_load_reports(&mut self) {
-        self.load_by_position.clear();
+        self.requests_by_key_position.clear();
         self.request_count_by_server.clear();
-        for (server, counts) in std::mem::take(&mut self.load_reports) {
+        for (server, counts) in std::mem::take(&mut self.latest_load_report_by_server) {
             for (position, count) in counts.iter() {
-                *self.load_by_position.entry(*position).or_default() += count;
+                *self.requests_by_key_position.entry(*position).or_default() += count;
                 *self.request_count_by_server.entry(server).or_default() += count;
             }
         }
@@ -238,17 +253,17 @@ impl MetadataService {
 
     /// The number of requests for `shard` in the last load reporting interval.
     pub fn shard_load(&self, shard: &Shard) -> u32 {
-        self.range_load(shard.low, shard.high)
+        self.request_count_in_range(shard.low, shard.high)
     }
 
     /// The number of requests for the key-space positions `low_position..high_position` in the last load reporting interval.
-    fn range_load(&self, low_position: u16, high_position: u16) -> u32 {
-        self.load_by_position.range(low_position..high_position).map(|(_, count)| count).sum()
+    fn request_count_in_range(&self, low_position: u16, high_position: u16) -> u32 {
+        self.requests_by_key_position.range(low_position..high_position).map(|(_, count)| count).sum()
     }
 
     /// Splits the busiest shard among those with more than one key, if its share of all requests exceeds the `hot` setting.
     fn split_hottest_range(&mut self, context: &mut Context<'_>) {
-        let total: u32 = self.load_by_position.values().sum();
+        let total: u32 = self.requests_by_key_position.values().sum();
         if total < MIN_REQUESTS_FOR_HOT_RANGE {
             return;
         }
@@ -260,7 +275,7 @@ impl MetadataService {
             context.rule("hot", || format!("splits no range, because the hottest one that can be split receives {share} % of all requests (the threshold is {threshold} %)"));
             return;
         }
-        let shard = context.settings().named_shard(&hottest);
+        let shard = context.settings().shard_id_with_range(&hottest);
         let has_room = self.shard_map.shards.len() < MAX_SHARDS;
         context.report_fact(Fact::Hot { shard, share: u64::from(share), room: has_room });
         if context.settings().potholes.no_split || !has_room {
@@ -274,8 +289,8 @@ impl MetadataService {
     /// The key at which to split `shard` so that its load is divided as evenly as possible. The upper half starts at that key.
     fn best_split_position(&self, shard: &Shard) -> u16 {
         let all = self.shard_load(shard);
-        let loads =
-            (shard.low + 1..shard.high).map(|position| (position, self.range_load(shard.low, position)));
+        let loads = (shard.low + 1..shard.high)
+            .map(|position| (position, self.request_count_in_range(shard.low, position)));
         loads.min_by_key(|&(_, below)| below.max(all - below)).map_or(shard.low, |(position, _)| position)
     }
 
@@ -286,7 +301,7 @@ impl MetadataService {
             return false;
         }
         self.persist_and_publish_map(map, context);
-        self.advance_moves_and_splits(context);
+        self.advance_reconfigurations(context);
         true
     }
 
@@ -303,7 +318,7 @@ impl MetadataService {
     /// Picks the server that gets the upper half when `shard` is split at `split_position`: the one with the fewest requests, not
     /// counting the requests for that half. A tie goes to the server with fewer shards, and then to the current owner.
     fn least_loaded_server(&self, map: &ShardMap, shard: &Shard, split_position: u16) -> ActorId {
-        let upper = self.range_load(split_position, shard.high);
+        let upper = self.request_count_in_range(split_position, shard.high);
         let load = |node: ActorId| {
             let load = self.request_count_by_server.get(&node).copied().unwrap_or(0);
             if node == shard.owner { load.saturating_sub(upper) } else { load }
@@ -314,8 +329,8 @@ impl MetadataService {
 }
 
 impl Settings {
-    fn named_shard(&self, shard: &Shard) -> NamedShard {
-        NamedShard { id: shard.id, range: self.range_name(shard.low, shard.high) }
+    fn shard_id_with_range(&self, shard: &Shard) -> ShardIdWithRange {
+        ShardIdWithRange { id: shard.id, range: self.range_name(shard.low, shard.high) }
     }
 }
 

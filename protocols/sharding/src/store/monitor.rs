@@ -3,7 +3,7 @@
 //! [`Monitor`] tracks the ranges that each server owns (read from its state whenever a fact signals a change), the planned
 //! placement, and how long a range has been hot. A crashed server's ranges are unknown until it restarts.
 
-use super::fact::{Fact, NamedShard};
+use super::fact::{Fact, ShardIdWithRange};
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Actor, Invariant, Server, Settings, ShardingLab};
 use sim::kit::monitor::ClusterHealth;
@@ -39,7 +39,7 @@ pub struct Monitor {
     expects_minimal_moves_on_leave: bool,
     /// The limits for checking that hot shards get split, or `None` if the settings do not guarantee that. The first is how long
     /// a shard may stay hot. The second is the longest gap between two reports of it being hot that still counts as continuous.
-    hot_range_time_limits: Option<(Span, Span)>,
+    hot_range_split_check_limits: Option<(Span, Span)>,
     hot_range: Option<HotRange>,
     cluster_health: ClusterHealth,
 }
@@ -50,9 +50,9 @@ impl sim::Monitor<ShardingLab> for Monitor {
         Self {
             key_position_count: settings.key_position_count(),
             is_range_partitioned: settings.is_range_partitioned(),
-            expects_minimal_moves_on_join: settings.placement.has_minimal_join_movement(),
-            expects_minimal_moves_on_leave: settings.placement.has_minimal_leave_movement(),
-            hot_range_time_limits: settings.can_guarantee_splits().then(split_limits),
+            expects_minimal_moves_on_join: settings.placement.minimizes_moves_on_join(),
+            expects_minimal_moves_on_leave: settings.placement.minimizes_moves_on_leave(),
+            hot_range_split_check_limits: settings.can_guarantee_hot_range_splits().then(split_limits),
             ..Self::default()
         }
     }
@@ -115,7 +115,7 @@ fn planned_owners(map: &ShardMap) -> SortedMap<ShardId, ActorId> {
 
 impl Monitor {
     /// Names a key-space position for a violation message: "key k3" with range placement, and "shard s3" with hash placement.
-    fn describe_position(&self, position: u16) -> String {
+    fn describe_key_position(&self, position: u16) -> String {
         if self.is_range_partitioned { format!("key k{position}") } else { format!("shard s{position}") }
     }
 
@@ -128,7 +128,7 @@ impl Monitor {
                 let theirs = theirs.iter().find(|theirs| mine.0 < theirs.1 && theirs.0 < mine.1)?;
                 Some(mine.0.max(theirs.0))
             });
-            if let Some(position) = both.map(|position| self.describe_position(position)) {
+            if let Some(position) = both.map(|position| self.describe_key_position(position)) {
                 let sentence = format!("servers {actor} and {other} both own {position}");
                 report.violation(Invariant::SingleOwnerPerKey, sentence);
             }
@@ -157,20 +157,20 @@ impl Monitor {
     }
 
     fn on_metadata_fact(&mut self, at: Time, fact: &Fact, map: &ShardMap, report: &mut MonitorReport) {
-        use Invariant::{MinimalMovementOnJoin, MinimalMovementOnLeave};
+        use Invariant::{JoinMovesOnlyNecessaryShards, LeaveMovesOnlyNecessaryShards};
         match fact {
             Fact::Joined { node, .. } => {
                 report.goal_reached(Invariant::SometimesServerJoin);
-                let needless = self.count_planned_moves(map, |_, new| new != *node);
-                report.violation_if(self.expects_minimal_moves_on_join && needless > 0, MinimalMovementOnJoin, || {
+                let needless = self.count_planned_owner_changes(map, |_, new| new != *node);
+                report.violation_if(self.expects_minimal_moves_on_join && needless > 0, JoinMovesOnlyNecessaryShards, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} joined, rebalancing needlessly moved {shards} between existing servers")
                 });
             }
             Fact::Left { node, .. } => {
                 report.goal_reached(Invariant::SometimesServerLeave);
-                let needless = self.count_planned_moves(map, |old, _| old != *node);
-                report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, MinimalMovementOnLeave, || {
+                let needless = self.count_planned_owner_changes(map, |old, _| old != *node);
+                report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, LeaveMovesOnlyNecessaryShards, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} left, rebalancing needlessly moved {shards} between the remaining servers")
                 });
@@ -181,7 +181,7 @@ impl Monitor {
             }
             Fact::Epoch { .. } => {
                 if let Some(position) = map.first_gap_or_overlap(self.key_position_count) {
-                    let (epoch, position) = (map.epoch, self.describe_position(position));
+                    let (epoch, position) = (map.epoch, self.describe_key_position(position));
                     let sentence =
                         format!("the shard map for epoch {epoch} does not cover {position} exactly once");
                     report.violation(Invariant::MapCoversAllKeys, sentence);
@@ -194,7 +194,11 @@ impl Monitor {
 
     /// Counts the shards whose planned owner in `map` differs from the one that the monitor last recorded, and for which
     /// `should_count_move(old_owner, new_owner)` is true.
-    fn count_planned_moves(&self, map: &ShardMap, should_count_move: impl Fn(ActorId, ActorId) -> bool) -> usize {
+    fn count_planned_owner_changes(
+        &self,
+        map: &ShardMap,
+        should_count_move: impl Fn(ActorId, ActorId) -> bool,
+    ) -> usize {
         let owners = map.shards.iter().filter_map(|it| Some((*self.planned_owners.get(&it.id)?, it.wanted)));
         owners.filter(|(old, new)| old != new && should_count_move(*old, *new)).count()
     }
@@ -204,12 +208,12 @@ impl Monitor {
     fn on_hot_range(
         &mut self,
         at: Time,
-        hot_shard: &NamedShard,
+        hot_shard: &ShardIdWithRange,
         epoch: u64,
         load_percent: u64,
         report: &mut MonitorReport,
     ) {
-        let limits = self.hot_range_time_limits.filter(|_| !self.cluster_health.is_faulty());
+        let limits = self.hot_range_split_check_limits.filter(|_| !self.cluster_health.is_faulty());
         let Some((within, gap)) = limits else { return };
         let same = self.hot_range.filter(|it| it.shard == hot_shard.id && it.epoch == epoch);
         let hot_since = same.filter(|it| at.since(it.last_reported_at) <= gap).map_or(at, |it| it.hot_since);
@@ -234,7 +238,7 @@ mod tests {
     fn a_gap_in_the_map_is_a_violation() {
         let settings = settings(&[]);
         let mut monitor = Monitor::new(&settings, &Parameters::defaults(Settings::PARAMETERS));
-        let mut map = settings.initial_map();
+        let mut map = settings.initial_shard_map();
         let mut violations = |map: &ShardMap| {
             let mut report = MonitorReport::default();
             monitor.on_metadata_fact(Time::ZERO, &Fact::Epoch { epoch: 1, shards: 12 }, map, &mut report);

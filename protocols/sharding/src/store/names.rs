@@ -6,7 +6,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("servers", "Servers"),
     Name::setting("spares", "Spare servers"),
     Name::setting("shards", "Initial shards")
-        .with_real_system_setting("Elasticsearch: index.number_of_shards"),
+        .with_real_world_equivalent("Elasticsearch: index.number_of_shards"),
     Name::setting("keys", "Keys"),
     Name::setting("placement", "Placement scheme"),
     Name::choice("placement=range", "Key ranges"),
@@ -18,13 +18,13 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("placement=modulo", "Hash mod N"),
     Name::setting("points", "Virtual nodes per server")
         .with_alias("virtual_nodes")
-        .with_real_system_setting("Cassandra: num_tokens"),
+        .with_real_world_equivalent("Cassandra: num_tokens"),
     Name::setting("bound", "Load bound")
         .with_alias("load_bound")
-        .with_real_system_setting("Envoy: hash_balance_factor"),
+        .with_real_world_equivalent("Envoy: hash_balance_factor"),
     Name::setting("moves", "Concurrent shard moves")
         .with_alias("max_moves")
-        .with_real_system_setting("Elasticsearch: cluster.routing.allocation.cluster_concurrent_rebalance"),
+        .with_real_world_equivalent("Elasticsearch: cluster.routing.allocation.cluster_concurrent_rebalance"),
     Name::setting("load", "Key distribution"),
     Name::choice("load=zipf", "Zipf"),
     Name::choice("load=even", "Uniform").with_alias("uniform"),
@@ -33,7 +33,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("window", "Load reporting interval").with_alias("load_window"),
     Name::setting("hot", "Split threshold")
         .with_alias("split_threshold")
-        .with_real_system_setting("CockroachDB: kv.range_split.load_qps_threshold, in requests per second"),
+        .with_real_world_equivalent("CockroachDB: kv.range_split.load_qps_threshold, in requests per second"),
     Name::setting("serve", "Service time").with_alias("service_time"),
     Name::setting("drive", "Command resend interval").with_alias("resend_interval"),
     Name::pothole("epoch_unchecked", "With epoch checks", "Without epoch checks"),

@@ -32,7 +32,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         note(&format!("shards={shards} exceeds keys={keys}, so the run starts with {actual}."));
     }
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
-    if bound != defaults.bound && settings.effective_scheme() != PlacementScheme::BoundedLoads {
+    if bound != defaults.bound && settings.effective_placement_scheme() != PlacementScheme::BoundedLoads {
         note(&format!("load_bound={bound} has no effect without placement=bounded."));
     }
     if points != defaults.points && !settings.uses_hash_ring() {

@@ -46,7 +46,7 @@ mod tests {
     #[test]
     fn ranges_move_only_to_a_joining_or_from_a_leaving_server() {
         let settings = settings(&[]);
-        let mut map = settings.initial_map();
+        let mut map = settings.initial_shard_map();
         let before = map.clone();
         let new = ActorId::node(6);
         map.members.push(new);

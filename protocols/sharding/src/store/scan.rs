@@ -13,7 +13,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
         });
         let servers: Vec<ActorId> = owners.map(|(id, _)| id).collect();
         if servers.len() > 1 {
-            let servers = join_and(&servers);
+            let servers = join_as_prose_list(&servers);
             let sentence =
                 format!("servers {servers} own the same keys (position {position} of the key space)");
             violations.push((Invariant::SingleOwnerPerKey, sentence));
@@ -45,7 +45,7 @@ mod tests {
     fn a_gap_or_an_overlap_in_the_map_is_found() {
         let settings = settings(&[]);
         let found = |end_of_first_shard| -> Vec<String> {
-            let mut map = settings.initial_map();
+            let mut map = settings.initial_shard_map();
             map.shards[0].high = end_of_first_shard;
             find_gaps_and_overlaps(&map, settings.key_position_count())
                 .map(|(_, sentence)| sentence)

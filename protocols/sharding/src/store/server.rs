@@ -11,7 +11,7 @@
 //! old owner deletes its copy when the shard map shows the new owner.
 
 use super::durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};
-use super::fact::{NamedShard, describe_wrong_server};
+use super::fact::{ShardIdWithRange, describe_wrong_server_rejection};
 use super::message::{ServerResponse, ShardCommand};
 use super::{Context, Event, Fact, Message, Settings, Shard, ShardId, ShardMap, Timer};
 use sim::prelude::*;
@@ -20,10 +20,10 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {
     /// The server's shards as they will be on disk once all pending writes are durable.
-    working_state: DurableShards,
+    state_including_unsynced: DurableShards,
     unsynced_writes: UnsyncedWrites,
     /// The number of requests received for each key-space position so far in the current load reporting interval.
-    load_by_position: SortedMap<u16, u32>,
+    requests_by_key_position: SortedMap<u16, u32>,
     /// The request rate in the last completed load reporting interval.
     requests_per_second: u64,
 }
@@ -32,15 +32,15 @@ impl Server {
     /// Starts the server from its durable state. If the initial shard map assigns it a shard that is not on its disk, it creates
     /// that shard empty. This is safe because any earlier write or handoff would have left a record of the shard.
     pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
-        let mut server = Self { working_state: durable.clone(), ..Self::default() };
+        let mut server = Self { state_including_unsynced: durable.clone(), ..Self::default() };
         let me = context.me();
-        for shard in context.settings().initial_map().shards.iter().filter(|shard| shard.owner == me) {
-            if server.working_state.stored_shard(shard.id).is_none() {
+        for shard in context.settings().initial_shard_map().shards.iter().filter(|shard| shard.owner == me) {
+            if server.state_including_unsynced.stored_shard(shard.id).is_none() {
                 let contents = StoredShard::new(shard.low, shard.high, shard.epoch).into();
-                server.apply_and_persist(DiskRecord::InstallShard { shard: shard.id, contents }, context);
+                server.write_disk_record(DiskRecord::InstallShard { shard: shard.id, contents }, context);
             }
         }
-        let state = &server.working_state;
+        let state = &server.state_including_unsynced;
         let (shards, epoch) = (state.serving_shards().count() as u64, state.max_served_epoch());
         context.report_fact(Fact::Serves { shards, epoch, handing: state.pending_handoff_count() > 0 });
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
@@ -48,8 +48,8 @@ impl Server {
     }
 
     /// The server's shards as they will be on disk once all pending writes are durable.
-    pub fn working_state(&self) -> &DurableShards {
-        &self.working_state
+    pub fn state_including_unsynced(&self) -> &DurableShards {
+        &self.state_including_unsynced
     }
 
     /// The requests per second in the last reporting interval.
@@ -84,31 +84,31 @@ impl Server {
     /// Sends the metadata service the load report for the interval that just ended.
     fn on_load_window_end(&mut self, context: &mut Context<'_>) {
         let window = context.settings().window;
-        let total: u64 = self.load_by_position.values().map(|count| u64::from(*count)).sum();
+        let total: u64 = self.requests_by_key_position.values().map(|count| u64::from(*count)).sum();
         let rate = total * 1_000_000_000 / window.0.max(1);
         if rate != self.requests_per_second {
             self.requests_per_second = rate;
             context.report_fact(Fact::Load { rate });
         }
-        let counts = std::mem::take(&mut self.load_by_position).into_iter().collect();
+        let counts = std::mem::take(&mut self.requests_by_key_position).into_iter().collect();
         context.send(Settings::METADATA_SERVICE, Message::Report { counts });
         context.set_timer(Timer::LoadWindowEnd, window);
     }
 
-    fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.working_state.apply(&write);
+    fn write_disk_record(&mut self, write: DiskRecord, context: &mut Context<'_>) {
+        self.state_including_unsynced.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    fn named_shard(&self, shard: ShardId, context: &Context<'_>) -> NamedShard {
-        let stored = self.working_state.stored_shard(shard);
+    fn shard_id_with_range(&self, shard: ShardId, context: &Context<'_>) -> ShardIdWithRange {
+        let stored = self.state_including_unsynced.stored_shard(shard);
         let range = stored.map(|it| context.settings().range_name(it.low_position, it.high_position));
-        NamedShard { id: shard, range: range.unwrap_or_default() }
+        ShardIdWithRange { id: shard, range: range.unwrap_or_default() }
     }
 
     /// Tells the metadata service that the move or split of `shard` in `epoch` is complete. The message is sent once this
     /// server's pending writes are durable.
-    fn send_confirmation(&self, shard: ShardId, epoch: u64, context: &mut Context<'_>) {
+    fn confirm_reconfiguration_done(&self, shard: ShardId, epoch: u64, context: &mut Context<'_>) {
         let done = Message::Done { shard, epoch };
         self.unsynced_writes.send_after_sync(Settings::METADATA_SERVICE, done, context);
     }
@@ -118,15 +118,18 @@ impl Server {
         context.simulate_processing_time(context.settings().serve);
         let (key, text) = (ask.key, ask.to_string().into());
         let position = context.settings().key_position(key);
-        *self.load_by_position.entry(position).or_default() += 1;
-        let stored = self.working_state.stored_shard(shard);
+        *self.requests_by_key_position.entry(position).or_default() += 1;
+        let stored = self.state_including_unsynced.stored_shard(shard);
         let mine = stored.map_or(0, |stored| stored.epoch);
         let unchecked = context.settings().potholes.epoch_unchecked;
         let answers = |it: &&StoredShard| unchecked || it.serves_key_position(position) && it.epoch == epoch;
         let Some(stored) = stored.filter(answers) else {
             context.report_fact(Fact::NotHere { client, text, asked: epoch, mine });
             context.rule("serve", || {
-                format!("rejects {client}'s request, because {}", describe_wrong_server(epoch, mine))
+                format!(
+                    "rejects {client}'s request, because {}",
+                    describe_wrong_server_rejection(epoch, mine)
+                )
             });
             let answer = ServerResponse::WrongServer { epoch: mine };
             return context.send(client, Message::Reply { number: request_id, answer });
@@ -151,7 +154,7 @@ impl Server {
             _ => format!("serves “{ask}”, because it owns shard {shard} in the request's epoch, {epoch}"),
         });
         if let Some(value) = ask.value_to_put.filter(|_| last < request_id) {
-            self.apply_and_persist(DiskRecord::Put { shard, key, value, client, request_id }, context);
+            self.write_disk_record(DiskRecord::Put { shard, key, value, client, request_id }, context);
         }
         self.unsynced_writes.send_after_sync(client, Message::Reply { number: request_id, answer }, context);
     }
@@ -161,7 +164,7 @@ impl Server {
     /// Stops serving `shard` and sends it to `new_owner`, as the metadata service commanded. A repeated command sends the shard
     /// again, and a stale one is ignored.
     fn hand_off(&mut self, shard: ShardId, new_epoch: u64, new_owner: ActorId, context: &mut Context<'_>) {
-        let Some(stored) = self.working_state.stored_shard(shard) else {
+        let Some(stored) = self.state_including_unsynced.stored_shard(shard) else {
             return context.rule("handoff", || {
                 format!("ignores the handoff command because it does not have shard {shard}")
             });
@@ -180,9 +183,9 @@ impl Server {
         let mut copy = stored.clone();
         (copy.status, copy.epoch) = (ShardStatus::Serving, new_epoch);
         if gives_up && !context.settings().potholes.serve_while_moving {
-            let named = self.named_shard(shard, context);
+            let named = self.shard_id_with_range(shard, context);
             context.report_fact(Fact::HandsOver { shard: named, to: new_owner, epoch: new_epoch });
-            self.apply_and_persist(DiskRecord::BeginHandoff { shard, new_owner, new_epoch }, context);
+            self.write_disk_record(DiskRecord::BeginHandoff { shard, new_owner, new_epoch }, context);
         }
         let potholes = context.settings().potholes;
         context.rule("handoff", || match () {
@@ -205,7 +208,7 @@ impl Server {
         context: &mut Context<'_>,
     ) {
         let epoch = stored.epoch;
-        match self.working_state.stored_shard(shard).map(|mine| (mine.epoch, mine.status)) {
+        match self.state_including_unsynced.stored_shard(shard).map(|mine| (mine.epoch, mine.status)) {
             Some((known, standing)) if known >= epoch => {
                 context.report_fact(Fact::Late { shard, epoch, mine: known });
                 context.rule("install", || format!("discards a transfer of shard {shard} for epoch {epoch}, because it already has epoch {known}"));
@@ -216,13 +219,13 @@ impl Server {
             _ => {
                 let values = stored.values_by_key.len() as u64;
                 let range = context.settings().range_name(stored.low_position, stored.high_position);
-                self.apply_and_persist(DiskRecord::InstallShard { shard, contents: stored }, context);
-                let named = NamedShard { id: shard, range };
+                self.write_disk_record(DiskRecord::InstallShard { shard, contents: stored }, context);
+                let named = ShardIdWithRange { id: shard, range };
                 context.report_fact(Fact::Took { shard: named, from, epoch, values });
                 context.rule("install", || format!("starts serving shard {shard} from {from}, because epoch {epoch} is newer than any that it has seen for that shard"));
             }
         }
-        self.send_confirmation(shard, epoch, context);
+        self.confirm_reconfiguration_done(shard, epoch, context);
     }
 
     /// Splits `shard` so that the new shard `upper_shard` starts at `split_position`, and confirms this to the metadata service. A repeated
@@ -235,7 +238,7 @@ impl Server {
         upper_shard: ShardId,
         context: &mut Context<'_>,
     ) {
-        let stored = self.working_state.stored_shard(shard);
+        let stored = self.state_including_unsynced.stored_shard(shard);
         let Some(stored) = stored.filter(|stored| stored.status == ShardStatus::Serving) else {
             return context.rule("split", || {
                 format!("ignores the split command because it does not own shard {shard}")
@@ -247,27 +250,28 @@ impl Server {
             });
         }
         if stored.epoch < epoch {
-            let record =
-                DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch: epoch };
-            self.apply_and_persist(record, context);
-            let (lower, upper_shard) = (self.named_shard(shard, context), self.named_shard(upper_shard, context));
+            let record = DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch: epoch };
+            self.write_disk_record(record, context);
+            let (lower, upper_shard) =
+                (self.shard_id_with_range(shard, context), self.shard_id_with_range(upper_shard, context));
             context.report_fact(Fact::Cut { lower, upper: upper_shard });
-            context.rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
+            context
+                .rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
         }
-        self.send_confirmation(shard, epoch, context);
+        self.confirm_reconfiguration_done(shard, epoch, context);
     }
 
     /// Deletes the local copies of shards that the map assigns to other servers.
     fn on_shard_map(&mut self, map: &ShardMap, context: &mut Context<'_>) {
         let me = context.me();
         for &Shard { id, owner, epoch, .. } in map.shards.iter().filter(|shard| shard.owner != me) {
-            let stored = self.working_state.stored_shard(id);
+            let stored = self.state_including_unsynced.stored_shard(id);
             if stored.is_some_and(|stored| stored.status != ShardStatus::Deleted && stored.epoch <= epoch) {
-                context.report_fact(Fact::Dropped { shard: self.named_shard(id, context) });
+                context.report_fact(Fact::Dropped { shard: self.shard_id_with_range(id, context) });
                 context.rule("drop", || {
                     format!("deletes its copy of shard {id}, because the map says that {owner} owns it as of epoch {epoch}")
                 });
-                self.apply_and_persist(DiskRecord::DeleteShard { shard: id, epoch }, context);
+                self.write_disk_record(DiskRecord::DeleteShard { shard: id, epoch }, context);
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use super::{Invariant, Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
-use crate::placement::{PlacementScheme, PlacementTuning, assign_shards};
+use crate::placement::{PlacementParameters, PlacementScheme, assign_shards};
 use sim::{ActorId, Parameters, Span};
 use std::sync::Arc;
 
@@ -104,7 +104,11 @@ pub struct Potholes {
     pub epoch_unchecked: bool,
     /// Shards are placed by their hash modulo the number of servers, so most of them move whenever a server joins or
     /// leaves.
-    #[breaks("Placement by hash mod N", Invariant::MinimalMovementOnJoin, Invariant::MinimalMovementOnLeave)]
+    #[breaks(
+        "Placement by hash mod N",
+        Invariant::JoinMovesOnlyNecessaryShards,
+        Invariant::LeaveMovesOnlyNecessaryShards
+    )]
     pub modulo_placement: bool,
     /// The metadata service never splits a range, however hot it gets.
     #[breaks("Hot ranges are never split", Invariant::HotRangeEventuallySplit)]
@@ -152,17 +156,17 @@ impl Settings {
 
     /// The placement scheme that is actually used: the `placement` setting, unless the `modulo_placement` bug is injected, which
     /// forces modulo placement. The run is still checked against the guarantees of the configured scheme.
-    pub fn effective_scheme(&self) -> PlacementScheme {
+    pub fn effective_placement_scheme(&self) -> PlacementScheme {
         if self.potholes.modulo_placement { PlacementScheme::Modulo } else { self.placement }
     }
 
     /// Returns true if the scheme in effect places shards on a hash ring.
     pub(super) fn uses_hash_ring(&self) -> bool {
-        matches!(self.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
+        matches!(self.effective_placement_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
     }
 
-    pub fn placement_tuning(&self) -> PlacementTuning {
-        PlacementTuning { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
+    pub fn placement_parameters(&self) -> PlacementParameters {
+        PlacementParameters { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
     }
 
     /// Returns true if `actor` is a storage server, including a spare.
@@ -177,7 +181,7 @@ impl Settings {
 
     /// Returns true if keys are partitioned by range. Only then can shards be split.
     pub fn is_range_partitioned(&self) -> bool {
-        self.effective_scheme() == PlacementScheme::Range
+        self.effective_placement_scheme() == PlacementScheme::Range
     }
 
     /// The number of key positions, which are the units that shards cover. With range placement there is one per key, and
@@ -196,7 +200,7 @@ impl Settings {
     }
 
     /// The initial shard map.
-    pub fn initial_map(&self) -> ShardMap {
+    pub fn initial_shard_map(&self) -> ShardMap {
         let members: Vec<ActorId> = self.server_ids().take(self.servers.into()).collect();
         let shards = if self.is_range_partitioned() { self.shards.min(self.keys) } else { self.shards };
         let owners = self.owners_by_scheme(shards, &members);
@@ -211,8 +215,8 @@ impl Settings {
     /// only on the settings and `members`, not on where the shards are now.
     pub fn owners_by_scheme(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> {
         let numbers: Vec<u32> = members.iter().map(|node| u32::from(node.number())).collect();
-        let tuning = self.placement_tuning();
-        let owners = assign_shards(self.effective_scheme(), shard_count.into(), &numbers, tuning);
+        let tuning = self.placement_parameters();
+        let owners = assign_shards(self.effective_placement_scheme(), shard_count.into(), &numbers, tuning);
         owners.into_iter().map(|node| ActorId::node(node as u16)).collect()
     }
 
@@ -230,7 +234,7 @@ impl Settings {
     }
 
     /// Returns true if the timeouts are long enough for a fault-free response.
-    pub fn timeouts_exceed_latency(&self) -> bool {
+    pub fn are_timeouts_sufficient(&self) -> bool {
         self.timeout >= self.max_message_exchange_time()
             && self.give_up > self.timeout * 2
             && self.drive >= self.latency_max
@@ -247,13 +251,13 @@ impl Settings {
     /// long enough for a response, yet clients must give up soon enough that one dead server cannot stall them all. (A server
     /// stays down for good if it notices its failing disk only after the faults have healed.)
     pub fn can_guarantee_progress(&self) -> bool {
-        self.timeouts_exceed_latency() && self.give_up * 2 <= self.max_recovery_time()
+        self.are_timeouts_sufficient() && self.give_up * 2 <= self.max_recovery_time()
     }
 
     /// Returns true if hot ranges are guaranteed to be split, which needs range placement and adequate timeouts and intervals.
-    pub fn can_guarantee_splits(&self) -> bool {
+    pub fn can_guarantee_hot_range_splits(&self) -> bool {
         self.is_range_partitioned()
-            && self.timeouts_exceed_latency()
+            && self.are_timeouts_sufficient()
             && self.window >= self.max_message_exchange_time()
     }
 
@@ -279,18 +283,18 @@ pub(super) mod tests {
     fn a_pothole_enables_the_guarantee_that_it_breaks() {
         let plain = settings(&[]);
         assert!(
-            plain.timeouts_exceed_latency()
-                && plain.can_guarantee_splits()
-                && plain.placement == plain.effective_scheme()
+            plain.are_timeouts_sufficient()
+                && plain.can_guarantee_hot_range_splits()
+                && plain.placement == plain.effective_placement_scheme()
         );
         let modulo = settings(&["modulo_placement=on"]);
         assert_eq!(
-            (modulo.placement, modulo.effective_scheme()),
+            (modulo.placement, modulo.effective_placement_scheme()),
             (PlacementScheme::Ring, PlacementScheme::Modulo)
         );
         assert_eq!(settings(&["placement=modulo"]).placement, PlacementScheme::Modulo);
-        assert!(settings(&["placement=ring", "no_split=on"]).can_guarantee_splits());
-        assert!(!settings(&["placement=ring"]).can_guarantee_splits());
+        assert!(settings(&["placement=ring", "no_split=on"]).can_guarantee_hot_range_splits());
+        assert!(!settings(&["placement=ring"]).can_guarantee_hot_range_splits());
     }
 
     #[test]
@@ -307,7 +311,7 @@ pub(super) mod tests {
             [&["keys=5", "shards=12"][..], &["placement=ring"], &["keys=1"], &["shards=1"], &["servers=1"]]
         {
             let settings = settings(set);
-            let map = settings.initial_map();
+            let map = settings.initial_shard_map();
             assert_eq!(map.first_gap_or_overlap(settings.key_position_count()), None, "{set:?}");
             for key in 0..settings.keys {
                 assert!(map.shard_at_position(settings.key_position(key)).is_some(), "{set:?}: k{key}");

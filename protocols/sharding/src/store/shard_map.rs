@@ -61,7 +61,7 @@ impl Shard {
 
     /// Returns true if the shard is already on the server that it is meant to be on (`wanted`), and no move or split is in
     /// progress.
-    pub fn is_at_planned_placement(&self) -> bool {
+    pub fn is_settled_on_planned_owner(&self) -> bool {
         self.owner == self.wanted && self.task == Reconfiguration::Idle
     }
 }
@@ -102,7 +102,7 @@ impl ShardMap {
     }
 
     /// The number of shards that are being moved or split.
-    pub fn reconfiguring_count(&self) -> usize {
+    pub fn reconfiguring_shard_count(&self) -> usize {
         self.shards.iter().filter(|shard| shard.task != Reconfiguration::Idle).count()
     }
 
@@ -122,7 +122,7 @@ impl ShardMap {
     /// Starts moving shards that are not on their `wanted` server, keeping at most `max_tasks` moves and splits in progress at
     /// once. Returns the number of moves started, and increments the map's epoch if there are any.
     pub fn begin_moves(&mut self, max_tasks: usize) -> usize {
-        let free_slots = max_tasks.saturating_sub(self.reconfiguring_count());
+        let free_slots = max_tasks.saturating_sub(self.reconfiguring_shard_count());
         let epoch = self.epoch + 1;
         let due =
             self.shards.iter_mut().filter(|it| it.task == Reconfiguration::Idle && it.owner != it.wanted);
@@ -139,7 +139,7 @@ impl ShardMap {
 
     /// Completes the move of shard `id` to `new_owner`, and gives the shard the epoch `epoch`. Returns false, changing nothing,
     /// unless a move with this destination and epoch is in progress.
-    pub fn complete_move(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool {
+    pub fn try_complete_move(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool {
         let Some(shard) = self.shard_mut(id) else { return false };
         if shard.task != (Reconfiguration::Moving { to: new_owner, epoch }) {
             return false;
@@ -164,7 +164,7 @@ impl ShardMap {
 
     /// Completes the split of shard `id` that was started with epoch `split_epoch`. Both halves stay on the current server, but
     /// the upper half is marked to move to `upper_owner`. Returns false if no such split is in progress.
-    pub fn complete_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool {
+    pub fn try_complete_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool {
         let Some(index) = self.shards.iter().position(|shard| shard.id == id) else { return false };
         let shard = &mut self.shards[index];
         let Reconfiguration::Splitting { at, upper, epoch } = shard.task else { return false };
@@ -196,12 +196,15 @@ mod tests {
         let mut map = map();
         let to = ActorId::node(3);
         map.shards[0].wanted = to;
-        assert_eq!((map.begin_moves(2), map.epoch, map.reconfiguring_count()), (1, 2, 1));
+        assert_eq!((map.begin_moves(2), map.epoch, map.reconfiguring_shard_count()), (1, 2, 1));
         assert_eq!(map.begin_moves(2), 0);
-        assert!(!map.complete_move(ShardId(1), to, 1) && !map.complete_move(ShardId(1), ActorId::node(2), 2));
-        assert!(map.complete_move(ShardId(1), to, 2) && !map.complete_move(ShardId(1), to, 2));
+        assert!(
+            !map.try_complete_move(ShardId(1), to, 1)
+                && !map.try_complete_move(ShardId(1), ActorId::node(2), 2)
+        );
+        assert!(map.try_complete_move(ShardId(1), to, 2) && !map.try_complete_move(ShardId(1), to, 2));
         assert_eq!((map.shards[0].owner, map.shards[0].epoch, map.epoch), (to, 2, 3));
-        assert!(map.shards[0].is_at_planned_placement());
+        assert!(map.shards[0].is_settled_on_planned_owner());
     }
 
     #[test]
@@ -211,8 +214,8 @@ mod tests {
             assert!(!map.begin_split(ShardId(1), wrong), "{wrong}");
         }
         assert!(map.begin_split(ShardId(1), 1) && !map.begin_split(ShardId(1), 2));
-        assert!(!map.complete_split(ShardId(1), 9, ActorId::node(3)));
-        assert!(map.complete_split(ShardId(1), 2, ActorId::node(3)));
+        assert!(!map.try_complete_split(ShardId(1), 9, ActorId::node(3)));
+        assert!(map.try_complete_split(ShardId(1), 2, ActorId::node(3)));
         let bounds: Vec<_> = map.shards.iter().map(|shard| (shard.id.0, shard.low, shard.high)).collect();
         assert_eq!(bounds, [(1, 0, 1), (3, 1, 4), (2, 4, 9)]);
         assert_eq!(

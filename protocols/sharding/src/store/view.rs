@@ -29,7 +29,7 @@ fn fill_metadata_service_view(service: &MetadataService, view: &mut ActorView) {
     let map = service.shard_map();
     view.role = Some(fact::metadata_service_role(map.epoch));
     view.headline = format!("Metadata service, epoch {}", map.epoch);
-    let unsettled = map.shards.iter().filter(|shard| !shard.is_at_planned_placement()).count();
+    let unsettled = map.shards.iter().filter(|shard| !shard.is_settled_on_planned_owner()).count();
     view.subline = match unsettled {
         0 => "All shards are in place".to_owned(),
         _ => format!("Rebalancing {}", pluralize(unsettled as u64, "shard")),
@@ -82,7 +82,7 @@ pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap 
     let on_disk = || cluster.actors.iter().find_map(|(_, _, durable)| durable.shard_map.as_deref().cloned());
     match cluster.actor_state(Settings::METADATA_SERVICE) {
         Some(Actor::Keeper(keeper)) => keeper.shard_map().clone(),
-        _ => on_disk().unwrap_or_else(|| cluster.settings.initial_map()),
+        _ => on_disk().unwrap_or_else(|| cluster.settings.initial_shard_map()),
     }
 }
 
@@ -154,7 +154,7 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
         return TableEntry::new("gone").emphasised(Emphasis::Faint).with_tooltip(detail);
     };
     let values = held.values_by_key.range(low..high).map(|(key, value)| format!("k{key}={value}"));
-    let detail = format!("epoch {}: {}", held.epoch, join_or(values, " ", "empty"));
+    let detail = format!("epoch {}: {}", held.epoch, join_or_fallback(values, " ", "empty"));
     let (text, tone) = match (held.status, format!("@{}", held.epoch)) {
         (ShardStatus::HandingOff { new_owner }, _) => (format!("→ {new_owner}"), Emphasis::InTransition),
         (_, epoch) if shard.owner == id => (epoch, Emphasis::Leader),
@@ -195,14 +195,14 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
     let numbers = |nodes: &[ActorId]| nodes.iter().map(|node| u32::from(node.number())).collect::<Vec<u32>>();
     let (before, after) = (numbers(&map.before), numbers(&map.members));
     let rows = PlacementScheme::DISPLAY_ORDER.into_iter().map(|scheme| {
-        let old = assign_shards(scheme, shards, &before, settings.placement_tuning());
-        let new = assign_shards(scheme, shards, &after, settings.placement_tuning());
+        let old = assign_shards(scheme, shards, &before, settings.placement_parameters());
+        let new = assign_shards(scheme, shards, &after, settings.placement_parameters());
         let pairs: Vec<(u32, u32)> = old.into_iter().zip(new).collect();
         let moved = pairs.iter().filter(|(old, new)| old != new).count();
         // This row splits the ranges again evenly, whereas the lab's own range placement moves only what it must.
         let chosen = match () {
             () if scheme == PlacementScheme::Range => " (re-split)",
-            () if scheme == settings.effective_scheme() => " ←",
+            () if scheme == settings.effective_placement_scheme() => " ←",
             () => "",
         };
         let entry = |(old, new): &(u32, u32)| {

@@ -9,10 +9,10 @@ const TIMELINE_SPAN: Span = Span::secs(4);
 /// The maximum number of shard columns that fit across the whiteboard when no violation is shown.
 const MAX_SHARD_COLUMNS: usize = 22;
 /// The maximum number of shard columns that fit beside the ownership timeline of a violation.
-const MAX_COLUMNS_BESIDE_TIMELINE: usize = 13;
+const MAX_SHARD_COLUMNS_BESIDE_TIMELINE: usize = 13;
 
 /// The cluster state, trace and shard map from which the whiteboard's panels are drawn.
-struct WhiteboardScene<'a> {
+struct WhiteboardInputs<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
     trace_so_far: &'a TraceSoFar<'a>,
     map: ShardMap,
@@ -22,7 +22,12 @@ struct WhiteboardScene<'a> {
 
 pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
-    let scene = WhiteboardScene { cluster, trace_so_far: past, map: view::authoritative_map(cluster), violated_guarantee };
+    let scene = WhiteboardInputs {
+        cluster,
+        trace_so_far: past,
+        map: view::authoritative_map(cluster),
+        violated_guarantee,
+    };
     let focus = scene.focused_shard_index().unwrap_or(0);
     let mut panels = vec![scene.draw_shards_panel(focus)];
     if cluster.settings.uses_hash_ring() && violated_guarantee.is_empty() {
@@ -42,7 +47,7 @@ fn labelled_row(heading: &str, cells: impl Iterator<Item = Option<DiagramItem>>)
     GridRow { cells: cells.collect(), ..GridRow::new(DiagramItem::new(heading, ItemStyle::Plain)) }
 }
 
-impl WhiteboardScene<'_> {
+impl WhiteboardInputs<'_> {
     fn is_violated(&self, invariant: Invariant) -> bool {
         self.violated_guarantee == invariant.name()
     }
@@ -53,7 +58,7 @@ impl WhiteboardScene<'_> {
 
     /// Returns a server's shard state: from its memory while it is running, or from its disk while it is down.
     fn stored_state_of(&self, server: ActorId) -> Option<&DurableShards> {
-        self.cluster.memory_or_disk(server, |actor| Some(actor.server()?.working_state()))
+        self.cluster.latest_durable_state(server, |actor| Some(actor.server()?.working_state()))
     }
 
     fn is_serving(&self, server: ActorId, shard: &Shard) -> bool {
@@ -139,8 +144,11 @@ impl WhiteboardScene<'_> {
         let column_headings =
             map.shards.iter().map(|it| settings.range_name(it.low, it.low).to_string()).collect();
         let corner = if settings.is_range_partitioned() { "shard's first key" } else { "hash bucket" };
-        let fit =
-            if self.violated_guarantee.is_empty() { MAX_SHARD_COLUMNS } else { MAX_COLUMNS_BESIDE_TIMELINE };
+        let fit = if self.violated_guarantee.is_empty() {
+            MAX_SHARD_COLUMNS
+        } else {
+            MAX_SHARD_COLUMNS_BESIDE_TIMELINE
+        };
         let focused_column = (map.shards.len() > fit).then_some(focused_index);
         let grid =
             Grid { corner_label: corner.into(), column_headings, rows, focused_column, ..Grid::default() };
@@ -155,8 +163,8 @@ impl WhiteboardScene<'_> {
     fn add_shard_map_rows(&self, rows: &mut Vec<GridRow>, notes: &mut Vec<DiagramItem>) {
         let map = &self.map;
         let moves = self.owners_before_rebalance();
-        let is_violation = self.is_violated(Invariant::MinimalMovementOnJoin)
-            || self.is_violated(Invariant::MinimalMovementOnLeave);
+        let is_violation = self.is_violated(Invariant::JoinMovesOnlyNecessaryShards)
+            || self.is_violated(Invariant::LeaveMovesOnlyNecessaryShards);
         let joined = map.members.iter().find(|it| !map.before.contains(it)).map(|it| format!("{it} joined"));
         let left = || map.before.iter().find(|it| !map.members.contains(it)).map(|it| format!("{it} left"));
         if let Some(change) = joined.or_else(left).filter(|_| !moves.is_empty()) {
@@ -166,7 +174,7 @@ impl WhiteboardScene<'_> {
             let needless = moves.iter().filter(|(_, needless)| *needless).count();
             let text = format!(
                 "When {change}, {} placement reassigned {moved} of {}, {needless} of them between servers that stayed.",
-                self.cluster.settings.effective_scheme().name(),
+                self.cluster.settings.effective_placement_scheme().name(),
                 pluralize(moves.len() as u64, "shard")
             );
             let style = if is_violation { ItemStyle::Violation } else { ItemStyle::Faint };
@@ -175,7 +183,7 @@ impl WhiteboardScene<'_> {
         let cell = |(index, shard): (usize, &Shard)| {
             let style = match moves.get(index) {
                 Some((_, true)) if is_violation => ItemStyle::Violation,
-                _ if shard.is_at_planned_placement() => server_colour(shard.wanted),
+                _ if shard.is_settled_on_planned_owner() => server_colour(shard.wanted),
                 _ => ItemStyle::Pending,
             };
             let (name, Shard { wanted, epoch, owner, .. }) = (self.shard_name(shard), shard);
@@ -221,7 +229,7 @@ impl WhiteboardScene<'_> {
                 .then_some(*id)
         });
         let stale = Some(Vec::from_iter(stale)).filter(|stale| !stale.is_empty())?;
-        let detail = format!("This entry is stale at {}.", join_and(&stale));
+        let detail = format!("This entry is stale at {}.", join_as_prose_list(&stale));
         Some(DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending).tooltip(&detail))
     }
 
@@ -230,7 +238,9 @@ impl WhiteboardScene<'_> {
         let now = self.trace_so_far.now();
         let keeps_serving = self.cluster.settings.potholes.serve_while_moving;
         let (mut tenures, mut since, mut is_first, mut is_handing) = (Vec::new(), None, true, false);
-        for (at, _, fact) in self.trace_so_far.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server) {
+        for (at, _, fact) in
+            self.trace_so_far.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server)
+        {
             match fact {
                 Fact::Took { shard: it, .. } | Fact::Cut { upper: it, .. } if it.id == shard.id => {
                     since = Some(at)
@@ -257,7 +267,7 @@ impl WhiteboardScene<'_> {
         let (past, name) = (self.trace_so_far, self.shard_name(shard));
         let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
         let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
-        let (period, focus) = (past.time_window(length), past.focus_time());
+        let (period, focus) = (past.timeline_window(length), past.focus_time());
         let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
         let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
         for server in self.cluster.settings.server_ids() {
@@ -285,7 +295,7 @@ impl WhiteboardScene<'_> {
         if owners.len() > 1 {
             note = Some(format!(
                 "{} both owned {name} at {focus}, so each could accept writes that the other never sees.",
-                join_and(&owners)
+                join_as_prose_list(&owners)
             ));
         }
         let panel = Panel::new(&format!("Ownership of shard {name}"), Diagram::Lanes(lanes));

@@ -4,7 +4,7 @@ use super::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MessageSelector,
 };
-use crate::english::{join_and, ordinal, pluralize};
+use crate::english::{join_as_prose_list, ordinal, pluralize};
 use crate::ids::ActorId;
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
@@ -133,20 +133,20 @@ impl CommandDescriber {
                     self.0.title(NameKind::Timer, timer)
                 )
             }
-            Command::Set { parameter, value } => self.describe_assignment(parameter, value),
+            Command::Set { parameter, value } => self.describe_setting_change(parameter, value),
             Command::Redraw(number) => format!("the run continues with a new random seed ({number})"),
             Command::Heal(who) if who.is_empty() => "all faults are healed".to_owned(),
             Command::Heal(who) => format!("all faults affecting {} are healed", self.describe_selectors(who)),
             Command::Verb { verb, who, words } => self.describe_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 let is = if who.len() == 1 { "is" } else { "are" };
-                format!("{} {is} placed at a site called {name}", join_and(who))
+                format!("{} {is} placed at a site called {name}", join_as_prose_list(who))
             }
             Command::Apart { sites, by: Span::ZERO } => {
-                format!("there is no extra latency between sites {}", join_and(sites))
+                format!("there is no extra latency between sites {}", join_as_prose_list(sites))
             }
             Command::Apart { sites, by } => {
-                format!("messages between sites {} take an extra {by} each way", join_and(sites))
+                format!("messages between sites {} take an extra {by} each way", join_as_prose_list(sites))
             }
         }
     }
@@ -163,27 +163,27 @@ impl CommandDescriber {
     }
 
     fn describe_selectors(&self, actors: &[ActorSelector]) -> String {
-        join_and(actors.iter().map(|who| self.describe_selector(who)))
+        join_as_prose_list(actors.iter().map(|who| self.describe_selector(who)))
     }
 
     /// Returns the start of a sentence about these actors, with the verb in agreement: "n1 is" or "n1 and n2 are".
-    fn subject_with_is_or_are(&self, actors: &[ActorSelector]) -> String {
+    fn actors_as_sentence_subject(&self, actors: &[ActorSelector]) -> String {
         format!("{} {}", self.describe_selectors(actors), if actors.len() == 1 { "is" } else { "are" })
     }
 
     fn describe_partition(&self, groups: &[Vec<ActorSelector>]) -> String {
         match groups {
-            [alone] => format!("{} partitioned from the other nodes", self.subject_with_is_or_are(alone)),
+            [alone] => format!("{} partitioned from the other nodes", self.actors_as_sentence_subject(alone)),
             [one, other] => format!(
                 "{} partitioned from {}",
-                self.subject_with_is_or_are(one),
+                self.actors_as_sentence_subject(one),
                 self.describe_selectors(other)
             ),
             many => {
                 let members = |group: &[ActorSelector]| {
                     group.iter().map(|who| self.describe_selector(who)).collect::<Vec<_>>().join(", ")
                 };
-                let groups = join_and(many.iter().map(|group| format!("{{{}}}", members(group))));
+                let groups = join_as_prose_list(many.iter().map(|group| format!("{{{}}}", members(group))));
                 format!("the network splits into the groups {groups}")
             }
         }
@@ -194,10 +194,10 @@ impl CommandDescriber {
             Some(Command::Cut { groups, .. }) => match &groups[..] {
                 [one, other] => format!(
                     "{} reconnected to {}",
-                    self.subject_with_is_or_are(one),
+                    self.actors_as_sentence_subject(one),
                     self.describe_selectors(other)
                 ),
-                groups => format!("{} reconnected", self.subject_with_is_or_are(&groups.concat())),
+                groups => format!("{} reconnected", self.actors_as_sentence_subject(&groups.concat())),
             },
             Some(Command::CutOneWay { from, to, .. }) => {
                 format!(
@@ -259,7 +259,7 @@ impl CommandDescriber {
         )
     }
 
-    fn describe_assignment(&self, setting: &str, value: &str) -> String {
+    fn describe_setting_change(&self, setting: &str, value: &str) -> String {
         let title = self.0.title(NameKind::Setting, setting);
         match value {
             "on" | "off" => format!("“{title}” is turned {value}"),
@@ -273,14 +273,16 @@ impl CommandDescriber {
         let is_request = matches!(target, ActorSelector::Actor(id) if id.is_client());
         let (arguments, via) = match &words[..] {
             [arguments @ .., "to", node]
-                if is_request && ends_with_node && !self.0.template_mentions_argument(verb, words.len()) =>
+                if is_request
+                    && ends_with_node
+                    && !self.0.command_template_mentions_argument(verb, words.len()) =>
             {
                 (arguments, format!(" via {node}"))
             }
             all => (all, String::new()),
         };
         let target = self.describe_selector(target);
-        let sentence = self.0.lab_command_sentence(verb, &target, arguments).unwrap_or_else(|| {
+        let sentence = self.0.fill_lab_command_template(verb, &target, arguments).unwrap_or_else(|| {
             let text = [&[self.0.alias_or_id(NameKind::LabCommand, verb)], arguments].concat().join(" ");
             if is_request {
                 format!("{target} sends “{text}”")
@@ -296,7 +298,7 @@ impl CommandDescriber {
     fn describe_lab_command_args(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
         let (mut phrases, mut is_node) = (Vec::new(), false);
         while let [word, ..] = words {
-            let role = ActorSelector::parse_leading_role(words);
+            let role = ActorSelector::parse_role_prefix(words);
             is_node = role.is_some() || word.parse::<ActorId>().is_ok();
             let (phrase, length) = role.map_or_else(
                 || (word.to_string(), 1),
@@ -366,7 +368,7 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
             bytes => format!("is limited to {bytes} bytes per second"),
         }),
     ];
-    let effects = join_and(effects.into_iter().flatten());
+    let effects = join_as_prose_list(effects.into_iter().flatten());
     if effects.is_empty() { "is unchanged".to_owned() } else { effects }
 }
 

@@ -15,6 +15,6 @@ pub const MAX_ARG_CHARS: usize = 64;
 pub const MAX_SLOWDOWN_FACTOR: u32 = 10_000;
 /// The upper limit for the counts in a command: the number of messages in `drop next`, the `#N` of a message selector and the
 /// number of writes in `crash n1 keep N`.
-pub const MAX_MESSAGE_COUNT: u32 = 1_000_000;
+pub const MAX_COUNT_ARGUMENT: u32 = 1_000_000;
 /// The maximum bandwidth of a link, in bytes per second.
-pub const MAX_BYTES_PER_SECOND: u64 = 1_000_000_000_000;
+pub const MAX_LINK_BYTES_PER_SECOND: u64 = 1_000_000_000_000;

@@ -18,8 +18,8 @@ pub use describe::describe_command;
 pub(crate) use describe::describe_command_with_names;
 pub use error::CommandError;
 pub use limits::{
-    MAX_ACTORS_PER_COMMAND, MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS,
-    MAX_MESSAGE_COUNT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
+    MAX_ACTORS_PER_COMMAND, MAX_ARG_CHARS, MAX_COMMAND_BYTES, MAX_COUNT_ARGUMENT, MAX_LAB_COMMAND_ARGS,
+    MAX_LINK_BYTES_PER_SECOND, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
 };
 pub use parse::{parse_command, parse_timed_command};
 pub(crate) use syntax::resolve_roles_in_args;

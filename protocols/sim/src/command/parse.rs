@@ -3,7 +3,7 @@
 
 use super::error::excerpt;
 use super::limits::{
-    MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS, MAX_MESSAGE_COUNT,
+    MAX_ARG_CHARS, MAX_COMMAND_BYTES, MAX_COUNT_ARGUMENT, MAX_LAB_COMMAND_ARGS, MAX_LINK_BYTES_PER_SECOND,
     MAX_PARTITION_GROUPS,
 };
 use super::word_cursor::{WordCursor, is_valid_name};
@@ -35,7 +35,7 @@ pub fn parse_command(text: &str) -> Result<Command, CommandError> {
         return parse_set_command(rest);
     }
     let mut words = WordCursor::new(first, rest)?;
-    let command = parse_kernel_command(id, &mut words)?;
+    let command = parse_built_in_command(id, &mut words)?;
     words.expect_end()?;
     Ok(command)
 }
@@ -61,7 +61,7 @@ pub fn parse_timed_command(text: &str) -> Result<TimedCommand, CommandError> {
     Ok(TimedCommand { at, command: parse_command(rest)?, disabled })
 }
 
-fn parse_kernel_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
+fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
     Ok(match command_id {
         "cut" => parse_partition(words, true)?,
         "mend" if words.peek().is_none() => Command::Mend(None),
@@ -70,7 +70,7 @@ fn parse_kernel_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<
             let who = words.parse_selector()?;
             let keep = words
                 .consume_if("keep")
-                .then(|| words.parse_number("a number of writes, such as 2", 0, MAX_MESSAGE_COUNT))
+                .then(|| words.parse_number("a number of writes, such as 2", 0, MAX_COUNT_ARGUMENT))
                 .transpose()?;
             Command::Crash { who, keep, torn: words.consume_if("torn") }
         }
@@ -91,7 +91,7 @@ fn parse_kernel_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<
         }
         "link" => parse_link_command(words)?,
         "drop" if words.consume_if("next") => {
-            let count = words.parse_number("a number of messages, such as 3", 0, MAX_MESSAGE_COUNT)?;
+            let count = words.parse_number("a number of messages, such as 3", 0, MAX_COUNT_ARGUMENT)?;
             let (from, to) = parse_sender_and_receiver(words)?;
             let kind = words.peek().is_some().then(|| words.parse_name("a message type")).transpose()?;
             Command::DropNext { count, which: MessageSelector { from, to, kind, number: 1 } }
@@ -192,7 +192,7 @@ fn parse_link_command(words: &mut WordCursor<'_>) -> Result<Command, CommandErro
                 quality.bandwidth = Some(words.parse_number(
                     "a rate in bytes per second, such as 10000",
                     0,
-                    MAX_BYTES_PER_SECOND,
+                    MAX_LINK_BYTES_PER_SECOND,
                 )?)
             }
         }
@@ -215,7 +215,7 @@ fn parse_link_selector(words: &mut WordCursor<'_>) -> Result<LinkSelector, Comma
             (ActorSelector::parse_actor_role_or_site(one), ActorSelector::parse_actor_role_or_site(other))
     {
         words.skip_word();
-        return Ok(LinkSelector::Both(one, words.parse_site_qualifier(other)));
+        return Ok(LinkSelector::Both(one, words.parse_optional_site_suffix(other)));
     }
     let who = words.parse_selector()?;
     if words.consume_if("→") {
@@ -296,7 +296,7 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
     }
     let words: Vec<&str> = rest.split_whitespace().take(MAX_LAB_COMMAND_ARGS + 4).collect();
     let who = words.first().and_then(|word| ActorSelector::parse_actor_or_role(word)).map(|who| (who, 1));
-    let Some((who, read)) = ActorSelector::parse_leading_role(&words).or(who) else {
+    let Some((who, read)) = ActorSelector::parse_role_prefix(&words).or(who) else {
         return Err(CommandError::Whom { word, near });
     };
     let mut kept = Vec::new();

@@ -355,8 +355,8 @@ pub(crate) fn resolve_roles_in_args(
     let mut found = Vec::with_capacity(args.len());
     let mut rest = args;
     while let [word, after @ ..] = rest {
-        let role = ActorSelector::parse_leading_role(rest)
-            .and_then(|(role, length)| Some((resolve(&role)?, length)));
+        let role =
+            ActorSelector::parse_role_prefix(rest).and_then(|(role, length)| Some((resolve(&role)?, length)));
         rest = match role {
             Some((actor, length)) => {
                 found.push(actor.to_string().into());

@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// # Errors
 /// Says what is missing and what exists instead: `there is no node n6 (this run has n1 to n5)`.
 pub fn validate_command<P: Protocol>(command: &Command, parameters: &Parameters) -> Result<(), CommandError> {
-    build_command_validator::<P>(parameters, None).resolve_aliases_and_check(command)
+    build_command_validator::<P>(parameters, None).check_command_allowing_aliases(command)
 }
 
 /// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`.
@@ -40,7 +40,7 @@ pub fn validate_command_in_run<P: Protocol>(
             _ => {}
         }
     }
-    build_command_validator::<P>(parameters, Some(&sites)).resolve_aliases_and_check(command)
+    build_command_validator::<P>(parameters, Some(&sites)).check_command_allowing_aliases(command)
 }
 
 fn build_command_validator<'a, P: Protocol>(
@@ -53,9 +53,9 @@ fn build_command_validator<'a, P: Protocol>(
         display_names: crate::protocol::display_names_for::<P>(),
         role_ids: P::roles(),
         timer_ids: P::timers(),
-        program_timers: P::program_timers,
+        timers_of_user_program: P::timers_of_user_program,
         reason_client_cannot_send: |parameters, client| {
-            P::sends_no_requests(&P::settings(parameters), client)
+            P::reason_client_cannot_request(&P::settings(parameters), client)
         },
         byzantine_behaviours: P::lies(),
         lab_commands: P::verbs(),
@@ -75,7 +75,7 @@ struct CommandValidator<'a> {
     display_names: DisplayNames,
     role_ids: &'static [&'static str],
     timer_ids: &'static [&'static str],
-    program_timers: fn(&Parameters) -> Option<ProgramTimers>,
+    timers_of_user_program: fn(&Parameters) -> Option<ProgramTimers>,
     reason_client_cannot_send: fn(&Parameters, ActorId) -> Option<String>,
     byzantine_behaviours: &'static [&'static str],
     lab_commands: &'static [CommandSpec],
@@ -85,7 +85,7 @@ struct CommandValidator<'a> {
 }
 
 impl CommandValidator<'_> {
-    fn resolve_aliases_and_check(&self, command: &Command) -> Result<(), CommandError> {
+    fn check_command_allowing_aliases(&self, command: &Command) -> Result<(), CommandError> {
         let mut command = command.clone();
         self.display_names.resolve_aliases(&mut command);
         self.check_command(&command)
@@ -102,7 +102,7 @@ impl CommandValidator<'_> {
         };
         let words: Vec<&str> = ids.iter().map(|id| self.display_names.alias_or_id(kind, id)).collect();
         let near = closest_spelling(name, words.iter().chain(ids).copied());
-        Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_available_names(&words), near })
+        Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_what_lab_offers(&words), near })
     }
 
     fn check_command(&self, command: &Command) -> Result<(), CommandError> {
@@ -163,25 +163,25 @@ impl CommandValidator<'_> {
     /// Checks that `name` is one of the lab's timers or one that the learner's program sets. If the lab runs such a program, only
     /// newly typed commands are checked, so that a saved run stays valid when the program renames a timer.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
-        let Some(ProgramTimers { literal_names, has_computed_names }) =
-            (self.program_timers)(self.parameters)
+        let Some(ProgramTimers { literal_timer_names, has_computed_timer_names }) =
+            (self.timers_of_user_program)(self.parameters)
         else {
             return self.check_known_name(NameKind::Timer, name, self.timer_ids);
         };
-        let literal_names: Vec<&str> = literal_names.iter().map(String::as_str).collect();
+        let literal_timer_names: Vec<&str> = literal_timer_names.iter().map(String::as_str).collect();
         if self.site_names.is_none()
-            || has_computed_names
-            || literal_names.contains(&name)
+            || has_computed_timer_names
+            || literal_timer_names.contains(&name)
             || self.timer_ids.contains(&name)
         {
             return Ok(());
         }
-        let known = if literal_names.is_empty() {
+        let known = if literal_timer_names.is_empty() {
             "the program sets no timers".to_owned()
         } else {
-            format!("the program's timers are {}", literal_names.join(", "))
+            format!("the program's timers are {}", literal_timer_names.join(", "))
         };
-        let near = closest_spelling(name, literal_names.iter().chain(self.timer_ids).copied());
+        let near = closest_spelling(name, literal_timer_names.iter().chain(self.timer_ids).copied());
         Err(CommandError::NoSuch { what: "timer", name: excerpt(name), known, near })
     }
 
@@ -205,7 +205,7 @@ impl CommandValidator<'_> {
                 format!("{name} is a role, so write @{name}")
             }
             Some([]) => "there are no sites yet; “site east n1 n2” creates one".to_owned(),
-            Some(sites) => describe_available_names(sites),
+            Some(sites) => describe_what_lab_offers(sites),
         };
         let near = closest_spelling(name, self.site_names.unwrap_or_default().iter().copied());
         Err(CommandError::NoSite { name: excerpt(name), known, near })
@@ -291,7 +291,7 @@ impl CommandValidator<'_> {
             let args: Vec<&str> =
                 own.chain(super::kernel_command_display_names().map(|word| -> &str { word })).collect();
             let near = closest_spelling(verb, args.iter().chain(super::KERNEL_COMMAND_IDS).copied());
-            let known = describe_available_names(&args);
+            let known = describe_what_lab_offers(&args);
             return Err(CommandError::NoSuch { what: "command", name: excerpt(verb), known, near });
         };
         let word = self.display_names.alias_or_id(NameKind::LabCommand, verb);
@@ -313,7 +313,7 @@ impl CommandValidator<'_> {
     }
 }
 
-fn describe_available_names(names: &[&str]) -> String {
+fn describe_what_lab_offers(names: &[&str]) -> String {
     if names.is_empty() {
         "this lab has none".to_owned()
     } else {

@@ -1,7 +1,7 @@
 //! A cursor over the words of a command. Each parsing method reports what it expected if the next word does not match.
 
 use super::error::excerpt;
-use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_MESSAGE_COUNT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
+use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_COUNT_ARGUMENT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
 use crate::clock::MAX_DRIFT_PPB;
 use crate::ids::ActorId;
@@ -65,7 +65,7 @@ impl ActorSelector {
     }
 
     /// Parses a leading `@leader` or `@leader in east`. Returns the selector and the number of words consumed.
-    pub(crate) fn parse_leading_role<T: AsRef<str>>(words: &[T]) -> Option<(ActorSelector, usize)> {
+    pub(crate) fn parse_role_prefix<T: AsRef<str>>(words: &[T]) -> Option<(ActorSelector, usize)> {
         let Some(ActorSelector::Role(role)) =
             words.first().and_then(|word| ActorSelector::parse_actor_or_role(word.as_ref()))
         else {
@@ -109,7 +109,7 @@ impl<'a> WordCursor<'a> {
         let mut words = Vec::new();
         for word in rest.split_whitespace() {
             let mut word = word;
-            while let Some((at, length)) = find_separator(word) {
+            while let Some((at, length)) = find_arrow_or_pipe(word) {
                 words.extend((at > 0).then(|| &word[..at]));
                 words.push(if &word[at..at + length] == "|" { "|" } else { "→" });
                 word = &word[at + length..];
@@ -143,7 +143,11 @@ impl<'a> WordCursor<'a> {
         next
     }
 
-    pub(super) fn expect(&mut self, word: &str, description_for_error: &'static str) -> Result<(), CommandError> {
+    pub(super) fn expect(
+        &mut self,
+        word: &str,
+        description_for_error: &'static str,
+    ) -> Result<(), CommandError> {
         if self.consume_if(word) { Ok(()) } else { Err(self.unexpected_word_error(description_for_error)) }
     }
 
@@ -152,14 +156,14 @@ impl<'a> WordCursor<'a> {
             None => Ok(()),
             Some(word) => Err(CommandError::Left {
                 command: self.command_name.to_owned(),
-                place: self.next_word_position(),
+                place: self.next_word_ordinal(),
                 found: excerpt(word),
             }),
         }
     }
 
     /// The position of the next word, where the command's name is word 1.
-    fn next_word_position(&self) -> u16 {
+    fn next_word_ordinal(&self) -> u16 {
         (self.next_index + 2) as u16
     }
 
@@ -168,7 +172,7 @@ impl<'a> WordCursor<'a> {
     }
 
     fn error_with_suggestion(&self, expected: &'static str, suggestion: Option<String>) -> CommandError {
-        let (command, place) = (self.command_name.to_owned(), self.next_word_position());
+        let (command, place) = (self.command_name.to_owned(), self.next_word_ordinal());
         match self.peek() {
             None => CommandError::Missing { command, place: place - 1, expected },
             Some(word) => {
@@ -198,11 +202,11 @@ impl<'a> WordCursor<'a> {
             "a node, client, role or site, such as n1, c1, @leader or east",
             ActorSelector::parse_actor_role_or_site,
         )?;
-        Ok(self.parse_site_qualifier(who))
+        Ok(self.parse_optional_site_suffix(who))
     }
 
     /// If `selector` is a role followed by `in SITE`, consumes those words and restricts the role to that site.
-    pub(super) fn parse_site_qualifier(&mut self, selector: ActorSelector) -> ActorSelector {
+    pub(super) fn parse_optional_site_suffix(&mut self, selector: ActorSelector) -> ActorSelector {
         match (selector, &self.words[self.next_index..]) {
             (ActorSelector::Role(role), ["in", site, ..]) if is_valid_site_name(site) => {
                 self.next_index += 2;
@@ -218,7 +222,7 @@ impl<'a> WordCursor<'a> {
             |word| if word == "*" { Some(None) } else { ActorSelector::parse_actor_or_role(word).map(Some) };
         let who =
             self.parse_next("a node, client, role or wildcard, such as n1, c1, @leader or *", anyone)?;
-        Ok(who.map(|who| self.parse_site_qualifier(who)))
+        Ok(who.map(|who| self.parse_optional_site_suffix(who)))
     }
 
     pub(super) fn parse_site(&mut self) -> Result<Arc<str>, CommandError> {
@@ -308,7 +312,7 @@ impl<'a> WordCursor<'a> {
             as_digit_string(word.strip_prefix('#')?)?
                 .parse()
                 .ok()
-                .filter(|n| (1..=MAX_MESSAGE_COUNT).contains(n))
+                .filter(|n| (1..=MAX_COUNT_ARGUMENT).contains(n))
         })
     }
 
@@ -323,7 +327,7 @@ impl<'a> WordCursor<'a> {
 
     pub(super) fn parse_signed_nanos(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a signed duration, such as +200ms or -1s", |word| {
-            let (negative, word) = split_sign(word);
+            let (negative, word) = strip_leading_sign(word);
             let nanos = i64::try_from(parse_duration(word)?.0).ok()?;
             Some(if negative { -nanos } else { nanos })
         })
@@ -349,7 +353,7 @@ impl<'a> WordCursor<'a> {
     /// Parses a drift rate into parts per billion.
     pub(super) fn parse_drift_ppb(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a drift rate of at most 50%, such as 200ppm, -50ppm, 5ppb or 1%", |word| {
-            let (negative, word) = split_sign(word);
+            let (negative, word) = strip_leading_sign(word);
             let parts = if let Some(n) = word.strip_suffix("ppm") {
                 parse_fixed_point(n, 3)?
             } else if let Some(n) = word.strip_suffix("ppb") {
@@ -364,7 +368,7 @@ impl<'a> WordCursor<'a> {
 }
 
 /// Finds the first `→`, `->` or `|` in `word`, and returns its offset and length in bytes.
-fn find_separator(word: &str) -> Option<(usize, usize)> {
+fn find_arrow_or_pipe(word: &str) -> Option<(usize, usize)> {
     // Fast path: most words contain neither.
     if !word.bytes().any(|byte| matches!(byte, b'|' | b'-' | 0xe2)) {
         return None;
@@ -377,7 +381,7 @@ fn as_digit_string(word: &str) -> Option<&str> {
 }
 
 /// Strips a leading sign. Returns whether it was a minus, and the rest.
-fn split_sign(word: &str) -> (bool, &str) {
+fn strip_leading_sign(word: &str) -> (bool, &str) {
     match word.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, word.strip_prefix('+').unwrap_or(word)),

@@ -51,9 +51,9 @@ impl Display for MessageSelector {
 }
 
 /// Displays the arguments of a [`Command::DropNext`]: `next 3 n1→n3 append`.
-struct DropNextArgsDisplay<'a>(u32, &'a MessageSelector);
+struct DropNextArguments<'a>(u32, &'a MessageSelector);
 
-impl Display for DropNextArgsDisplay<'_> {
+impl Display for DropNextArguments<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "next {} ", self.0)?;
         self.1.write_endpoints_and_kind(f)
@@ -163,7 +163,7 @@ impl Display for Command {
                 write_duration_suffix(f, *span)
             }
             Command::Drop(which) => write!(f, "drop {which}"),
-            Command::DropNext { count, which } => write!(f, "drop {}", DropNextArgsDisplay(*count, which)),
+            Command::DropNext { count, which } => write!(f, "drop {}", DropNextArguments(*count, which)),
             Command::Delay { which, by } => write!(f, "delay {which} by {}", by.to_command_syntax()),
             Command::Deliver(which) => write!(f, "deliver {which}"),
             Command::Duplicate(which) => write!(f, "duplicate {which}"),

@@ -1,9 +1,9 @@
 //! Injects and ends faults in nodes, links, messages, disks and clocks.
 //!
-//! [`Kernel::apply_command`] does the protocol-independent work, and returns the rest as [`CommandEffectForWorld`]s.
+//! [`Kernel::apply_command`] does the protocol-independent work, and returns the rest as [`ProtocolDependentEffect`]s.
 
 use super::in_flight::{DeliveryStage, PlannedDeliveryOutcome};
-use super::links::{Partition, PendingDropCommand};
+use super::links::{Partition, PendingMessageDrops};
 use super::state::{ByzantineFault, ExpiringFault, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::command::syntax::{
@@ -13,7 +13,7 @@ use crate::command::syntax::{
 use crate::ids::{ActorId, EventId};
 use crate::sites::Sites;
 use crate::time::{Span, Time};
-use crate::timeline_data::{MessageOutcome, TimelineState};
+use crate::timeline_data::{MessageOutcome, TimelineActorState};
 use crate::trace::{EventKind, TraceRecorder};
 use crate::view::ActorStatus;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// The part of a command that the kernel cannot carry out because it depends on the protocol. [`crate::world`], which owns the
 /// actors, disks and message payloads, carries it out.
 #[derive(Clone, Debug)]
-pub(crate) enum CommandEffectForWorld {
+pub(crate) enum ProtocolDependentEffect {
     /// Crash the node, keeping the first `surviving_writes` of its unsynced writes (a random number if `None`). If
     /// `has_torn_write` is set and a write is lost, recovery reports a torn write.
     CrashActor { actor_index: ActorIndex, surviving_writes: Option<u32>, has_torn_write: bool },
@@ -32,7 +32,7 @@ pub(crate) enum CommandEffectForWorld {
     /// Copy the payload of the message `from_handle` to its duplicate, `to_handle`.
     CopyMessagePayload { from_handle: u32, to_handle: u32 },
     /// Tell the monitor that a `heal` command has finished. `is_whole_cluster` is false if it covered only some nodes.
-    NotifyHealCompleted { is_whole_cluster: bool },
+    NotifyMonitorOfHeal { is_whole_cluster: bool },
 }
 
 /// The maximum number of simultaneous partitions; adding more has no effect. The limit is needed because healing only some nodes
@@ -52,7 +52,7 @@ impl Kernel {
         command: &Command,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-    ) -> (bool, Vec<CommandEffectForWorld>) {
+    ) -> (bool, Vec<ProtocolDependentEffect>) {
         let mut effects = Vec::new();
         let done = match command {
             Command::Cut { groups, span } => self.partition_into_groups(groups, *span),
@@ -64,7 +64,7 @@ impl Kernel {
             Command::Crash { who, keep, torn } => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if runs {
-                    effects.push(CommandEffectForWorld::CrashActor {
+                    effects.push(ProtocolDependentEffect::CrashActor {
                         actor_index,
                         surviving_writes: *keep,
                         has_torn_write: *torn,
@@ -75,13 +75,13 @@ impl Kernel {
             Command::Restart(who) => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if !runs {
-                    effects.push(CommandEffectForWorld::StartActor(actor_index));
+                    effects.push(ProtocolDependentEffect::StartActor(actor_index));
                 }
                 !runs
             }),
-            Command::Pause { who, span } => {
-                self.apply_to_selected_actor(who, |k, actor_index| k.pause_actor(actor_index, *span, event, trace))
-            }
+            Command::Pause { who, span } => self.apply_to_selected_actor(who, |k, actor_index| {
+                k.pause_actor(actor_index, *span, event, trace)
+            }),
             Command::Resume(who) => self.apply_to_selected_actor(who, |k, actor_index| {
                 k.resume_paused_actor(actor_index, event, trace)
             }),
@@ -100,10 +100,10 @@ impl Kernel {
                 })
             }
             Command::Link { links, quality, span } => self.set_link_quality(links, quality.as_ref(), *span),
-            Command::Hold(links) => self.hold_links(links),
-            Command::Release(links) => self.release_links(links),
+            Command::Hold(links) => self.hold_messages_on_links(links),
+            Command::Release(links) => self.stop_holding_messages(links),
             Command::Redraw(number) => {
-                self.random_keys = self.random_keys.reseeded_with(*number);
+                self.rng_key_prefixes = self.rng_key_prefixes.reseeded_with(*number);
                 true
             }
             Command::Drop(which) => match self.resolve_message_handle(which) {
@@ -130,7 +130,7 @@ impl Kernel {
             Command::Deliver(which) => match self.resolve_message_handle(which) {
                 None => false,
                 Some(at) => {
-                    self.deliver_now(at);
+                    self.deliver_message_now(at);
                     true
                 }
             },
@@ -140,8 +140,10 @@ impl Kernel {
                     let arrives =
                         self.in_flight_messages.get(at).arrives_at.max(self.now()) + Span::millis(1);
                     let copy = self.duplicate_message(at, arrives, trace);
-                    effects
-                        .push(CommandEffectForWorld::CopyMessagePayload { from_handle: at, to_handle: copy });
+                    effects.push(ProtocolDependentEffect::CopyMessagePayload {
+                        from_handle: at,
+                        to_handle: copy,
+                    });
                     true
                 }
             },
@@ -221,8 +223,9 @@ impl Kernel {
     pub(crate) fn resolve_partition_sides(&self, groups: &[Vec<ActorSelector>]) -> Vec<Vec<ActorIndex>> {
         let mut sides: Vec<Vec<ActorIndex>> = groups.iter().map(|group| self.resolve_actors(group)).collect();
         if let [only] = &sides[..] {
-            let rest =
-                self.actor_indices().filter(|actor_index| self.actor_id(*actor_index).is_node() && !only.contains(actor_index));
+            let rest = self
+                .actor_indices()
+                .filter(|actor_index| self.actor_id(*actor_index).is_node() && !only.contains(actor_index));
             sides.push(rest.collect());
         }
         sides
@@ -238,7 +241,7 @@ impl Kernel {
         {
             return false;
         }
-        let cut = Partition { fault_generation: self.next_schedule_generation(), sides, is_one_way };
+        let cut = Partition { fault_generation: self.allocate_schedule_generation(), sides, is_one_way };
         self.links.set_partition_links_blocked(&cut, true);
         self.schedule_fault_end(span, ExpiringFault::Partition(cut.fault_generation));
         self.links.partitions.push(cut);
@@ -270,9 +273,9 @@ impl Kernel {
 
     // --- pauses, slowdowns, clocks and Byzantine faults ---
 
-    fn start_new_fault_generation(&mut self, actor_index: ActorIndex, fault_kind_index: usize) -> u32 {
-        let generation = self.next_schedule_generation();
-        self.actor_mut(actor_index).fault_generations[fault_kind_index] = generation;
+    fn supersede_actor_fault(&mut self, actor_index: ActorIndex, fault_kind_index: usize) -> u32 {
+        let generation = self.allocate_schedule_generation();
+        self.actor_mut(actor_index).latest_generation_by_fault_kind[fault_kind_index] = generation;
         generation
     }
 
@@ -286,10 +289,10 @@ impl Kernel {
         if !self.is_running(actor_index) {
             return false;
         }
-        let generation = self.start_new_fault_generation(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, PAUSE_FAULT_GENERATION_INDEX);
         if self.actor(actor_index).status == ActorStatus::Up {
             self.actor_mut(actor_index).status = ActorStatus::Paused;
-            self.start_timeline_band(actor_index, TimelineState::Paused, event, trace);
+            self.record_actor_state_change(actor_index, TimelineActorState::Paused, event, trace);
         }
         self.schedule_fault_end(span, ExpiringFault::Pause(actor_index, generation));
         true
@@ -304,22 +307,27 @@ impl Kernel {
         if self.actor(actor_index).status != ActorStatus::Paused {
             return false;
         }
-        self.start_new_fault_generation(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        self.supersede_actor_fault(actor_index, PAUSE_FAULT_GENERATION_INDEX);
         self.actor_mut(actor_index).status = ActorStatus::Up;
-        let state = self.actor(actor_index).role.map_or(TimelineState::Up, TimelineState::Role);
-        self.start_timeline_band(actor_index, state, event, trace);
+        let state = self.actor(actor_index).role.map_or(TimelineActorState::Up, TimelineActorState::Role);
+        self.record_actor_state_change(actor_index, state, event, trace);
         self.schedule_wakeup_if_needed(actor_index);
         true
     }
 
     fn set_slowdown(&mut self, actor_index: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.start_new_fault_generation(actor_index, SLOWDOWN_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, SLOWDOWN_FAULT_GENERATION_INDEX);
         let before = std::mem::replace(&mut self.actor_mut(actor_index).slowdown_factor, factor.max(1));
         self.schedule_fault_end(span, ExpiringFault::Slowdown(actor_index, generation));
         before != factor
     }
 
-    fn apply_clock_change(&mut self, actor_index: ActorIndex, change: &ClockChange, duration: Option<Span>) -> bool {
+    fn apply_clock_change(
+        &mut self,
+        actor_index: ActorIndex,
+        change: &ClockChange,
+        duration: Option<Span>,
+    ) -> bool {
         match change {
             ClockChange::Step(nanos) => {
                 let actor = self.actor_mut(actor_index);
@@ -328,7 +336,7 @@ impl Kernel {
                 *nanos != 0
             }
             ClockChange::Drift(ppb) => {
-                let generation = self.start_new_fault_generation(actor_index, DRIFT_FAULT_GENERATION_INDEX);
+                let generation = self.supersede_actor_fault(actor_index, DRIFT_FAULT_GENERATION_INDEX);
                 self.set_clock_drift(actor_index, *ppb);
                 self.schedule_fault_end(duration, ExpiringFault::ClockDrift(actor_index, generation));
                 true
@@ -349,7 +357,7 @@ impl Kernel {
         targets: &[ActorIndex],
         span: Option<Span>,
     ) -> bool {
-        let generation = self.start_new_fault_generation(actor_index, BYZANTINE_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, BYZANTINE_FAULT_GENERATION_INDEX);
         let lie = (behaviour.as_ref() != "off")
             .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
         let before = std::mem::replace(&mut self.actor_mut(actor_index).byzantine_fault, lie);
@@ -374,8 +382,12 @@ impl Kernel {
     /// c1 if the command names none.
     pub(crate) fn is_censoring_client(&self, byzantine_node: ActorIndex, client: ActorId) -> bool {
         let Some(lie) = &self.actor(byzantine_node).byzantine_fault else { return false };
-        let mut named =
-            lie.targets.iter().map(|actor_index| self.actor_id(*actor_index)).filter(|id| id.is_client()).peekable();
+        let mut named = lie
+            .targets
+            .iter()
+            .map(|actor_index| self.actor_id(*actor_index))
+            .filter(|id| id.is_client())
+            .peekable();
         if named.peek().is_none() { client == ActorId::client(1) } else { named.any(|id| id == client) }
     }
 
@@ -386,9 +398,9 @@ impl Kernel {
         actor_index: ActorIndex,
         change: &DiskFaultOrRepair,
         span: Option<Span>,
-        effects: &mut Vec<CommandEffectForWorld>,
+        effects: &mut Vec<ProtocolDependentEffect>,
     ) -> bool {
-        let generation = self.next_schedule_generation();
+        let generation = self.allocate_schedule_generation();
         let runs = self.is_running(actor_index);
         let disk = &mut self.actor_mut(actor_index).disk;
         // Wiping and corrupting are instantaneous, and must not cancel the scheduled end of another disk fault.
@@ -408,13 +420,13 @@ impl Kernel {
             }
             DiskFaultOrRepair::Wipe => {
                 if runs {
-                    effects.push(CommandEffectForWorld::CrashActor {
+                    effects.push(ProtocolDependentEffect::CrashActor {
                         actor_index,
                         surviving_writes: Some(0),
                         has_torn_write: false,
                     });
                 }
-                effects.push(CommandEffectForWorld::WipeDisk(actor_index));
+                effects.push(ProtocolDependentEffect::WipeDisk(actor_index));
                 return true;
             }
         }
@@ -430,7 +442,7 @@ impl Kernel {
         quality: Option<&LinkQualityOverrides>,
         span: Option<Span>,
     ) -> bool {
-        let generation = self.next_schedule_generation();
+        let generation = self.allocate_schedule_generation();
         let directions = self.resolve_links(links);
         for (from, to) in &directions {
             let quality = quality.map_or_else(LinkQualityOverrides::default, |q| {
@@ -449,7 +461,7 @@ impl Kernel {
         !directions.is_empty()
     }
 
-    fn hold_links(&mut self, links: &LinkSelector) -> bool {
+    fn hold_messages_on_links(&mut self, links: &LinkSelector) -> bool {
         let directions = self.resolve_links(links);
         for (from, to) in &directions {
             self.links.get_mut(*from, *to).is_holding_messages = true;
@@ -457,7 +469,7 @@ impl Kernel {
         !directions.is_empty()
     }
 
-    fn release_links(&mut self, links: &LinkSelector) -> bool {
+    fn stop_holding_messages(&mut self, links: &LinkSelector) -> bool {
         let directions = self.resolve_links(links);
         let mut any = false;
         for (from, to) in &directions {
@@ -482,12 +494,12 @@ impl Kernel {
     }
 
     /// Delivers a message now, even over a held link.
-    fn deliver_now(&mut self, handle: u32) {
+    fn deliver_message_now(&mut self, handle: u32) {
         let flight = *self.in_flight_messages.get(handle);
         self.reschedule_arrival(handle, self.now(), PlannedDeliveryOutcome::Deliver);
         // Exempt only this message from the hold.
         if self.links.get(flight.from, flight.to).is_holding_messages {
-            self.in_flight_messages.get_mut(handle).is_exempt_from_hold = true;
+            self.in_flight_messages.get_mut(handle).may_cross_held_link = true;
         }
     }
 
@@ -499,20 +511,20 @@ impl Kernel {
         }
         if count == 0 {
             // A count of 0 cancels the pending drops.
-            let before = self.links.pending_drop_commands.len();
-            let same = |drop: &PendingDropCommand| {
+            let before = self.links.pending_message_drops.len();
+            let same = |drop: &PendingMessageDrops| {
                 (drop.from, drop.to, &drop.message_kind) == (from.flatten(), to.flatten(), &selector.kind)
             };
-            self.links.pending_drop_commands.retain(|drop| !same(drop));
-            return self.links.pending_drop_commands.len() < before;
+            self.links.pending_message_drops.retain(|drop| !same(drop));
+            return self.links.pending_message_drops.len() < before;
         }
-        let drop = PendingDropCommand {
+        let drop = PendingMessageDrops {
             drops_remaining: count,
             from: from.flatten(),
             to: to.flatten(),
             message_kind: selector.kind.clone(),
         };
-        self.links.pending_drop_commands.push(drop);
+        self.links.pending_message_drops.push(drop);
         true
     }
 
@@ -524,22 +536,26 @@ impl Kernel {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
             ExpiringFault::Pause(actor_index, generation) => {
-                self.actor(actor_index).fault_generations[PAUSE_FAULT_GENERATION_INDEX] == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[PAUSE_FAULT_GENERATION_INDEX]
+                    == generation
             }
             ExpiringFault::Slowdown(actor_index, generation) => {
-                self.actor(actor_index).fault_generations[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[SLOWDOWN_FAULT_GENERATION_INDEX]
+                    == generation
             }
             ExpiringFault::ClockDrift(actor_index, generation) => {
-                self.actor(actor_index).fault_generations[DRIFT_FAULT_GENERATION_INDEX] == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[DRIFT_FAULT_GENERATION_INDEX]
+                    == generation
             }
             ExpiringFault::Byzantine(actor_index, generation) => {
-                self.actor(actor_index).fault_generations[BYZANTINE_FAULT_GENERATION_INDEX] == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[BYZANTINE_FAULT_GENERATION_INDEX]
+                    == generation
             }
             ExpiringFault::Disk(actor_index, generation) => {
                 self.actor(actor_index).disk.active_fault_generation == generation
             }
             ExpiringFault::LinkQualityOverride(generation) => {
-                !self.links.links_overridden_by(generation).is_empty()
+                !self.links.links_overridden_by_fault(generation).is_empty()
             }
         }
     }
@@ -577,7 +593,7 @@ impl Kernel {
                 (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false);
             }
             ExpiringFault::LinkQualityOverride(generation) => {
-                for (from, to) in self.links.links_overridden_by(generation) {
+                for (from, to) in self.links.links_overridden_by_fault(generation) {
                     self.links.set_quality(from, to, LinkQualityOverrides::default(), generation);
                 }
             }
@@ -589,7 +605,7 @@ impl Kernel {
 
     /// Restarts random fault injection (chaos) after a `heal` that the chaos plan itself issued, so that the plan's Byzantine
     /// faults can follow. A user's `heal` stops chaos permanently.
-    pub(crate) fn resume_chaos(&mut self) {
+    pub(crate) fn resume_random_faults(&mut self) {
         if std::mem::take(&mut self.is_chaos_stopped) {
             self.update_next_command();
         }
@@ -606,7 +622,7 @@ impl Kernel {
         selectors: &[ActorSelector],
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-        effects: &mut Vec<CommandEffectForWorld>,
+        effects: &mut Vec<ProtocolDependentEffect>,
     ) {
         let is_whole_cluster = selectors.is_empty();
         let chosen = self.resolve_actors(selectors);
@@ -619,7 +635,7 @@ impl Kernel {
         if is_whole_cluster {
             self.healed_at = Some(self.now());
             self.remove_partitions(None);
-            self.links.pending_drop_commands.clear();
+            self.links.pending_message_drops.clear();
         } else {
             self.heal_partitions_among(&healed);
         }
@@ -648,22 +664,22 @@ impl Kernel {
             // The node would abort when its disk failure is reported.
             let doomed = self.actor(actor_index).disk.has_unreported_failure;
             if doomed {
-                effects.push(CommandEffectForWorld::CrashActor {
+                effects.push(ProtocolDependentEffect::CrashActor {
                     actor_index,
                     surviving_writes: None,
                     has_torn_write: false,
                 });
             }
             if doomed || self.actor(actor_index).status == ActorStatus::Down {
-                effects.push(CommandEffectForWorld::StartActor(actor_index));
+                effects.push(ProtocolDependentEffect::StartActor(actor_index));
             }
         }
-        effects.push(CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster });
+        effects.push(ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster });
     }
 
     /// Whether no fault is active and the run's random fault injection (chaos) is either off or stopped by a heal. Faults may
     /// have been healed or have ended by themselves.
-    pub fn is_healthy(&self) -> bool {
+    pub fn is_cluster_fault_free(&self) -> bool {
         let is_well = |actor_index: ActorIndex| {
             let actor = self.actor(actor_index);
             matches!(actor.status, ActorStatus::Up | ActorStatus::NotStarted)
@@ -676,7 +692,7 @@ impl Kernel {
                 && actor.clock.drift_ppb() == actor.inherent_clock_error.drift
         };
         (self.is_chaos_stopped || self.chaos_commands.is_empty())
-            && self.links.are_healthy()
+            && self.links.are_all_links_healthy()
             && self.actor_indices().all(is_well)
     }
 
@@ -699,7 +715,9 @@ impl Kernel {
             let outside: Vec<Vec<ActorIndex>> = cut
                 .sides
                 .iter()
-                .map(|side| side.iter().copied().filter(|actor_index| !healed.contains(actor_index)).collect())
+                .map(|side| {
+                    side.iter().copied().filter(|actor_index| !healed.contains(actor_index)).collect()
+                })
                 .collect();
             let mut pieces: Vec<(Vec<Vec<ActorIndex>>, bool)> = Vec::new();
             for (a, from) in outside.iter().enumerate() {
@@ -741,6 +759,6 @@ impl Kernel {
         actor.disk.completed_sync_count = actor.disk.next_sync_id;
         actor.disk.has_unreported_failure = false;
         actor.disk.last_sync_completes_at = Time::ZERO;
-        self.start_timeline_band(actor_index, TimelineState::Down, event, trace);
+        self.record_actor_state_change(actor_index, TimelineActorState::Down, event, trace);
     }
 }

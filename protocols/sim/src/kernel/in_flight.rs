@@ -46,7 +46,7 @@ pub(crate) struct InFlightMessage {
     pub outcome: PlannedDeliveryOutcome,
     pub stage: DeliveryStage,
     /// Whether a `deliver` command lets this message through although a `hold` command is blocking its link.
-    pub is_exempt_from_hold: bool,
+    pub may_cross_held_link: bool,
     /// Changes whenever the arrival is rescheduled, which invalidates older queue entries.
     pub arrival_generation: u32,
     /// The message's sequence number among the messages, timers and other events that its sender scheduled at the same instant.
@@ -75,7 +75,7 @@ impl InFlightMessages {
     }
 
     #[inline]
-    pub fn is_in_flight_at_generation(&self, handle: u32, generation: u32) -> bool {
+    pub fn is_scheduled_arrival_current(&self, handle: u32, generation: u32) -> bool {
         let flight = self.get(handle);
         flight.stage == DeliveryStage::InFlight && flight.arrival_generation == generation
     }
@@ -136,6 +136,12 @@ impl InFlightMessage {
     /// Returns the event queue key for this message's arrival, given the raw actor IDs of its sender and receiver.
     #[inline]
     pub fn arrival_queue_key(&self, raw_sender_id: u16, raw_receiver_id: u16) -> EventQueueKey {
-        EventQueueKey::new(self.arrives_at, raw_receiver_id, raw_sender_id, self.send_order_within_instant, self.sent_at)
+        EventQueueKey::new(
+            self.arrives_at,
+            raw_receiver_id,
+            raw_sender_id,
+            self.send_order_within_instant,
+            self.sent_at,
+        )
     }
 }

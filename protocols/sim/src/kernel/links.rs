@@ -52,7 +52,7 @@ pub(crate) struct Partition {
 
 /// A pending `drop next` command, which will drop `drops_remaining` more matching messages.
 #[derive(Clone, Debug)]
-pub(crate) struct PendingDropCommand {
+pub(crate) struct PendingMessageDrops {
     pub drops_remaining: u32,
     pub from: Option<ActorIndex>,
     pub to: Option<ActorIndex>,
@@ -73,7 +73,7 @@ pub(crate) struct LinkTable {
     /// any.
     pub inter_site_latencies: Arc<[Span]>,
     pub partitions: Vec<Partition>,
-    pub pending_drop_commands: Vec<PendingDropCommand>,
+    pub pending_message_drops: Vec<PendingMessageDrops>,
 }
 
 impl LinkTable {
@@ -85,7 +85,7 @@ impl LinkTable {
             queue_states: Arc::default(),
             inter_site_latencies: Arc::default(),
             partitions: Vec::new(),
-            pending_drop_commands: Vec::new(),
+            pending_message_drops: Vec::new(),
         }
     }
 
@@ -105,10 +105,10 @@ impl LinkTable {
     }
 
     /// Whether no link has a fault.
-    pub fn are_healthy(&self) -> bool {
+    pub fn are_all_links_healthy(&self) -> bool {
         let is_open = |link: &Link| link.is_open();
         self.partitions.is_empty()
-            && self.pending_drop_commands.is_empty()
+            && self.pending_message_drops.is_empty()
             && self.quality_overrides.is_empty()
             && self.links.iter().all(is_open)
     }
@@ -119,7 +119,7 @@ impl LinkTable {
     }
 
     /// Returns a link's queueing state.
-    pub fn queue_state(&mut self, from: ActorIndex, to: ActorIndex) -> &mut LinkQueueState {
+    pub fn queue_state_mut(&mut self, from: ActorIndex, to: ActorIndex) -> &mut LinkQueueState {
         let at = self.link_index(from, to);
         let ends = Arc::make_mut(&mut self.queue_states);
         if ends.is_empty() {
@@ -169,12 +169,12 @@ impl LinkTable {
     }
 
     /// Iterates over the directed links whose quality is overridden.
-    pub fn overridden_links(&self) -> impl Iterator<Item = (ActorIndex, ActorIndex)> {
+    pub fn links_with_quality_override(&self) -> impl Iterator<Item = (ActorIndex, ActorIndex)> {
         self.quality_overrides.keys().copied()
     }
 
     /// Returns the links, as `(from, to)`, whose current quality override was set by the fault with this generation number.
-    pub fn links_overridden_by(&self, fault_generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
+    pub fn links_overridden_by_fault(&self, fault_generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
         let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == fault_generation;
         self.quality_overrides.iter().filter(by).map(|(link, _)| *link).collect()
     }

@@ -32,7 +32,7 @@ use crate::command::syntax::TimedCommand;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::info::ActorCounts;
 use crate::network::Network;
-use crate::random::{KeyedRng, RandomPurpose, RngKeyPrefixes, mix_word};
+use crate::random::{KeyedRng, RandomPurpose, SeedHashByPurpose, mix_word};
 use crate::sites::Sites;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
@@ -58,21 +58,21 @@ pub(crate) const MAX_MESSAGES_IN_FLIGHT: usize = 100_000;
 /// The protocol-independent state of one run.
 #[derive(Clone)]
 pub struct Kernel {
-    random_keys: RngKeyPrefixes,
+    rng_key_prefixes: SeedHashByPurpose,
     now: Time,
     /// The number of events so far at the current instant, excluding commands.
     event_count_at_current_instant: u32,
     event_count: u64,
     /// The extra CPU cost that handlers have reported during the current call to `advance`, in units of one typical event. It
     /// counts towards that call's event limit, so the call returns sooner, but it never affects the run.
-    pub(crate) extra_cpu_cost_in_events: u64,
+    pub(crate) extra_cpu_event_equivalents: u64,
     /// Why a handler has halted the run, if one has.
     pub(crate) halt_reason: Option<Arc<str>>,
     /// The protocol rules that have fired while events are replayed in order to explain them. `None` outside such a replay.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
     /// What remains of the run's resource budgets: token buckets, shared by all nodes, that limit what untrusted programs may
     /// use.
-    pub(crate) remaining_resource_budgets: crate::budget::TokenBuckets,
+    pub(crate) remaining_program_budgets: crate::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
     pub(crate) actor_counts: ActorCounts,
     /// The number of nodes, including spares.
@@ -86,10 +86,10 @@ pub struct Kernel {
     pub(crate) links: LinkTable,
     pub(crate) sites: Arc<Sites>,
     scheduled_fault_ends: Vec<ExpiringFault>,
-    last_schedule_generation: u32,
-    message_count: u64,
-    operation_count: u64,
-    next_process_id: u64,
+    last_allocated_generation: u32,
+    allocated_message_id_count: u64,
+    invoked_operation_count: u64,
+    next_history_process_id: u64,
     pub(crate) scripted_commands: Arc<[TimedCommand]>,
     next_scripted_command_index: u32,
     pub(crate) chaos_commands: Arc<[TimedCommand]>,
@@ -98,7 +98,7 @@ pub struct Kernel {
     next_scripted_or_chaos_command: Option<NextCommand>,
     /// The timer expiry, disk notification or lab command that the next `KernelStep::HandleInput` passes to its actor. Messages
     /// use `KernelStep::DeliverMessage` instead.
-    pub(crate) next_handler_input: QueuedActorInput,
+    pub(crate) input_awaiting_dispatch: QueuedActorInput,
     /// All lab-specific commands, such as `put x=1`, that have been issued to actors so far.
     issued_lab_commands: Arc<Vec<IssuedLabCommand>>,
     /// Whether a `heal` command has stopped the run's random fault injection (`chaos_commands`).
@@ -124,7 +124,7 @@ impl Kernel {
             .map(|(at, id)| ActorState {
                 id,
                 status: ActorStatus::NotStarted,
-                fault_generations: [0; 4],
+                latest_generation_by_fault_kind: [0; 4],
                 slowdown_factor: 1,
                 clock: Clock::default(),
                 inherent_clock_error: InherentClockError::default(),
@@ -133,11 +133,11 @@ impl Kernel {
                 busy_until: Time::ZERO,
                 is_wakeup_scheduled: false,
                 queued_inputs: VecDeque::new(),
-                current_instant_nanos: 0,
-                sequence_in_instant: 0,
-                rngs_created_in_instant: 0,
+                instant_counters_reset_at_nanos: 0,
+                sequence_number_this_instant: 0,
+                rng_count_this_instant: 0,
                 last_event: EventId(u64::MAX),
-                start_count: 0,
+                boot_count: 0,
                 incarnation: 0,
                 disk: DiskState { slowdown_factor: 1, ..DiskState::default() },
                 byzantine_fault: None,
@@ -148,14 +148,14 @@ impl Kernel {
             .collect();
         let count = actors.len();
         let mut kernel = Self {
-            random_keys: RngKeyPrefixes::new(seed),
+            rng_key_prefixes: SeedHashByPurpose::new(seed),
             now: Time::ZERO,
             event_count_at_current_instant: 0,
             event_count: 0,
-            extra_cpu_cost_in_events: 0,
+            extra_cpu_event_equivalents: 0,
             halt_reason: None,
             rule_firings: None,
-            remaining_resource_budgets: crate::budget::TokenBuckets::default(),
+            remaining_program_budgets: crate::budget::TokenBuckets::default(),
             trace_hash: mix_word(0, seed),
             actor_counts,
             node_count,
@@ -168,16 +168,16 @@ impl Kernel {
             links: LinkTable::new(count),
             sites: Arc::default(),
             scheduled_fault_ends: Vec::new(),
-            last_schedule_generation: 0,
-            message_count: 0,
-            operation_count: 0,
-            next_process_id: count as u64,
+            last_allocated_generation: 0,
+            allocated_message_id_count: 0,
+            invoked_operation_count: 0,
+            next_history_process_id: count as u64,
             scripted_commands,
             next_scripted_command_index: 0,
             chaos_commands,
             next_chaos_command_index: 0,
             next_scripted_or_chaos_command: None,
-            next_handler_input: QueuedActorInput::LabCommand(u32::MAX),
+            input_awaiting_dispatch: QueuedActorInput::LabCommand(u32::MAX),
             issued_lab_commands: Arc::default(),
             is_chaos_stopped: false,
             healed_at: None,
@@ -258,13 +258,14 @@ impl Kernel {
     }
 
     /// Gives each actor its inherent clock skew and drift, at the start of the run.
-    pub(crate) fn init_clock_errors(
+    pub(crate) fn init_clock_inaccuracies(
         &mut self,
         mut error_for_actor: impl FnMut(ActorId, &mut KeyedRng) -> InherentClockError,
     ) {
         for actor_index in 0..self.actors.len() as ActorIndex {
             let id = self.actor_id(actor_index);
-            let mut draw = self.random_keys.rng_for(RandomPurpose::ClockError, u64::from(id.raw()), 0, 0);
+            let mut draw =
+                self.rng_key_prefixes.rng_for(RandomPurpose::ClockError, u64::from(id.raw()), 0, 0);
             let crystal = error_for_actor(id, &mut draw);
             let actor = self.actor_mut(actor_index);
             actor.clock = Clock::with_inherent_error(crystal);
@@ -287,34 +288,40 @@ impl Kernel {
     /// Increments and returns an actor's sequence number, which restarts from 1 whenever simulated time advances. It orders the
     /// events that the actor schedules at one instant.
     #[inline]
-    pub(crate) fn next_sequence_in_instant(&mut self, actor_index: ActorIndex) -> u32 {
+    pub(crate) fn allocate_tie_break_sequence(&mut self, actor_index: ActorIndex) -> u32 {
         let now = self.now.0;
         let actor = self.actor_mut(actor_index);
-        if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
-                (now, 0, 0);
+        if actor.instant_counters_reset_at_nanos != now {
+            (
+                actor.instant_counters_reset_at_nanos,
+                actor.sequence_number_this_instant,
+                actor.rng_count_this_instant,
+            ) = (now, 0, 0);
         }
-        actor.sequence_in_instant += 1;
-        actor.sequence_in_instant
+        actor.sequence_number_this_instant += 1;
+        actor.sequence_number_this_instant
     }
 
     #[inline]
     pub(crate) fn actor_rng(&mut self, actor_index: ActorIndex, purpose: RandomPurpose) -> KeyedRng {
         let (now, who) = (self.now.0, u64::from(self.actor_id(actor_index).raw()));
         let actor = self.actor_mut(actor_index);
-        if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
-                (now, 0, 0);
+        if actor.instant_counters_reset_at_nanos != now {
+            (
+                actor.instant_counters_reset_at_nanos,
+                actor.sequence_number_this_instant,
+                actor.rng_count_this_instant,
+            ) = (now, 0, 0);
         }
-        actor.rngs_created_in_instant += 1;
-        let ordinal = u64::from(actor.rngs_created_in_instant);
-        self.random_keys.rng_for(purpose, who, now, ordinal)
+        actor.rng_count_this_instant += 1;
+        let ordinal = u64::from(actor.rng_count_this_instant);
+        self.rng_key_prefixes.rng_for(purpose, who, now, ordinal)
     }
 
     #[inline]
-    pub(crate) fn next_schedule_generation(&mut self) -> u32 {
-        self.last_schedule_generation = self.last_schedule_generation.wrapping_add(1);
-        self.last_schedule_generation
+    pub(crate) fn allocate_schedule_generation(&mut self) -> u32 {
+        self.last_allocated_generation = self.last_allocated_generation.wrapping_add(1);
+        self.last_allocated_generation
     }
 
     #[inline]
@@ -332,7 +339,7 @@ impl Kernel {
         origin: ActorIndex,
         event_to_schedule: ScheduledEvent,
     ) -> EventQueueKey {
-        let ordinal = self.next_sequence_in_instant(origin);
+        let ordinal = self.allocate_tie_break_sequence(origin);
         let key = EventQueueKey::new(
             time,
             self.actor_id(target).raw(),
@@ -368,7 +375,7 @@ impl Kernel {
         let event = EventId(self.event_count);
         self.event_count += 1;
         let who = actor_index.map_or(0, |actor_index| self.actor_id(actor_index).raw());
-        let tag = kind.stable_code();
+        let tag = kind.stable_variant_tag();
         if !matches!(kind, EventKind::Command(_)) {
             self.event_count_at_current_instant += 1;
         }
@@ -428,19 +435,19 @@ impl Kernel {
 
     #[inline]
     pub(crate) fn next_message_id(&self) -> MessageId {
-        MessageId(self.message_count)
+        MessageId(self.allocated_message_id_count)
     }
 
     #[inline]
     pub(crate) fn allocate_message_id(&mut self) -> MessageId {
-        let id = MessageId(self.message_count);
-        self.message_count += 1;
+        let id = MessageId(self.allocated_message_id_count);
+        self.allocated_message_id_count += 1;
         id
     }
 
     /// Returns the position in the run at which to schedule a command that the user issues now. It picks the roundest time from
     /// now until just before the next event (1.2 s rather than 1.1873 s), or the current position if there is no gap.
-    pub(crate) fn next_command_position(&mut self) -> RunPosition {
+    pub(crate) fn position_for_user_command(&mut self) -> RunPosition {
         let now = self.run_position();
         match self.peek_next_time_and_actor() {
             Some((next, _)) if next == self.now => now,

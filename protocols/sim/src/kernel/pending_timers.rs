@@ -47,8 +47,8 @@ struct TimerSlot {
 /// Finds a timer's index in `PendingTimers::timer_slots` from its packed ID or from the generation of its event queue entry.
 #[derive(Clone, Debug, Default)]
 struct TimerLookupIndex {
-    record_index_by_packed_id: BTreeMap<u64, usize>,
-    record_index_by_entry_generation: BTreeMap<u32, usize>,
+    index_by_timer_id: BTreeMap<u64, usize>,
+    index_by_queue_generation: BTreeMap<u32, usize>,
 }
 
 /// The pending timers of one actor.
@@ -96,7 +96,10 @@ impl PendingTimers {
 
     /// Returns the timer at index `index` and its queue entry.
     #[inline]
-    pub fn timer_and_queue_entry_at(&mut self, index: usize) -> (&mut PendingTimer, Option<TimerQueueEntry>) {
+    pub fn timer_mut_with_queue_entry(
+        &mut self,
+        index: usize,
+    ) -> (&mut PendingTimer, Option<TimerQueueEntry>) {
         let alarm = &mut self.timer_slots[index];
         (&mut alarm.timer, alarm.queue_entry)
     }
@@ -105,24 +108,24 @@ impl PendingTimers {
     fn index_of(&self, packed_id: u64) -> Option<usize> {
         match &self.lookup_index {
             None => self.timer_slots.iter().position(|alarm| alarm.timer.packed_timer_id == packed_id),
-            Some(index) => index.record_index_by_packed_id.get(&packed_id).copied(),
+            Some(index) => index.index_by_timer_id.get(&packed_id).copied(),
         }
     }
 
     /// Returns the index of the timer whose event queue entry has this generation.
     #[inline]
-    pub fn index_of_entry(&self, generation: u32) -> Option<usize> {
+    pub fn index_for_queue_generation(&self, generation: u32) -> Option<usize> {
         match &self.lookup_index {
             None => self.timer_slots.iter().position(|alarm| {
                 alarm.queue_entry.is_some_and(|entry| entry.entry_generation == generation)
             }),
-            Some(index) => index.record_index_by_entry_generation.get(&generation).copied(),
+            Some(index) => index.index_by_queue_generation.get(&generation).copied(),
         }
     }
 
     /// Whether the event queue entry with this generation belongs to a pending timer and matches that timer's current due time.
     pub fn is_queue_entry_current(&self, generation: u32) -> bool {
-        let alarm = self.index_of_entry(generation).map(|index| &self.timer_slots[index]);
+        let alarm = self.index_for_queue_generation(generation).map(|index| &self.timer_slots[index]);
         alarm.is_some_and(|alarm| {
             alarm.queue_entry.is_some_and(|entry| entry.queue_key == alarm.timer.event_queue_key)
         })
@@ -136,10 +139,14 @@ impl PendingTimers {
             return at;
         }
         let at = self.timer_slots.len();
-        self.timer_slots.push(TimerSlot { timer, queue_entry: None, creation_order: self.next_creation_order });
+        self.timer_slots.push(TimerSlot {
+            timer,
+            queue_entry: None,
+            creation_order: self.next_creation_order,
+        });
         self.next_creation_order = self.next_creation_order.wrapping_add(1);
         if let Some(index) = &mut self.lookup_index {
-            index.record_index_by_packed_id.insert(timer.packed_timer_id, at);
+            index.index_by_timer_id.insert(timer.packed_timer_id, at);
         } else if at == MAX_TIMERS_FOR_LINEAR_SEARCH {
             self.lookup_index = Some(Box::new(self.build_timer_lookup_index()));
         }
@@ -149,10 +156,8 @@ impl PendingTimers {
     fn build_timer_lookup_index(&self) -> TimerLookupIndex {
         let each = || self.timer_slots.iter().enumerate();
         TimerLookupIndex {
-            record_index_by_packed_id: each()
-                .map(|(index, alarm)| (alarm.timer.packed_timer_id, index))
-                .collect(),
-            record_index_by_entry_generation: each()
+            index_by_timer_id: each().map(|(index, alarm)| (alarm.timer.packed_timer_id, index)).collect(),
+            index_by_queue_generation: each()
                 .filter_map(|(index, alarm)| Some((alarm.queue_entry?.entry_generation, index)))
                 .collect(),
         }
@@ -164,10 +169,10 @@ impl PendingTimers {
         let before = std::mem::replace(&mut self.timer_slots[timer_index].queue_entry, entry);
         if let Some(index) = &mut self.lookup_index {
             if let Some(before) = before {
-                index.record_index_by_entry_generation.remove(&before.entry_generation);
+                index.index_by_queue_generation.remove(&before.entry_generation);
             }
             if let Some(entry) = entry {
-                index.record_index_by_entry_generation.insert(entry.entry_generation, timer_index);
+                index.index_by_queue_generation.insert(entry.entry_generation, timer_index);
             }
         }
     }
@@ -178,15 +183,15 @@ impl PendingTimers {
         let at = self.index_of(packed_id)?;
         let removed = self.timer_slots.swap_remove(at);
         let Some(index) = &mut self.lookup_index else { return Some(removed.timer) };
-        index.record_index_by_packed_id.remove(&packed_id);
+        index.index_by_timer_id.remove(&packed_id);
         if let Some(entry) = removed.queue_entry {
-            index.record_index_by_entry_generation.remove(&entry.entry_generation);
+            index.index_by_queue_generation.remove(&entry.entry_generation);
         }
         // `swap_remove` moved the last timer to this index.
         if let Some(moved) = self.timer_slots.get(at) {
-            index.record_index_by_packed_id.insert(moved.timer.packed_timer_id, at);
+            index.index_by_timer_id.insert(moved.timer.packed_timer_id, at);
             if let Some(entry) = moved.queue_entry {
-                index.record_index_by_entry_generation.insert(entry.entry_generation, at);
+                index.index_by_queue_generation.insert(entry.entry_generation, at);
             }
         }
         if self.timer_slots.len() < MAX_TIMERS_FOR_LINEAR_SEARCH / 2 {

@@ -3,7 +3,7 @@
 use super::{ActorIndex, Kernel};
 use crate::ids::{ActorId, EventId, OperationId};
 use crate::random::mix_word;
-use crate::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineState, Value};
+use crate::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineActorState, Value};
 use crate::trace::{HistoryStep, TraceRecorder};
 use smallvec::SmallVec;
 
@@ -12,9 +12,13 @@ impl Kernel {
         self.actor(actor_index).history_process_id
     }
 
-    pub(crate) fn record_invocation(&mut self, actor_index: ActorIndex, function: &str) -> OperationId {
-        let id = OperationId(self.operation_count);
-        self.operation_count += 1;
+    pub(crate) fn record_operation_invocation(
+        &mut self,
+        actor_index: ActorIndex,
+        function: &str,
+    ) -> OperationId {
+        let id = OperationId(self.invoked_operation_count);
+        self.invoked_operation_count += 1;
         let who = u64::from(self.actor_id(actor_index).raw());
         self.trace_hash = mix_word(mix_word(self.trace_hash, who << 16 | 0xa), function.len() as u64);
         id
@@ -24,7 +28,7 @@ impl Kernel {
         clippy::too_many_arguments,
         reason = "one call, from the context, that passes on all it was given"
     )]
-    pub(crate) fn record_completion(
+    pub(crate) fn record_operation_completion(
         &mut self,
         actor_index: ActorIndex,
         operation: OperationId,
@@ -37,8 +41,8 @@ impl Kernel {
         self.trace_hash = mix_word(self.trace_hash, (outcome as u64) << 8 | 0xb);
         crate::digest::mix_into_hash(&mut self.trace_hash, output);
         if outcome == OperationOutcome::Unknown {
-            self.actor_mut(actor_index).history_process_id = self.next_process_id;
-            self.next_process_id += 1;
+            self.actor_mut(actor_index).history_process_id = self.next_history_process_id;
+            self.next_history_process_id += 1;
         }
         let now = self.now;
         let Some(trace) = trace.trace.as_deref_mut() else { return };
@@ -64,7 +68,13 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         if let Some(trace) = trace.trace.as_deref_mut() {
-            trace.facts.push_kernel_fact(self.now, event, self.actor_id(actor_index), name, description.into());
+            trace.facts.push_kernel_fact(
+                self.now,
+                event,
+                self.actor_id(actor_index),
+                name,
+                description.into(),
+            );
         }
     }
 
@@ -76,13 +86,13 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         self.actor_mut(actor_index).role = Some(role);
-        self.start_timeline_band(actor_index, TimelineState::Role(role), event, trace);
+        self.record_actor_state_change(actor_index, TimelineActorState::Role(role), event, trace);
     }
 
-    pub(crate) fn start_timeline_band(
+    pub(crate) fn record_actor_state_change(
         &self,
         actor_index: ActorIndex,
-        state: TimelineState,
+        state: TimelineActorState,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {

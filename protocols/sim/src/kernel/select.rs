@@ -14,7 +14,8 @@ impl Kernel {
     }
 
     pub(crate) fn resolve_actors(&self, selectors: &[ActorSelector]) -> Vec<ActorIndex> {
-        let mut slots: Vec<ActorIndex> = selectors.iter().filter_map(|selector| self.resolve_actor(selector)).collect();
+        let mut slots: Vec<ActorIndex> =
+            selectors.iter().filter_map(|selector| self.resolve_actor(selector)).collect();
         slots.sort_unstable();
         slots.dedup();
         slots

@@ -88,7 +88,7 @@ pub(crate) struct ActorState {
     pub status: ActorStatus,
     /// The generation numbers that identify the actor's latest pause, slowdown, clock drift and Byzantine fault, in that order. A
     /// scheduled fault end with a different generation is stale and is ignored.
-    pub fault_generations: [u32; 4],
+    pub latest_generation_by_fault_kind: [u32; 4],
     pub slowdown_factor: u32,
     pub clock: Clock,
     /// The clock's inherent skew and drift.
@@ -99,12 +99,12 @@ pub(crate) struct ActorState {
     pub busy_until: Time,
     pub is_wakeup_scheduled: bool,
     pub queued_inputs: VecDeque<QueuedActorInput>,
-    /// The virtual time, in nanoseconds, at which `sequence_in_instant` and `rngs_created_in_instant` were last reset.
-    pub current_instant_nanos: u64,
-    pub sequence_in_instant: u32,
-    pub rngs_created_in_instant: u32,
+    /// The virtual time, in nanoseconds, at which `sequence_number_this_instant` and `rng_count_this_instant` were last reset.
+    pub instant_counters_reset_at_nanos: u64,
+    pub sequence_number_this_instant: u32,
+    pub rng_count_this_instant: u32,
     pub last_event: EventId,
-    pub start_count: u32,
+    pub boot_count: u32,
     /// Incremented by each crash, which invalidates the events scheduled before it.
     pub incarnation: u32,
     pub disk: DiskState,

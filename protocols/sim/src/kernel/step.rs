@@ -25,7 +25,7 @@ pub(crate) enum KernelStep {
     RunCommand { is_from_fault_generator: bool, command_index: u32 },
     /// Deliver a message to an idle actor.
     DeliverMessage { actor_index: ActorIndex, message_handle: u32 },
-    /// Let an idle actor handle the input, such as an expired timer, that is stored in [`Kernel::next_handler_input`].
+    /// Let an idle actor handle the input, such as an expired timer, that is stored in [`Kernel::input_awaiting_dispatch`].
     HandleInput { actor_index: ActorIndex },
     /// A sync's latency has elapsed; see [`Kernel::finish_sync`].
     CompleteSync { actor_index: ActorIndex },
@@ -195,7 +195,7 @@ impl Kernel {
             self.event_queue.pop();
             // A postponed timer's entry must be requeued, or the timer would never fire.
             if let ScheduledEvent::Timer { actor_index, schedule_generation } = scheduled {
-                let gone = self.on_timer_entry_popped(actor_index, schedule_generation);
+                let gone = self.resolve_due_timer(actor_index, schedule_generation);
                 debug_assert!(gone.is_none(), "at {time} a timer of {actor_index} was due");
             }
         }
@@ -225,17 +225,17 @@ impl Kernel {
     fn is_scheduled_event_still_valid(&self, scheduled: ScheduledEvent) -> bool {
         match scheduled {
             ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
-                self.in_flight_messages.is_in_flight_at_generation(message_handle, arrival_generation)
+                self.in_flight_messages.is_scheduled_arrival_current(message_handle, arrival_generation)
             }
             ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
-                self.is_timer_entry_still_valid(actor_index, arrival_generation)
+                self.is_queued_timer_current(actor_index, arrival_generation)
             }
             ScheduledEvent::SyncCompletion { actor_index, incarnation }
             | ScheduledEvent::DiskFailed { actor_index, incarnation }
             | ScheduledEvent::ActorBecomesIdle { actor_index, incarnation } => {
                 self.actor(actor_index).incarnation == incarnation
             }
-            ScheduledEvent::Boot { actor_index } => self.actor(actor_index).start_count == 0,
+            ScheduledEvent::Boot { actor_index } => self.actor(actor_index).boot_count == 0,
             ScheduledEvent::FaultEnd(at) => {
                 self.is_expiring_fault_still_active(self.scheduled_fault_ends[at as usize])
             }
@@ -252,14 +252,14 @@ impl Kernel {
     ) -> Option<KernelStep> {
         match scheduled {
             ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
-                if !self.in_flight_messages.is_in_flight_at_generation(message_handle, arrival_generation) {
+                if !self.in_flight_messages.is_scheduled_arrival_current(message_handle, arrival_generation) {
                     return None;
                 }
                 self.advance_time_to(time);
-                Some(self.on_arrival(message_handle, trace))
+                Some(self.on_message_arrival(message_handle, trace))
             }
             ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
-                let timer = self.on_timer_entry_popped(actor_index, arrival_generation)?;
+                let timer = self.resolve_due_timer(actor_index, arrival_generation)?;
                 self.advance_time_to(time);
                 Some(self.dispatch_or_queue(actor_index, timer))
             }
@@ -305,7 +305,11 @@ impl Kernel {
         actor_index: ActorIndex,
         input: QueuedActorInput,
     ) -> ActorInputAdmission {
-        if self.is_idle(actor_index) { ActorInputAdmission::HandleNow } else { self.enqueue_input(actor_index, input) }
+        if self.is_idle(actor_index) {
+            ActorInputAdmission::HandleNow
+        } else {
+            self.enqueue_input(actor_index, input)
+        }
     }
 
     #[inline]
@@ -331,19 +335,19 @@ impl Kernel {
     #[inline]
     fn dispatch_or_queue(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(actor_index, input) {
-            ActorInputAdmission::HandleNow => self.step_for_input(actor_index, input),
+            ActorInputAdmission::HandleNow => self.input_to_kernel_step(actor_index, input),
             ActorInputAdmission::Queued | ActorInputAdmission::ActorQueueFull => KernelStep::HandledByKernel,
         }
     }
 
     #[inline]
-    fn step_for_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
+    fn input_to_kernel_step(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match input {
             QueuedActorInput::Message(message_handle) => {
                 KernelStep::DeliverMessage { actor_index, message_handle }
             }
             input => {
-                self.next_handler_input = input;
+                self.input_awaiting_dispatch = input;
                 KernelStep::HandleInput { actor_index }
             }
         }
@@ -365,7 +369,7 @@ impl Kernel {
             self.schedule_wakeup_if_needed(actor_index);
             return KernelStep::HandledByKernel;
         }
-        self.step_for_input(actor_index, input)
+        self.input_to_kernel_step(actor_index, input)
     }
 
     /// Schedules a wake-up for when the actor becomes idle, if it has queued events.

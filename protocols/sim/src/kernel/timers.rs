@@ -20,11 +20,12 @@ impl Kernel {
         set_by_event: EventId,
     ) {
         let from = self.now + processing_time;
-        let (generation, ordinal) = (self.next_schedule_generation(), self.next_sequence_in_instant(actor_index));
+        let (generation, ordinal) =
+            (self.allocate_schedule_generation(), self.allocate_tie_break_sequence(actor_index));
         let raw = self.actor_id(actor_index).raw();
         let (now, actor) = (self.now, self.actor_mut(actor_index));
         let deadline = actor.clock.monotonic_time(from) + after;
-        let time = actor.clock.true_time_at_reading(deadline).max(now);
+        let time = actor.clock.simulated_time_of_monotonic_deadline(deadline).max(now);
         let event_queue_key = EventQueueKey::new(time, raw, raw, ordinal, now);
         let at = actor.timers.set(PendingTimer {
             packed_timer_id: packed_id,
@@ -41,10 +42,10 @@ impl Kernel {
     /// Ensures that the event queue has an entry for a timer. Timers are usually postponed rather than fired (every heartbeat
     /// resets an election timer), so an earlier entry is left in place and requeued when it is popped.
     fn ensure_timer_queued(&mut self, actor_index: ActorIndex, timer_index: usize) {
-        let (timer, entry) = self.actor_mut(actor_index).timers.timer_and_queue_entry_at(timer_index);
+        let (timer, entry) = self.actor_mut(actor_index).timers.timer_mut_with_queue_entry(timer_index);
         let due = timer.event_queue_key;
         if entry.is_none_or(|entry| due < entry.queue_key) {
-            let entry_generation = self.next_schedule_generation();
+            let entry_generation = self.allocate_schedule_generation();
             self.actor_mut(actor_index)
                 .timers
                 .set_queue_entry(timer_index, Some(TimerQueueEntry { entry_generation, queue_key: due }));
@@ -55,12 +56,13 @@ impl Kernel {
     /// Reschedules all of an actor's timers after its clock rate has changed.
     pub(crate) fn reschedule_timers_after_drift(&mut self, actor_index: ActorIndex) {
         for at in 0..self.actor(actor_index).timers.len() {
-            let (now, generation) = (self.now, self.next_schedule_generation());
+            let (now, generation) = (self.now, self.allocate_schedule_generation());
             let actor = self.actor_mut(actor_index);
-            let (timer, _) = actor.timers.timer_and_queue_entry_at(at);
+            let (timer, _) = actor.timers.timer_mut_with_queue_entry(at);
             timer.generation = generation;
-            timer.event_queue_key =
-                timer.event_queue_key.with_time(actor.clock.true_time_at_reading(timer.deadline).max(now));
+            timer.event_queue_key = timer
+                .event_queue_key
+                .with_time(actor.clock.simulated_time_of_monotonic_deadline(timer.deadline).max(now));
             self.ensure_timer_queued(actor_index, at);
         }
     }
@@ -68,14 +70,14 @@ impl Kernel {
     /// Handles a popped timer entry, and returns the timer's event if it fires. Returns `None` if the timer was cancelled or
     /// has a newer entry, or if it was postponed, in which case the entry is requeued.
     #[inline]
-    pub(super) fn on_timer_entry_popped(
+    pub(super) fn resolve_due_timer(
         &mut self,
         actor_index: ActorIndex,
         generation: u32,
     ) -> Option<QueuedActorInput> {
         let timers = &mut self.actor_mut(actor_index).timers;
-        let at = timers.index_of_entry(generation)?;
-        let (timer, entry) = timers.timer_and_queue_entry_at(at);
+        let at = timers.index_for_queue_generation(generation)?;
+        let (timer, entry) = timers.timer_mut_with_queue_entry(at);
         let (timer, entry) = (*timer, entry?);
         if timer.event_queue_key > entry.queue_key {
             timers.set_queue_entry(at, Some(TimerQueueEntry { queue_key: timer.event_queue_key, ..entry }));
@@ -98,7 +100,7 @@ impl Kernel {
 
     /// Whether the event queue entry with this generation belongs to one of the actor's pending timers and matches that timer's
     /// current due time.
-    pub(super) fn is_timer_entry_still_valid(&self, actor_index: ActorIndex, generation: u32) -> bool {
+    pub(super) fn is_queued_timer_current(&self, actor_index: ActorIndex, generation: u32) -> bool {
         self.actor(actor_index).timers.is_queue_entry_current(generation)
     }
 
@@ -216,7 +218,7 @@ mod tests {
         let step = kernel.step(RunPosition::end_of(Time::ZERO), &mut TraceRecorder::discarding());
         assert!(matches!(step, KernelStep::BootActor { actor_index: 0 }));
         let node = kernel.actor_mut(0);
-        (node.status, node.start_count) = (crate::view::ActorStatus::Up, 1);
+        (node.status, node.boot_count) = (crate::view::ActorStatus::Up, 1);
         kernel
     }
 
@@ -250,7 +252,7 @@ mod tests {
                         match kernel.step(RunPosition::end_of(Time::MAX), &mut TraceRecorder::discarding()) {
                             KernelStep::HandleInput { actor_index: 0 } => {
                                 let (key, packed) = expected.unwrap();
-                                let QueuedActorInput::TimerFired { packed_timer_id: told, .. } = kernel.next_handler_input else { panic!() };
+                                let QueuedActorInput::TimerFired { packed_timer_id: told, .. } = kernel.input_awaiting_dispatch else { panic!() };
                                 prop_assert_eq!((kernel.now(), told), (key.due_time(), packed));
                                 kernel.fire_timer(0, packed, &mut TraceRecorder::discarding());
                             }

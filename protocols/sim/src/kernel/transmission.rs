@@ -1,7 +1,7 @@
 //! Message transmission: sending, sampling latency and loss, and delivery.
 
 use super::in_flight::{DeliveryStage, InFlightMessage, PlannedDeliveryOutcome};
-use super::links::PendingDropCommand;
+use super::links::PendingMessageDrops;
 use super::queue::ScheduledEvent;
 use super::state::QueuedActorInput;
 use super::step::{ActorInputAdmission, KernelStep};
@@ -33,7 +33,7 @@ type SenderAndReceiver = (ActorId, ActorId);
 
 /// The randomly sampled result of sending a message: when it arrives, whether it is delivered or lost, and when its duplicate
 /// arrives if there is one.
-struct SampledTransmission {
+struct TransmissionPlan {
     arrives_at: Time,
     outcome: PlannedDeliveryOutcome,
     duplicate_arrives_at: Option<Time>,
@@ -60,9 +60,9 @@ impl Kernel {
             arrives_at: Time::MAX,
             outcome: PlannedDeliveryOutcome::Deliver,
             stage: DeliveryStage::AwaitingSync,
-            is_exempt_from_hold: false,
+            may_cross_held_link: false,
             arrival_generation: 0,
-            send_order_within_instant: self.next_sequence_in_instant(out.from),
+            send_order_within_instant: self.allocate_tie_break_sequence(out.from),
         };
         if let Some(sync) = out.awaited_sync
             && sync.0 >= self.actor(out.from).disk.completed_sync_count
@@ -89,14 +89,15 @@ impl Kernel {
     ) -> SmallVec<[(u32, u32); 2]> {
         let mut copies = SmallVec::new();
         self.actor_mut(actor_index).disk.completed_sync_count = completed_sync_count;
-        while let Some((sync, handle)) = self.actor(actor_index).disk.messages_awaiting_sync.front().copied() {
+        while let Some((sync, handle)) = self.actor(actor_index).disk.messages_awaiting_sync.front().copied()
+        {
             if sync.0 >= completed_sync_count {
                 break;
             }
             self.actor_mut(actor_index).disk.messages_awaiting_sync.pop_front();
             let mut flight = *self.in_flight_messages.get(handle);
             (flight.sent_at, flight.send_event, flight.send_order_within_instant) =
-                (self.now(), event, self.next_sequence_in_instant(actor_index));
+                (self.now(), event, self.allocate_tie_break_sequence(actor_index));
             let ends = self.sender_and_receiver(&flight);
             let second = self.transmit(&mut flight, ends, Span::ZERO, trace);
             *self.in_flight_messages.get_mut(handle) = flight;
@@ -118,10 +119,10 @@ impl Kernel {
         processing_time: Span,
         trace: &mut TraceRecorder<'_>,
     ) -> Option<Time> {
-        let SampledTransmission { arrives_at, outcome, duplicate_arrives_at } =
+        let TransmissionPlan { arrives_at, outcome, duplicate_arrives_at } =
             self.sample_transmission(flight, endpoints, processing_time);
         (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
-        flight.arrival_generation = self.next_schedule_generation();
+        flight.arrival_generation = self.allocate_schedule_generation();
         flight.id = self.allocate_message_id();
         self.record_message_send(flight, endpoints, trace);
         duplicate_arrives_at
@@ -133,11 +134,11 @@ impl Kernel {
         flight: &InFlightMessage,
         (from, to): SenderAndReceiver,
         processing_time: Span,
-    ) -> SampledTransmission {
+    ) -> TransmissionPlan {
         let depart = self.now() + processing_time;
         let (sender, receiver) = (flight.from, flight.to);
         if sender == receiver {
-            return SampledTransmission {
+            return TransmissionPlan {
                 arrives_at: depart,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -145,19 +146,19 @@ impl Kernel {
         }
         let link_key = u64::from(from.raw()) << 16 | u64::from(to.raw());
         let profile = self.network.link_profile(from, to);
-        let draw = self.random_keys.rng_for(
+        let draw = self.rng_key_prefixes.rng_for(
             RandomPurpose::MessageLatency,
             link_key,
             self.now().0,
             flight.send_order_within_instant.into(),
         );
         let latency = profile.latency.sample(draw);
-        let plain = profile.has_latency_only()
+        let plain = profile.only_delays_messages()
             && self.links.inter_site_latencies.is_empty()
-            && self.links.pending_drop_commands.is_empty()
+            && self.links.pending_message_drops.is_empty()
             && !self.links.get(sender, receiver).has_quality_override;
         if plain {
-            return SampledTransmission {
+            return TransmissionPlan {
                 arrives_at: depart + latency,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -176,10 +177,10 @@ impl Kernel {
         link_key: u64,
         latency: Span,
         mut departs_at: Time,
-    ) -> SampledTransmission {
+    ) -> TransmissionPlan {
         let (sender, receiver) = (flight.from, flight.to);
         let (keys, now, ordinal) =
-            (&self.random_keys, self.now.0, u64::from(flight.send_order_within_instant));
+            (&self.rng_key_prefixes, self.now.0, u64::from(flight.send_order_within_instant));
         let draw = |purpose| keys.rng_for(purpose, link_key, now, ordinal);
         let profile = self.network.link_profile(self.actor_id(sender), self.actor_id(receiver));
         let quality = self.links.quality(sender, receiver);
@@ -187,23 +188,25 @@ impl Kernel {
         let mut latency = latency + added;
         let stream = profile.stream;
         let loss = quality.loss.unwrap_or(profile.loss);
-        let lost = loss > 0 && draw(RandomPurpose::MessageLoss).random_bool_basis_points(loss);
+        let lost = loss > 0 && draw(RandomPurpose::MessageLoss).chance_in_basis_points(loss);
         let reorder = quality.reorder.unwrap_or(profile.reorder);
         if reorder > 0 && !stream {
             let mut draw = draw(RandomPurpose::MessageReordering);
-            if draw.random_bool_basis_points(reorder) {
+            if draw.chance_in_basis_points(reorder) {
                 latency = latency + Span(draw.random_below(latency.0.saturating_mul(5)));
             }
         }
         let doubled = quality.duplicate.unwrap_or(profile.duplicate);
-        let twice = doubled > 0
-            && !stream
-            && draw(RandomPurpose::MessageDuplication).random_bool_basis_points(doubled);
-        let second =
-            if twice { profile.latency.sample(draw(RandomPurpose::DuplicateLatency)) } else { Span::ZERO };
+        let twice =
+            doubled > 0 && !stream && draw(RandomPurpose::MessageDuplication).chance_in_basis_points(doubled);
+        let second = if twice {
+            profile.latency.sample(draw(RandomPurpose::DuplicateCopyLatency))
+        } else {
+            Span::ZERO
+        };
         if let Some(bandwidth) = self.link_bytes_per_second(sender, receiver) {
             let wire = Span(u64::from(flight.size_bytes).saturating_mul(1_000_000_000) / bandwidth);
-            let ends = self.links.queue_state(sender, receiver);
+            let ends = self.links.queue_state_mut(sender, receiver);
             departs_at = departs_at.max(ends.busy_until) + wire;
             ends.busy_until = departs_at;
         }
@@ -211,7 +214,7 @@ impl Kernel {
         let arrives_at = match (stream, outcome) {
             (true, _) => {
                 let latency = if lost { latency * 3 } else { latency };
-                let ends = self.links.queue_state(sender, receiver);
+                let ends = self.links.queue_state_mut(sender, receiver);
                 ends.latest_scheduled_arrival =
                     (departs_at + latency).max(ends.latest_scheduled_arrival + Span(1));
                 ends.latest_scheduled_arrival
@@ -220,7 +223,7 @@ impl Kernel {
             // A lost message ends halfway, which is where the timeline draws its cross.
             (false, _) => departs_at + Span(latency.0 / 2),
         };
-        SampledTransmission {
+        TransmissionPlan {
             arrives_at,
             outcome,
             duplicate_arrives_at: twice.then_some(departs_at + second + latency),
@@ -251,7 +254,7 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) -> u32 {
         let mut copy = *self.in_flight_messages.get(handle);
-        copy.send_order_within_instant = self.next_sequence_in_instant(copy.from);
+        copy.send_order_within_instant = self.allocate_tie_break_sequence(copy.from);
         copy.id = self.allocate_message_id();
         self.record_message_send(&copy, self.sender_and_receiver(&copy), trace);
         let handle = self.in_flight_messages.insert(copy);
@@ -265,15 +268,15 @@ impl Kernel {
         flight: &InFlightMessage,
         is_lost_on_link: bool,
     ) -> PlannedDeliveryOutcome {
-        let matches = |drop: &PendingDropCommand| {
+        let matches = |drop: &PendingMessageDrops| {
             drop.from.is_none_or(|from| from == flight.from)
                 && drop.to.is_none_or(|to| to == flight.to)
                 && drop.message_kind.as_deref().is_none_or(|kind| kind == flight.kind)
         };
-        if let Some(handle) = self.links.pending_drop_commands.iter().position(matches) {
-            self.links.pending_drop_commands[handle].drops_remaining -= 1;
-            if self.links.pending_drop_commands[handle].drops_remaining == 0 {
-                self.links.pending_drop_commands.remove(handle);
+        if let Some(handle) = self.links.pending_message_drops.iter().position(matches) {
+            self.links.pending_message_drops[handle].drops_remaining -= 1;
+            if self.links.pending_message_drops[handle].drops_remaining == 0 {
+                self.links.pending_message_drops.remove(handle);
             }
             return PlannedDeliveryOutcome::Dropped;
         }
@@ -282,7 +285,7 @@ impl Kernel {
 
     /// Sets a message's arrival time and fate, replacing any earlier schedule.
     pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, outcome: PlannedDeliveryOutcome) {
-        let stamp = self.next_schedule_generation();
+        let stamp = self.allocate_schedule_generation();
         let flight = self.in_flight_messages.get_mut(handle);
         (flight.arrives_at, flight.outcome, flight.stage, flight.arrival_generation) =
             (arrives, outcome, DeliveryStage::InFlight, stamp);
@@ -338,7 +341,7 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn record_message_end(
+    pub(crate) fn record_message_outcome(
         &self,
         id: MessageId,
         outcome: MessageOutcome,
@@ -357,7 +360,11 @@ impl Kernel {
 
     /// Handles a message at its arrival time: delivers, queues, holds or loses it.
     #[inline]
-    pub(crate) fn on_arrival(&mut self, message_handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
+    pub(crate) fn on_message_arrival(
+        &mut self,
+        message_handle: u32,
+        trace: &mut TraceRecorder<'_>,
+    ) -> KernelStep {
         let flight = self.in_flight_messages.get(message_handle);
         let (sender, receiver) = (flight.from, flight.to);
         let open =
@@ -365,10 +372,14 @@ impl Kernel {
         if open && self.is_idle(receiver) {
             return KernelStep::DeliverMessage { actor_index: receiver, message_handle };
         }
-        self.on_arrival_slow_path(message_handle, trace)
+        self.on_message_arrival_slow_path(message_handle, trace)
     }
 
-    fn on_arrival_slow_path(&mut self, message_handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
+    fn on_message_arrival_slow_path(
+        &mut self,
+        message_handle: u32,
+        trace: &mut TraceRecorder<'_>,
+    ) -> KernelStep {
         let flight = *self.in_flight_messages.get(message_handle);
         match flight.outcome {
             PlannedDeliveryOutcome::LostOnLink => {
@@ -380,7 +391,7 @@ impl Kernel {
             PlannedDeliveryOutcome::Deliver => {}
         }
         let link = self.links.get(flight.from, flight.to);
-        if link.is_holding_messages && !flight.is_exempt_from_hold {
+        if link.is_holding_messages && !flight.may_cross_held_link {
             self.in_flight_messages.get_mut(message_handle).stage = DeliveryStage::HeldOnLink;
             return KernelStep::HandledByKernel;
         }
@@ -418,9 +429,14 @@ impl Kernel {
         content_hash: u64,
         trace: &mut TraceRecorder<'_>,
     ) -> EventId {
-        let event =
-            self.begin_event_inlined(Some(actor_index), EventKind::Deliver(id), Some(sent_by), content_hash, trace);
-        self.record_message_end(id, MessageOutcome::Delivered, event, trace);
+        let event = self.begin_event_inlined(
+            Some(actor_index),
+            EventKind::Deliver(id),
+            Some(sent_by),
+            content_hash,
+            trace,
+        );
+        self.record_message_outcome(id, MessageOutcome::Delivered, event, trace);
         event
     }
 
@@ -437,7 +453,7 @@ impl Kernel {
         let content = mix_word(u64::from(flight.from) << 32 | u64::from(flight.to), outcome as u64);
         let event =
             self.begin_event(None, EventKind::Lost(flight.id), Some(flight.send_event), content, trace);
-        self.record_message_end(flight.id, outcome, event, trace);
+        self.record_message_outcome(flight.id, outcome, event, trace);
         self.in_flight_messages.remove(handle);
         KernelStep::HandledByKernel
     }

@@ -41,7 +41,7 @@ macro_rules! plots {
 /// figure without reference curves needs neither.
 ///
 /// ```
-/// use sim::figure::{Axis, CurvePoint, FigureMethod};
+/// use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 ///
 /// sim::figures! {
 ///     /// A majority is more than half of the nodes.
@@ -51,7 +51,7 @@ macro_rules! plots {
 ///         x: Axis::categories("nodes", &["3", "5"]),
 ///         y: Axis::linear("votes", ""),
 ///         published: &[sim::bars!("majority" => 2.0, 3.0)],
-///         ours: FigureMethod::Computed { names: &["majority"], parts: 2, part: majority },
+///         ours: FigureReproductionMethod::Computed { names: &["majority"], parts: 2, part: majority },
 ///         tolerance: "equal",
 ///     }
 /// }
@@ -149,7 +149,7 @@ impl PlottedQuantity {
 
 #[cfg(test)]
 mod tests {
-    use crate::figure::{Axis, CurveDataSource, FigureMethod, PlottedQuantity};
+    use crate::figure::{Axis, CurveDataSource, FigureReproductionMethod, PlottedQuantity};
 
     plots! {
         /// The requests that wait
@@ -169,7 +169,7 @@ mod tests {
             x: Axis::categories("role", &["coordinator", "participant"]),
             y: Axis::logarithmic("writes", ""),
             published: &[bars!("basic" => 1.0, 2.0)],
-            ours: FigureMethod::Computed { names: &["basic"], parts: 0, part: |_| Vec::new() },
+            ours: FigureReproductionMethod::Computed { names: &["basic"], parts: 0, part: |_| Vec::new() },
             tolerance: "equal",
         }
     }

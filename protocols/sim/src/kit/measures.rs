@@ -8,7 +8,7 @@ use crate::ids::ActorId;
 use crate::ordered::SortedMap;
 use crate::protocol::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineState};
+use crate::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState};
 use crate::trace::{EventKind, Trace};
 
 /// Declares a lab's measures, each with its description, ID, unit and value.
@@ -108,7 +108,7 @@ impl Trace {
     }
 
     /// Counts the client operations with this outcome, such as those that failed or whose outcome is unknown.
-    pub fn count_outcomes(&self, outcome: OperationOutcome) -> f64 {
+    pub fn count_operations_with_outcome(&self, outcome: OperationOutcome) -> f64 {
         self.count_operations(|operation| operation.outcome == outcome)
     }
 
@@ -127,7 +127,8 @@ impl Trace {
     /// The longest period before `end` with no successful operation. Only operations for which `is_relevant` returns true are
     /// considered.
     pub fn longest_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Span {
-        let successes = self.story.operations.iter().filter(|operation| operation.is_ok() && is_relevant(operation));
+        let successes =
+            self.story.operations.iter().filter(|operation| operation.is_ok() && is_relevant(operation));
         let mut times: Vec<Time> = successes.filter_map(|operation| operation.completed).collect();
         times.extend([Time::ZERO, end]);
         times.sort_unstable();
@@ -140,7 +141,7 @@ impl Trace {
         for lane in &self.story.lanes {
             for (index, band) in lane.bands.iter().enumerate() {
                 let leads =
-                    matches!(band.state, TimelineState::Role(role) if role.rank == RoleCategory::Leader);
+                    matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
                 let until = lane.bands.get(index + 1).map_or(end, |next| next.from);
                 if leads && band.from < end {
                     tenures.push((band.from, until.min(end)));
@@ -177,7 +178,7 @@ impl ResponseStats {
     }
 
     /// Statistics of the operations that got a definite response, whether a success or a rejection.
-    pub fn from_definite_responses(trace: &Trace, end: Time) -> Self {
+    pub fn from_ok_or_failed_operations(trace: &Trace, end: Time) -> Self {
         Self::from_trace(trace, end, |operation| {
             matches!(operation.outcome, OperationOutcome::Ok | OperationOutcome::Failed)
         })
@@ -270,12 +271,12 @@ impl<K: Ord> IntervalTracker<K> {
     }
 
     /// The length of the longest interval in seconds, or NaN if there was none. Intervals that are still open count until `end`.
-    pub fn longest_seconds(&self, end: Time) -> f64 {
+    pub fn longest_interval_seconds(&self, end: Time) -> f64 {
         self.durations(end).max().map_or(f64::NAN, Span::seconds)
     }
 
     /// The total length of all intervals in seconds. Intervals that are still open count until `end`.
-    pub fn total_seconds(&self, end: Time) -> f64 {
+    pub fn total_interval_seconds(&self, end: Time) -> f64 {
         Span(self.durations(end).map(|length| length.0).sum()).seconds()
     }
 }
@@ -344,13 +345,16 @@ mod tests {
     #[test]
     fn an_interval_runs_from_its_first_opening_until_it_closes_or_the_run_ends() {
         let mut intervals = IntervalTracker::default();
-        assert!(intervals.longest_seconds(Time::MAX).is_nan());
+        assert!(intervals.longest_interval_seconds(Time::MAX).is_nan());
         intervals.open('a', Time::millis(1_000));
         intervals.open('a', Time::millis(2_000));
         intervals.open('b', Time::millis(2_000));
         intervals.close('c', Time::millis(3_000));
         intervals.close('a', Time::millis(4_000));
         let end = Time::millis(10_000);
-        assert_eq!((intervals.longest_seconds(end), intervals.total_seconds(end)), (8.0, 11.0));
+        assert_eq!(
+            (intervals.longest_interval_seconds(end), intervals.total_interval_seconds(end)),
+            (8.0, 11.0)
+        );
     }
 }

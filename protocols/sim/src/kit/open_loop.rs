@@ -32,7 +32,7 @@ pub struct OpenLoopTimers<T> {
 #[derive(Clone, Copy, Debug)]
 pub struct OpenLoopPacing {
     /// The mean time between arrivals, or `None` if the client sends only the user's requests.
-    pub mean_interval: Option<Span>,
+    pub mean_arrival_interval: Option<Span>,
     /// How long the client waits before its first retry. The wait doubles after each retry.
     pub retry_timeout: Span,
     /// How long after its arrival a request is abandoned.
@@ -101,7 +101,7 @@ impl<R: Request> OpenLoopClient<R> {
     /// Sets the timer for the next request to a random 0.5 to 1.5 times the mean interval, which a surge shortens. Does nothing
     /// if the client generates no load.
     pub fn schedule_arrival(&self, context: &mut Context<'_, R::Protocol>) {
-        if let Some(Span(period)) = R::load(context.settings()).mean_interval {
+        if let Some(Span(period)) = R::load(context.settings()).mean_arrival_interval {
             let period = period / u64::from(self.surge_factor);
             let wait = Span(period / 2 + context.new_rng().random_range(0..=period));
             context.set_timer(R::TIMERS.arrival, wait);

@@ -7,7 +7,10 @@ use crate::whiteboard::{DiagramItem, Grid, GridRow, ItemStyle, Panel, TraceSoFar
 
 impl Grid {
     /// A grid without rows. `corner_label` is the heading above the row headings.
-    pub fn with_columns(corner_label: &str, column_headings: impl IntoIterator<Item = impl ToString>) -> Self {
+    pub fn with_columns(
+        corner_label: &str,
+        column_headings: impl IntoIterator<Item = impl ToString>,
+    ) -> Self {
         let column_headings = column_headings.into_iter().map(|column| column.to_string()).collect();
         Self { corner_label: corner_label.to_owned(), column_headings, ..Self::default() }
     }

@@ -23,7 +23,7 @@ use std::sync::Arc;
 /// The maximum number of entries in one message.
 const MAX_ENTRIES_PER_MESSAGE: u64 = 64;
 /// The number of heartbeats that a leader sends per election timeout.
-const HEARTBEATS_PER_TIMEOUT: u64 = 4;
+const HEARTBEATS_PER_ELECTION_TIMEOUT: u64 = 4;
 
 /// A protocol that embeds a log of commands of type `C`.
 pub trait Host<C>: Protocol {
@@ -355,7 +355,7 @@ impl<C: Clone> ReplicatedLog<C> {
     fn replicate_to_all<P: Host<C>>(&self, context: &mut Context<'_, P>) {
         self.peers.iter().for_each(|peer| self.send_append_entries(*peer, context));
         let Span(timeout) = P::election_timeout(context.settings());
-        context.set_timer(P::TIMER, Span(timeout / HEARTBEATS_PER_TIMEOUT));
+        context.set_timer(P::TIMER, Span(timeout / HEARTBEATS_PER_ELECTION_TIMEOUT));
     }
 
     fn send_append_entries<P: Host<C>>(&self, follower: ActorId, context: &mut Context<'_, P>) {

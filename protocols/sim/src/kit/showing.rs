@@ -99,7 +99,7 @@ impl Panel {
 impl<'a, P: Protocol> Cluster<'a, P> {
     /// Returns a node's durable state. If the node is up and `in_memory` finds a working copy in its volatile state, this is that
     /// copy, and otherwise it is the one on disk. Returns `None` if there is no such node.
-    pub fn memory_or_disk(
+    pub fn latest_durable_state(
         &self,
         node: ActorId,
         in_memory: fn(&P::Actor) -> Option<&P::Durable>,

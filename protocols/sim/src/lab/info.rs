@@ -259,7 +259,11 @@ impl GuaranteeClaim {
 
     /// Creates the guarantee that clients get responses within `recovery_time` after all faults heal. With `holds_with_majority_healed`,
     /// healing a majority of the nodes is enough.
-    pub fn liveness(recovery_time: Span, holds_with_majority_healed: bool, tolerated_faults: &[FaultClass]) -> Self {
+    pub fn liveness(
+        recovery_time: Span,
+        holds_with_majority_healed: bool,
+        tolerated_faults: &[FaultClass],
+    ) -> Self {
         Self {
             guarantee: "progress",
             stands: tolerated_faults.to_vec(),

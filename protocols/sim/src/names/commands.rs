@@ -37,7 +37,7 @@ impl DisplayNames {
 
     /// Returns the name that users see for a command, given the command's first word: `partition` for `cut`, for example. A word
     /// that has no alias is returned unchanged.
-    pub fn display_command_word(self, word: &str) -> &str {
+    pub fn command_display_name(self, word: &str) -> &str {
         command::display_name_for_command(self.alias_or_id(NameKind::LabCommand, word))
     }
 
@@ -47,14 +47,14 @@ impl DisplayNames {
     }
 
     /// Whether the sentence template of the lab command `verb` has a placeholder for the argument at `position`, counting from 1.
-    pub(crate) fn template_mentions_argument(self, verb: &str, position: usize) -> bool {
+    pub(crate) fn command_template_mentions_argument(self, verb: &str, position: usize) -> bool {
         let sentence = self.get(NameKind::LabCommand, verb).and_then(|name| name.sentence_template());
         sentence.is_some_and(|sentence| sentence.contains(&format!("{{{position}}}")))
     }
 
     /// Describes the lab command `verb` as a sentence, by filling `actor` and `args` into its template. Returns `None` if the
     /// command has no template that fits these arguments.
-    pub(crate) fn lab_command_sentence(self, verb: &str, actor: &str, args: &[&str]) -> Option<String> {
+    pub(crate) fn fill_lab_command_template(self, verb: &str, actor: &str, args: &[&str]) -> Option<String> {
         pattern::fill_command_template(
             self.get(NameKind::LabCommand, verb)?.sentence_template()?,
             actor,
@@ -69,7 +69,7 @@ struct NameTranslator {
 }
 
 impl NameTranslator {
-    fn translate_word(&self, kind: NameKind, word: &mut Arc<str>) {
+    fn translate_id_or_alias(&self, kind: NameKind, word: &mut Arc<str>) {
         let translated = match self.output_form {
             IdOrAlias::Id => self.names.id_for_alias(kind, word),
             IdOrAlias::Alias => self.names.alias_or_id(kind, word),
@@ -81,7 +81,7 @@ impl NameTranslator {
 
     fn translate_selector(&self, selector: &mut ActorSelector) {
         if let ActorSelector::Role(role) | ActorSelector::RoleAt(role, _) = selector {
-            self.translate_word(NameKind::Role, role);
+            self.translate_id_or_alias(NameKind::Role, role);
         }
     }
 
@@ -91,7 +91,7 @@ impl NameTranslator {
 
     fn translate_message_selector(&self, selector: &mut MessageSelector) {
         self.translate_selectors(selector.from.iter_mut().chain(&mut selector.to));
-        selector.kind.iter_mut().for_each(|kind| self.translate_word(NameKind::Message, kind));
+        selector.kind.iter_mut().for_each(|kind| self.translate_id_or_alias(NameKind::Message, kind));
     }
 
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {
@@ -100,7 +100,7 @@ impl NameTranslator {
             IdOrAlias::Id => self.names.choice_id_for_alias(id, value).into(),
             IdOrAlias::Alias => self.names.choice_alias_or_id(id, value).into(),
         };
-        self.translate_word(NameKind::Setting, setting);
+        self.translate_id_or_alias(NameKind::Setting, setting);
     }
 
     fn translate_command(&self, command: &mut Command) {
@@ -119,7 +119,7 @@ impl NameTranslator {
             | Command::Disk { who, .. } => self.translate_selector(who),
             Command::Lie { who, how, to, .. } => {
                 self.translate_selectors(to.iter_mut().chain([who]));
-                self.translate_word(NameKind::ByzantineBehaviour, how);
+                self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
             }
             Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => match links {
                 LinkSelector::All => {}
@@ -135,20 +135,20 @@ impl NameTranslator {
             | Command::Duplicate(which) => self.translate_message_selector(which),
             Command::Bend { which, how } => {
                 self.translate_message_selector(which);
-                self.translate_word(NameKind::ByzantineBehaviour, how);
+                self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
             }
             Command::Fire { who, timer } => {
                 self.translate_selector(who);
-                self.translate_word(NameKind::Timer, timer);
+                self.translate_id_or_alias(NameKind::Timer, timer);
             }
             Command::Set { parameter, value } => self.translate_assignment(parameter, value),
             Command::Heal(actors) => self.translate_selectors(actors),
             Command::Verb { verb, who, words } => {
-                self.translate_word(NameKind::LabCommand, verb);
+                self.translate_id_or_alias(NameKind::LabCommand, verb);
                 self.translate_selector(who);
                 for word in words {
                     if let Some(mut role) = word.strip_prefix('@').map(Arc::from) {
-                        self.translate_word(NameKind::Role, &mut role);
+                        self.translate_id_or_alias(NameKind::Role, &mut role);
                         *word = format!("@{role}").into();
                     }
                 }

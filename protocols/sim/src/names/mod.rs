@@ -9,7 +9,7 @@
 //! use sim::names::{DisplayNames, Name, NameKind};
 //!
 //! const NAMES: DisplayNames = DisplayNames::new(&[
-//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_real_system_setting("etcd: lease TTL"),
+//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_real_world_equivalent("etcd: lease TTL"),
 //!     Name::guarantee("a-lease-lasts", "Mutual exclusion", "Two lock holders").with_alias("mutual-exclusion"),
 //! ]);
 //! assert_eq!(NAMES.title(NameKind::Setting, "ttl"), "Lease duration");
@@ -77,7 +77,7 @@ impl DisplayNames {
 
     /// Returns the ID's alias, or the ID if it has none. Use this wherever a user may have to type the name.
     pub fn alias_or_id(self, kind: NameKind, id: &str) -> &str {
-        self.get(kind, id).and_then(Name::alias_word).unwrap_or(id)
+        self.get(kind, id).and_then(Name::user_facing_alias).unwrap_or(id)
     }
 
     /// The ID that a typed word stands for. Any word that is not an alias is returned unchanged.
@@ -102,18 +102,18 @@ impl DisplayNames {
     /// Returns the alias of the option `value` of `setting`, or `value` itself if it has none.
     pub fn choice_alias_or_id<'a>(self, setting: &str, value: &'a str) -> &'a str {
         let found = self.setting_choices(setting).find(|(id, _)| *id == value);
-        found.and_then(|(_, name)| name.alias_word()).unwrap_or(value)
+        found.and_then(|(_, name)| name.user_facing_alias()).unwrap_or(value)
     }
 
     /// Returns the ID of the option of `setting` whose alias is `word`. Any other word is returned unchanged.
     pub fn choice_id_for_alias<'a>(self, setting: &str, word: &'a str) -> &'a str {
         self.setting_choices(setting)
-            .find(|(_, name)| name.alias_word() == Some(word))
+            .find(|(_, name)| name.user_facing_alias() == Some(word))
             .map_or(word, |(id, _)| id)
     }
 
     /// Rewrites `SETTING=VALUE` with aliases, for display.
-    pub fn assignment_with_aliases(self, assignment: &str) -> String {
+    pub fn format_setting_with_aliases(self, assignment: &str) -> String {
         match assignment.split_once('=') {
             Some((id, value)) => {
                 format!("{}={}", self.alias_or_id(NameKind::Setting, id), self.choice_alias_or_id(id, value))
@@ -124,7 +124,7 @@ impl DisplayNames {
 
     /// Describes a setting's value as a heading: "Without fencing", "Lease duration: 2s".
     pub fn setting_heading(self, setting: &str, value: &str) -> String {
-        match (self.get(NameKind::Setting, setting).and_then(Name::toggle_state_headings), value) {
+        match (self.get(NameKind::Setting, setting).and_then(Name::headings_for_toggle_states), value) {
             (Some((off, _)), "off") => off.to_owned(),
             (Some((_, on)), "on") => on.to_owned(),
             _ => format!("{}: {}", self.title(NameKind::Setting, setting), self.choice_title(setting, value)),
@@ -141,7 +141,7 @@ impl DisplayNames {
     }
 
     /// Returns `text`, followed by each older or newer wording of it that a [`Name::reworded`] entry gives.
-    pub fn wordings_across_releases(self, text: &str) -> Vec<String> {
+    pub fn all_known_wordings(self, text: &str) -> Vec<String> {
         let others = self.entries_of_kind(NameKind::RewordedText).flat_map(|name| {
             [
                 pattern::rewrite_if_matching(text, name.id, name.title),
@@ -153,7 +153,7 @@ impl DisplayNames {
 
     /// Whether `a` and `b` are equal, or are the old and the current wording of one [`Name::reworded`] text, in either order.
     /// This lets a lesson's goal match a run in either wording.
-    pub fn matches_either_wording(self, a: &str, b: &str) -> bool {
+    pub fn are_equal_ignoring_rewording(self, a: &str, b: &str) -> bool {
         let rewords = |from, to: &str| {
             self.entries_of_kind(NameKind::RewordedText)
                 .any(|name| pattern::rewrite_if_matching(from, name.id, name.title).as_deref() == Some(to))

@@ -48,13 +48,13 @@ pub struct Name {
 enum NameDetails {
     NoDetails,
     Setting {
-        real_system_setting_name: &'static str,
-        heading_when_off: &'static str,
-        heading_when_on: &'static str,
+        real_world_setting_name: &'static str,
+        switched_off_heading: &'static str,
+        switched_on_heading: &'static str,
     },
     Guarantee {
         violation_name: &'static str,
-        has_headline_in_sentence: bool,
+        has_headline_in_violation_text: bool,
         detects_lost_writes: bool,
     },
     LabCommand {
@@ -78,11 +78,15 @@ impl Name {
     pub const fn switch(
         id: &'static str,
         title: &'static str,
-        heading_when_off: &'static str,
-        heading_when_on: &'static str,
+        switched_off_heading: &'static str,
+        switched_on_heading: &'static str,
     ) -> Self {
         Self {
-            detail: NameDetails::Setting { real_system_setting_name: "", heading_when_off, heading_when_on },
+            detail: NameDetails::Setting {
+                real_world_setting_name: "",
+                switched_off_heading,
+                switched_on_heading,
+            },
             ..Self::new(NameKind::Setting, id, title)
         }
     }
@@ -104,7 +108,7 @@ impl Name {
     pub const fn guarantee(id: &'static str, title: &'static str, violation_name: &'static str) -> Self {
         let detail = NameDetails::Guarantee {
             violation_name,
-            has_headline_in_sentence: false,
+            has_headline_in_violation_text: false,
             detects_lost_writes: false,
         };
         Self { detail, ..Self::new(NameKind::Guarantee, id, title) }
@@ -185,12 +189,16 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a setting.
-    pub const fn with_real_system_setting(self, real_system_setting_name: &'static str) -> Self {
-        let NameDetails::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+    pub const fn with_real_world_equivalent(self, real_world_setting_name: &'static str) -> Self {
+        let NameDetails::Setting { switched_off_heading, switched_on_heading, .. } = self.detail else {
             panic!("only a setting has a counterpart")
         };
         Self {
-            detail: NameDetails::Setting { real_system_setting_name, heading_when_off, heading_when_on },
+            detail: NameDetails::Setting {
+                real_world_setting_name,
+                switched_off_heading,
+                switched_on_heading,
+            },
             ..self
         }
     }
@@ -200,14 +208,14 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
-    pub const fn with_headline_from_sentence(self) -> Self {
+    pub const fn with_headline_from_violation_text(self) -> Self {
         let NameDetails::Guarantee { violation_name, detects_lost_writes, .. } = self.detail else {
             panic!("only a guarantee has a headline")
         };
         Self {
             detail: NameDetails::Guarantee {
                 violation_name,
-                has_headline_in_sentence: true,
+                has_headline_in_violation_text: true,
                 detects_lost_writes,
             },
             ..self
@@ -220,13 +228,14 @@ impl Name {
     /// # Panics
     /// At compile time, if this is not a guarantee.
     pub const fn detects_lost_writes(self) -> Self {
-        let NameDetails::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail else {
+        let NameDetails::Guarantee { violation_name, has_headline_in_violation_text, .. } = self.detail
+        else {
             panic!("only a guarantee can detect lost writes")
         };
         Self {
             detail: NameDetails::Guarantee {
                 violation_name,
-                has_headline_in_sentence,
+                has_headline_in_violation_text,
                 detects_lost_writes: true,
             },
             ..self
@@ -264,23 +273,23 @@ impl Name {
     }
 
     /// The alternative to the ID that users see and may type, if there is one.
-    pub fn alias_word(&self) -> Option<&'static str> {
+    pub fn user_facing_alias(&self) -> Option<&'static str> {
         non_empty(self.alias)
     }
 
     /// The corresponding setting of a real system, if there is one.
-    pub fn real_system_setting(&self) -> Option<&'static str> {
-        let NameDetails::Setting { real_system_setting_name, .. } = self.detail else { return None };
-        non_empty(real_system_setting_name)
+    pub fn real_world_equivalent(&self) -> Option<&'static str> {
+        let NameDetails::Setting { real_world_setting_name, .. } = self.detail else { return None };
+        non_empty(real_world_setting_name)
     }
 
     /// The headings `(when off, when on)` of a switch or pothole, such as "Without pre-vote" and "With pre-vote". `None` for any
     /// other entry.
-    pub fn toggle_state_headings(&self) -> Option<(&'static str, &'static str)> {
-        let NameDetails::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+    pub fn headings_for_toggle_states(&self) -> Option<(&'static str, &'static str)> {
+        let NameDetails::Setting { switched_off_heading, switched_on_heading, .. } = self.detail else {
             return None;
         };
-        non_empty(heading_when_off).zip(non_empty(heading_when_on))
+        non_empty(switched_off_heading).zip(non_empty(switched_on_heading))
     }
 
     /// What a violation of this guarantee is called, such as "Lost write". `None` if the entry is not a guarantee.
@@ -290,9 +299,9 @@ impl Name {
     }
 
     /// Whether a run's headline for a violation of this guarantee is the first clause of the violation's description, as declared
-    /// with [`Name::with_headline_from_sentence`].
-    pub fn derives_headline_from_sentence(&self) -> bool {
-        matches!(self.detail, NameDetails::Guarantee { has_headline_in_sentence: true, .. })
+    /// with [`Name::with_headline_from_violation_text`].
+    pub fn takes_headline_from_violation_text(&self) -> bool {
+        matches!(self.detail, NameDetails::Guarantee { has_headline_in_violation_text: true, .. })
     }
 
     /// Whether violating this guarantee means that an acknowledged write was lost, as declared with

@@ -21,7 +21,7 @@ pub(super) fn rewrite_if_matching(text: &str, pattern: &str, replacement: &str) 
     let mut in_order = captures.iter();
     fill_placeholders(replacement, |key| match key {
         "" => in_order.next().map(ToString::to_string),
-        number => numbered_value(&captures, number).map(str::to_owned),
+        number => numbered_placeholder_value(&captures, number).map(str::to_owned),
     })
 }
 
@@ -34,14 +34,14 @@ pub(super) fn fill_command_template(template: &str, actor: &str, args: &[&str]) 
         let filled = fill_placeholders(alternative, |key| match key {
             "who" => Some(actor.to_owned()),
             "rest" => (!rest.is_empty()).then(|| rest.clone()),
-            number => numbered_value(args, number).map(str::to_owned),
+            number => numbered_placeholder_value(args, number).map(str::to_owned),
         })?;
         let is_complete = rest.is_empty() || alternative.contains("{rest}");
         Some(if is_complete { filled } else { format!("{filled} ({rest})") })
     })
 }
 
-fn numbered_value<'a>(values: &[&'a str], number: &str) -> Option<&'a str> {
+fn numbered_placeholder_value<'a>(values: &[&'a str], number: &str) -> Option<&'a str> {
     values.get(number.parse::<usize>().ok()?.checked_sub(1)?).copied()
 }
 

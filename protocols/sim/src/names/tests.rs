@@ -47,7 +47,7 @@ fn settings_accept_aliases_and_are_saved_by_id() {
         Parameter::span("patience", Span::secs(1), Span::ZERO, Span::secs(9), ""),
         Parameter::choice("store", &["blind", "numbers"], ""),
     ];
-    let mut parameters = Parameters::defaults(SPECS).with_names(NAMES);
+    let mut parameters = Parameters::defaults(SPECS).with_name_aliases(NAMES);
     parameters.assign("lock_ttl=2s").unwrap();
     parameters.assign("store=fencing").unwrap();
     assert_eq!(parameters.non_default_assignments(), ["patience=2s", "store=numbers"]);
@@ -93,8 +93,8 @@ fn commands_are_described_with_titles() {
 fn released_wordings_still_match() {
     assert_eq!(NAMES.current_wording("c1 has 7"), "token 7: c1");
     assert_eq!(NAMES.current_wording("asks for it again"), "asks for it again");
-    assert_eq!(NAMES.wordings_across_releases("requesting the lock"), ["requesting the lock", "asks for it"]);
-    assert!(NAMES.matches_either_wording("asks for it", "requesting the lock"));
-    assert!(NAMES.matches_either_wording("token 7: c1", "c1 has 7"));
-    assert!(!NAMES.matches_either_wording("c1 has 7", "token 8: c1"));
+    assert_eq!(NAMES.all_known_wordings("requesting the lock"), ["requesting the lock", "asks for it"]);
+    assert!(NAMES.are_equal_ignoring_rewording("asks for it", "requesting the lock"));
+    assert!(NAMES.are_equal_ignoring_rewording("token 7: c1", "c1 has 7"));
+    assert!(!NAMES.are_equal_ignoring_rewording("c1 has 7", "token 8: c1"));
 }

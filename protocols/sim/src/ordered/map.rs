@@ -40,7 +40,7 @@ impl<K, V> SortedMap<K, V> {
 
     /// Iterates over the entries in key order.
     pub fn iter(&self) -> Iter<'_, K, V> {
-        self.pairs.as_slice().iter().map(pair_refs)
+        self.pairs.as_slice().iter().map(as_key_value_refs)
     }
 
     /// Iterates over the entries in key order, with mutable values.
@@ -90,16 +90,16 @@ impl<K, V> SortedMap<K, V> {
 
     /// Removes and returns the entry with the largest key.
     pub fn pop_last(&mut self) -> Option<(K, V)> {
-        self.edit_vec(Vec::pop)
+        self.edit_sorted_pairs(Vec::pop)
     }
 
     /// Keeps only the entries for which `keep` returns true.
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
-        self.edit_vec(|pairs| pairs.retain_mut(|(key, value)| keep(key, value)));
+        self.edit_sorted_pairs(|pairs| pairs.retain_mut(|(key, value)| keep(key, value)));
     }
 
     /// Applies a vector operation that `LiteMap` does not offer. `edit` must leave the pairs sorted by key.
-    fn edit_vec<R>(&mut self, edit: impl FnOnce(&mut Vec<(K, V)>) -> R) -> R {
+    fn edit_sorted_pairs<R>(&mut self, edit: impl FnOnce(&mut Vec<(K, V)>) -> R) -> R {
         let mut pairs = std::mem::take(self).pairs.into_tuple_vec();
         let result = edit(&mut pairs);
         self.pairs = LiteMap::from_sorted_store_unchecked(pairs);
@@ -107,7 +107,7 @@ impl<K, V> SortedMap<K, V> {
     }
 
     fn remove_at(&mut self, index: usize) -> (K, V) {
-        self.edit_vec(|pairs| pairs.remove(index))
+        self.edit_sorted_pairs(|pairs| pairs.remove(index))
     }
 }
 
@@ -169,11 +169,11 @@ impl<K: Ord, V> SortedMap<K, V> {
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         match self.pairs.find_index(&key) {
             Ok(index) => Entry::Occupied(OccupiedEntry { map: self, index, key, get_mut_fn: Self::get_mut }),
-            Err(_) => Entry::Vacant(VacantEntry { map: self, key, insert_fn: Self::insert_and_borrow }),
+            Err(_) => Entry::Vacant(VacantEntry { map: self, key, insert_fn: Self::insert_vacant }),
         }
     }
 
-    fn insert_and_borrow(&mut self, key: K, value: V) -> &mut V {
+    fn insert_vacant(&mut self, key: K, value: V) -> &mut V {
         self.pairs.entry(key).or_insert(value)
     }
 
@@ -185,7 +185,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         let pairs = self.pairs.as_slice();
         pairs[index_range_for_key_bounds(pairs, |(key, _)| borrow_as_lookup_key(key), &bounds)]
             .iter()
-            .map(pair_refs)
+            .map(as_key_value_refs)
     }
 
     /// Like [`SortedMap::range`], with mutable values. Takes time linear in the size of the map.
@@ -208,7 +208,11 @@ impl<K: Ord, V> SortedMap<K, V> {
         K: Borrow<Q>,
     {
         let (Ok(index) | Err(index)) = self.pairs.find_index(key);
-        Self { pairs: LiteMap::from_sorted_store_unchecked(self.edit_vec(|pairs| pairs.split_off(index))) }
+        Self {
+            pairs: LiteMap::from_sorted_store_unchecked(
+                self.edit_sorted_pairs(|pairs| pairs.split_off(index)),
+            ),
+        }
     }
 
     /// Moves all entries from `other` into this map, overwriting the values of equal keys.
@@ -223,7 +227,7 @@ pub type Iter<'a, K, V> = std::iter::Map<std::slice::Iter<'a, (K, V)>, fn(&'a (K
 pub type IterMut<'a, K, V> =
     std::iter::Map<std::slice::IterMut<'a, (K, V)>, fn(&'a mut (K, V)) -> (&'a K, &'a mut V)>;
 
-fn pair_refs<K, V>((key, value): &(K, V)) -> (&K, &V) {
+fn as_key_value_refs<K, V>((key, value): &(K, V)) -> (&K, &V) {
     (key, value)
 }
 

@@ -150,8 +150,8 @@ impl MonitorReport {
     }
 
     /// Records whether the cluster is currently free of faults.
-    pub fn with_cluster_healthy(self, is_healthy: bool) -> Self {
-        Self { is_cluster_healthy: is_healthy, ..self }
+    pub fn with_cluster_healthy(self, is_cluster_fault_free: bool) -> Self {
+        Self { is_cluster_healthy: is_cluster_fault_free, ..self }
     }
 
     /// Whether the cluster is free of faults, because they were healed or have expired. Valid only if

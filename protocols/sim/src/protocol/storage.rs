@@ -84,12 +84,12 @@ impl<P: Protocol> Disk<P> {
 /// Stores the payloads of the messages in flight, indexed by message handle, and the actors' disks, indexed by actor index. They
 /// are kept outside the kernel because their types depend on the protocol.
 #[derive(Clone)]
-pub struct PayloadAndDiskStore<P: Protocol> {
+pub struct ProtocolTypedStorage<P: Protocol> {
     pub(crate) messages: Vec<Option<P::Message>>,
     pub(crate) disks: Vec<Disk<P>>,
 }
 
-impl<P: Protocol> PayloadAndDiskStore<P> {
+impl<P: Protocol> ProtocolTypedStorage<P> {
     #[inline]
     pub(crate) fn store_message_at_handle(&mut self, handle: u32, message: P::Message) {
         let handle = handle as usize;

@@ -6,7 +6,7 @@ use crate::ids::ActorId;
 
 /// Space-separated nouns that say what an actor is, as in "leader n1". An ID next to one of them, or next to the name of one of
 /// the roster's kinds, gets no prefix.
-const ROLE_NOUNS: &str = "node client server replica leader follower candidate primary backup learner voter member peer \
+const SPACE_SEPARATED_ROLE_NOUNS: &str = "node client server replica leader follower candidate primary backup learner voter member peer \
                      proposer acceptor coordinator participant owner holder head tail shard worker";
 
 impl Roster {
@@ -15,7 +15,7 @@ impl Roster {
     ///
     /// An ID stays as it is if its kind is the plain "node", if a kind or role is already next to it ("the leader, n1"), or
     /// if it is in a list, a range, quotation marks or the notation of a command (`n1→n2`, `n1@3`).
-    pub fn prefix_ids_with_kinds(&self, sentence: &str) -> String {
+    pub fn label_ids_with_actor_kinds(&self, sentence: &str) -> String {
         let words: Vec<&str> = sentence.split(' ').collect();
         let mut mentioned = Vec::new();
         let mut quoted = false;
@@ -35,7 +35,7 @@ impl Roster {
                 if part != ActorKind::NODE
                     && !is_repeated
                     && !self.context_already_names_actor_role(before, id, after)
-                    && !is_joined_to_another_id(before, id, after)
+                    && !is_in_list_or_range(before, id, after)
                 {
                     let starts_sentence = before.last().is_some_and(|word| word.ends_with(['.', '?', '!']));
                     text += &if starts_sentence { capitalized(part.name) } else { part.name.to_owned() };
@@ -63,8 +63,10 @@ impl Roster {
     ) -> bool {
         let is_part =
             |word: &str| self.actor_kinds.iter().any(|(_, part)| is_last_word_of_name(word, part.name));
-        let names =
-            |word: &str| is_part(word) || ROLE_NOUNS.split(' ').any(|role| is_last_word_of_name(word, role));
+        let names = |word: &str| {
+            is_part(word)
+                || SPACE_SEPARATED_ROLE_NOUNS.split(' ').any(|role| is_last_word_of_name(word, role))
+        };
         let preceded = words_before.last().is_some_and(|word| !word.ends_with(['.', ';']) && names(word));
         let followed = match words_after {
             ["the" | "a" | "its", noun, ..] if id.ends_with(',') => names(noun),
@@ -91,7 +93,7 @@ fn is_last_word_of_name(word: &str, name: &str) -> bool {
 }
 
 /// Whether an ID is joined to another: "n1, n2 and n3", "n1 to n5" or "n1 → n2", but not "from n1 to n5".
-fn is_joined_to_another_id(words_before: &[&str], id: &str, words_after: &[&str]) -> bool {
+fn is_in_list_or_range(words_before: &[&str], id: &str, words_after: &[&str]) -> bool {
     let is_id = |word: &str| parse_actor_in_word(word.trim_start_matches('(')).is_some();
     let joins = |word: &str| matches!(word, "and" | "or" | "nor" | "to" | "|" | "→" | "↔");
     let continues = |word: &str| !word.ends_with(['.', ';', ':', '?', '!']);
@@ -136,8 +138,8 @@ mod tests {
             ("n1 is the leader", "broker n1 is the leader"),
             ("n1 stores “tea”, and n2 does not", "broker n1 stores “tea”, and broker n2 does not"),
         ] {
-            assert_eq!(cast().prefix_ids_with_kinds(plain), introduced);
-            assert_eq!(cast().prefix_ids_with_kinds(introduced), introduced);
+            assert_eq!(cast().label_ids_with_actor_kinds(plain), introduced);
+            assert_eq!(cast().label_ids_with_actor_kinds(introduced), introduced);
         }
     }
 
@@ -158,7 +160,7 @@ mod tests {
             "n1@3 wins",
             "Type “crash n1 keep 0” or `restart n2`",
         ] {
-            assert_eq!(cast().prefix_ids_with_kinds(sentence), sentence);
+            assert_eq!(cast().label_ids_with_actor_kinds(sentence), sentence);
         }
     }
 }

@@ -70,7 +70,7 @@ pub struct RuleFiring {
     /// Where the rule is in the source code.
     pub source_location: &'static Location<'static>,
     /// If the rule calls a learner's program, the lines of the program that ran, in ascending order and counted from 1.
-    pub program_lines: Vec<u32>,
+    pub executed_program_line_numbers: Vec<u32>,
 }
 
 /// A lab's rule card: a summary of its protocol's roles, state and rules, like figure 2 of the Raft paper.
@@ -80,7 +80,7 @@ pub struct RuleCard {
     /// The lab's ID.
     pub lab_id: String,
     /// The paper or manual that the rules' sections refer to.
-    pub source_document: String,
+    pub cited_document: String,
     /// Each role's name and what it does.
     pub roles: Vec<(String, String)>,
     /// The state that each role keeps.
@@ -141,13 +141,13 @@ pub struct PseudocodeLine {
     /// The correct line, with its indentation. Empty for a line that only a pothole adds.
     pub text: String,
     /// The buggy versions of this line, one for each pothole that changes it.
-    pub changes: Vec<PotholeEdit>,
+    pub changes: Vec<BuggyLineVariant>,
 }
 
 /// The change that a pothole (a planted bug) makes to a line of pseudocode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct PotholeEdit {
+pub struct BuggyLineVariant {
     /// The pothole's ID.
     pub pothole_id: String,
     /// The buggy line, indented like the line above it. Empty if the pothole removes the line.

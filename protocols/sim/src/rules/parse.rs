@@ -1,6 +1,6 @@
 //! Reads a rule card. The parent module describes the format.
 
-use super::{PotholeEdit, PseudocodeLine, Rule, RuleCard, StateVariable};
+use super::{BuggyLineVariant, PseudocodeLine, Rule, RuleCard, StateVariable};
 use std::fmt;
 
 /// A syntax error in a rule card.
@@ -44,7 +44,7 @@ impl RuleCard {
                     Ok(())
                 }
                 Some(_) => Err("one of the headings Roles, State, Rules and Differences"),
-                None => card.parse_line(heading, line),
+                None => card.parse_section_line(heading, line),
             };
             parsed.map_err(|expected| ParseCardError { line_number: index + 1, expected })?;
         }
@@ -62,14 +62,14 @@ impl RuleCard {
         self.rules.last_mut().ok_or("a rule's heading, “### ID: title”")
     }
 
-    fn parse_line(&mut self, section_heading: &str, line: &str) -> LineParseResult {
+    fn parse_section_line(&mut self, section_heading: &str, line: &str) -> LineParseResult {
         if section_heading == "Rules" {
             return self.parse_rule_line(line);
         }
         if section_heading.is_empty() {
             match (line.strip_prefix("# "), line.strip_prefix("Source: ")) {
                 (Some(lab), _) => self.lab_id = lab.to_owned(),
-                (_, Some(source)) => self.source_document = source.to_owned(),
+                (_, Some(source)) => self.cited_document = source.to_owned(),
                 _ => return Err("the lab's ID or its source"),
             }
             return Ok(());
@@ -123,8 +123,10 @@ fn parse_pseudocode_line(rule: &mut Rule, line: &str) -> LineParseResult {
     let above =
         rule.pseudocode_lines.iter().rfind(|line| !line.text.is_empty()).map_or("", |line| &line.text);
     let indent = if text.is_empty() { "" } else { &above[..above.len() - above.trim_start().len()] };
-    let change =
-        PotholeEdit { pothole_id: pothole.to_owned(), buggy_line: format!("{indent}{}", text.trim_start()) };
+    let change = BuggyLineVariant {
+        pothole_id: pothole.to_owned(),
+        buggy_line: format!("{indent}{}", text.trim_start()),
+    };
     if line.starts_with('+') {
         rule.pseudocode_lines.push(PseudocodeLine { text: String::new(), changes: Vec::new() });
     }
@@ -145,7 +147,7 @@ mod tests {
         let card = RuleCard::parse(CARD).unwrap();
         assert_eq!(RuleCard::parse(&format!("\u{feff}{}", CARD.replace('\n', "\r\n"))).unwrap(), card);
         assert_eq!(
-            (&*card.lab_id, &*card.source_document, &*card.differences_from_real_system[0]),
+            (&*card.lab_id, &*card.cited_document, &*card.differences_from_real_system[0]),
             ("toy", "a paper", "It is small.")
         );
         assert_eq!(card.state_variables.iter().map(|it| it.is_durable).collect::<Vec<_>>(), [true, false]);

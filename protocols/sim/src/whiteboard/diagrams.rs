@@ -135,7 +135,7 @@ pub enum GraphLayout {
     /// Places each card at its [`GraphCard::column`] and [`GraphCard::row`]. A graph that is too wide scrolls.
     FixedGrid,
     /// Like `FixedGrid`, but the leftmost columns are left out if they do not fit, as suits a growing chain.
-    GridKeepRightmost,
+    GridClippedOnLeft,
     /// Places the cards clockwise around an ellipse, starting at the top.
     Ring,
 }

@@ -1,7 +1,7 @@
 //! Shows network partitions in a diagram of lanes.
 
 use super::{ClickAction, DiagramItem, ItemStyle, Swimlanes, TraceSoFar};
-use crate::english::{join_and, pluralize};
+use crate::english::{join_as_prose_list, pluralize};
 use crate::ids::ActorId;
 use crate::time::{Span, Time};
 use crate::timeline_data::{MessageArrow, MessageOutcome};
@@ -71,6 +71,7 @@ fn partition_bar_label(actor: ActorId, blocked: &[&MessageArrow]) -> DiagramItem
         blocked.iter().map(|it| if it.from == actor { it.to } else { it.from }).collect();
     peers.sort_unstable();
     peers.dedup();
-    let peers = if peers.len() > 2 { pluralize(peers.len() as u64, "node") } else { join_and(&peers) };
+    let peers =
+        if peers.len() > 2 { pluralize(peers.len() as u64, "node") } else { join_as_prose_list(&peers) };
     DiagramItem::new(&format!("partitioned from {peers}"), ItemStyle::Down)
 }

@@ -4,7 +4,9 @@ use super::{DiagramItem, ItemStyle, Lane};
 use crate::ids::{ActorId, EventId, OperationId};
 use crate::protocol::data::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineState};
+use crate::timeline_data::{
+    MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineActorState,
+};
 use crate::trace::Trace;
 use std::ops::Range;
 
@@ -22,7 +24,7 @@ pub struct Violation<'a> {
 /// A read-only view of a run's trace up to the moment shown, from which a lab draws its diagram.
 ///
 /// A picture is redrawn whenever that moment changes, so its cost must not grow with the length of the run. Each query
-/// therefore returns at most the newest [`TraceSoFar::MAX_RECORDS_PER_QUERY`] records of its period.
+/// therefore returns at most the newest [`TraceSoFar::MAX_TRACE_RECORDS_PER_LOOKUP`] records of its period.
 #[derive(Clone, Copy)]
 pub struct TraceSoFar<'a> {
     trace: &'a Trace,
@@ -34,7 +36,7 @@ pub struct TraceSoFar<'a> {
 impl<'a> TraceSoFar<'a> {
     /// The maximum number of trace records, such as facts or messages, that one query reads. If its period has more, the oldest
     /// are skipped.
-    pub const MAX_RECORDS_PER_QUERY: usize = 8_000;
+    pub const MAX_TRACE_RECORDS_PER_LOOKUP: usize = 8_000;
     /// How long after a violation a diagram keeps its time in view, before it returns to following the current time.
     const VIOLATION_FOCUS_DURATION: Span = Span::secs(10);
 
@@ -64,7 +66,7 @@ impl<'a> TraceSoFar<'a> {
 
     /// Returns the (start, end) of a period of the given `length` for a timeline to show. It ends shortly after
     /// [`TraceSoFar::focus_time`], unless it would then start before time zero, in which case it starts at zero.
-    pub fn time_window(&self, length: Span) -> (Time, Time) {
+    pub fn timeline_window(&self, length: Span) -> (Time, Time) {
         let to = (self.focus_time() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)
     }
@@ -85,9 +87,9 @@ impl<'a> TraceSoFar<'a> {
     fn fact_index_range(&self, (from, to): (Time, Time)) -> Range<usize> {
         let facts = &self.trace.facts;
         let end = facts
-            .first_index_at_or_after(self.event_count)
-            .min(facts.partition_point_by_time(&|at| at <= to));
-        limit_to_newest_records(facts.partition_point_by_time(&|at| at < from)..end)
+            .first_fact_index_from_event(self.event_count)
+            .min(facts.count_leading_facts_by_time(&|at| at <= to));
+        limit_to_newest_records(facts.count_leading_facts_by_time(&|at| at < from)..end)
     }
 
     /// Returns the client operations invoked between `from` and `to`, oldest first. An operation that completes after the moment
@@ -136,7 +138,11 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// An actor's states (its roles, crashes and pauses) that overlap a period, each with its start and its end so far.
-    pub fn actor_states(&self, actor: ActorId, (from, to): (Time, Time)) -> Vec<(Time, Time, TimelineState)> {
+    pub fn actor_states(
+        &self,
+        actor: ActorId,
+        (from, to): (Time, Time),
+    ) -> Vec<(Time, Time, TimelineActorState)> {
         let bands = self.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
         let bands = &bands[..bands.partition_point(|band| band.event < self.event_count)];
         let first = bands.partition_point(|band| band.from <= from).saturating_sub(1);
@@ -147,7 +153,10 @@ impl<'a> TraceSoFar<'a> {
 
     /// Whether an actor is paused at the moment shown.
     pub fn is_paused(&self, actor: ActorId) -> bool {
-        matches!(self.actor_states(actor, (self.now, self.now)).last(), Some((.., TimelineState::Paused)))
+        matches!(
+            self.actor_states(actor, (self.now, self.now)).last(),
+            Some((.., TimelineActorState::Paused))
+        )
     }
 
     /// Creates a timeline lane for an actor, with a bar for each of its crashes and pauses in the period.
@@ -155,10 +164,12 @@ impl<'a> TraceSoFar<'a> {
         let mut lane = Lane::new(DiagramItem::new(heading, ItemStyle::Plain).selecting(actor));
         for (from, to, state) in self.actor_states(actor, period) {
             match state {
-                TimelineState::Down if to > from => {
+                TimelineActorState::Down if to > from => {
                     lane.add_bar(from, to, DiagramItem::new("down", ItemStyle::Down))
                 }
-                TimelineState::Paused => lane.add_bar(from, to, DiagramItem::new("paused", ItemStyle::Down)),
+                TimelineActorState::Paused => {
+                    lane.add_bar(from, to, DiagramItem::new("paused", ItemStyle::Down))
+                }
                 _ => {}
             }
         }
@@ -177,7 +188,8 @@ impl<'a> TraceSoFar<'a> {
     }
 }
 
-/// Shortens a range of indices to its last [`TraceSoFar::MAX_RECORDS_PER_QUERY`] elements.
+/// Shortens a range of indices to its last [`TraceSoFar::MAX_TRACE_RECORDS_PER_LOOKUP`] elements.
 fn limit_to_newest_records(range: Range<usize>) -> Range<usize> {
-    range.start.max(range.end.saturating_sub(TraceSoFar::MAX_RECORDS_PER_QUERY)).min(range.end)..range.end
+    range.start.max(range.end.saturating_sub(TraceSoFar::MAX_TRACE_RECORDS_PER_LOOKUP)).min(range.end)
+        ..range.end
 }

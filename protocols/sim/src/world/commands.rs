@@ -4,7 +4,7 @@ use super::World;
 use crate::command::{ActorSelector, Command, MessageSelector};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
-use crate::kernel::faults::CommandEffectForWorld;
+use crate::kernel::faults::ProtocolDependentEffect;
 use crate::kernel::state::{IssuedLabCommand, QueuedActorInput};
 use crate::kernel::step::ActorInputAdmission;
 use crate::protocol::{Monitor as _, MonitorEvent, Protocol, Timer};
@@ -15,7 +15,12 @@ use crate::view::ActorStatus;
 use std::sync::Arc;
 
 impl<P: Protocol> World<P> {
-    pub(super) fn execute_command(&mut self, by_chaos: bool, command_index: u32, recorder: &mut TraceRecorder<'_>) {
+    pub(super) fn execute_command(
+        &mut self,
+        by_chaos: bool,
+        command_index: u32,
+        recorder: &mut TraceRecorder<'_>,
+    ) {
         let list = if by_chaos { &self.kernel.chaos_commands } else { &self.kernel.scripted_commands };
         let Some(mut timed) = list.get(command_index as usize).cloned() else { return };
         if timed.disabled {
@@ -36,10 +41,10 @@ impl<P: Protocol> World<P> {
         }
         let mut done = false;
         for order in &expanded_commands {
-            done |= self.execute_expanded_command(order, event, recorder);
+            done |= self.try_execute_resolved_command(order, event, recorder);
         }
         if by_chaos {
-            self.kernel.resume_chaos();
+            self.kernel.resume_random_faults();
         }
         if done && timed.command.is_fault() {
             self.has_unhealed_fault = true;
@@ -55,17 +60,19 @@ impl<P: Protocol> World<P> {
         self.mark_healed_if_faults_ended(event, recorder);
     }
 
-    fn execute_expanded_command(
+    fn try_execute_resolved_command(
         &mut self,
         command: &Command,
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) -> bool {
         match command {
-            Command::Fire { who, timer } => self.fire_timer(who, timer, recorder),
-            Command::Set { parameter, value } => self.set_parameter(parameter, value),
-            Command::Bend { which, how } => self.tamper_with_message(which, how),
-            Command::Verb { verb, who, words } => self.issue_lab_command(verb, who, words, event, recorder),
+            Command::Fire { who, timer } => self.try_fire_timer(who, timer, recorder),
+            Command::Set { parameter, value } => self.try_set_live_parameter(parameter, value),
+            Command::Bend { which, how } => self.try_tamper_with_message(which, how),
+            Command::Verb { verb, who, words } => {
+                self.try_issue_lab_command(verb, who, words, event, recorder)
+            }
             other => {
                 let (done, effects) = self.kernel.apply_command(other, event, recorder);
                 for effect in effects {
@@ -78,37 +85,37 @@ impl<P: Protocol> World<P> {
 
     fn apply_command_effect(
         &mut self,
-        effect: CommandEffectForWorld,
+        effect: ProtocolDependentEffect,
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) {
         match effect {
-            CommandEffectForWorld::CrashActor { actor_index, surviving_writes, has_torn_write } => {
+            ProtocolDependentEffect::CrashActor { actor_index, surviving_writes, has_torn_write } => {
                 let sentence = format!("{} crashes", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "crashed", sentence, recorder);
                 self.crash_actor(actor_index, event, surviving_writes, has_torn_write, recorder);
             }
-            CommandEffectForWorld::StartActor(actor_index) => self.start_actor(actor_index, recorder),
-            CommandEffectForWorld::WipeDisk(actor_index) => {
+            ProtocolDependentEffect::StartActor(actor_index) => self.start_actor(actor_index, recorder),
+            ProtocolDependentEffect::WipeDisk(actor_index) => {
                 self.messages_and_disks.disk_mut(actor_index).wipe();
                 self.kernel.actor_mut(actor_index).disk.was_wiped = true;
                 let sentence = format!("{}'s disk is wiped", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "wiped", sentence, recorder);
             }
-            CommandEffectForWorld::CopyMessagePayload { from_handle, to_handle } => {
+            ProtocolDependentEffect::CopyMessagePayload { from_handle, to_handle } => {
                 self.clone_message_payload(from_handle, to_handle)
             }
             // A partial heal must not start the deadlines that apply after a heal.
-            CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster: false } => {
+            ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster: false } => {
                 self.notify_monitor(0, event, &MonitorEvent::Disturbed, recorder)
             }
-            CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster: true } => {
-                self.notify_healed(event, recorder)
+            ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster: true } => {
+                self.notify_monitor_of_healing(event, recorder)
             }
         }
     }
 
-    fn notify_healed(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
+    fn notify_monitor_of_healing(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
         self.has_unhealed_fault = false;
         for slot in self.kernel.actor_indices() {
             self.notify_monitor(slot, event, &MonitorEvent::Healed, recorder);
@@ -117,17 +124,17 @@ impl<P: Protocol> World<P> {
 
     /// Treats the cluster as healed if all its faults have expired or been repaired individually.
     pub(super) fn mark_healed_if_faults_ended(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
-        if !self.has_unhealed_fault || !self.kernel.is_healthy() {
+        if !self.has_unhealed_fault || !self.kernel.is_cluster_fault_free() {
             return;
         }
         let now = self.kernel.now();
         if let Some(trace) = recorder.trace.as_deref_mut() {
             trace.story.whole.push((event, now));
         }
-        self.notify_healed(event, recorder);
+        self.notify_monitor_of_healing(event, recorder);
     }
 
-    fn fire_timer(
+    fn try_fire_timer(
         &mut self,
         selector: &ActorSelector,
         timer: &str,
@@ -137,10 +144,10 @@ impl<P: Protocol> World<P> {
         let named = |packed: u64| P::Timer::unpack(packed).name() == timer;
         let timers = &self.kernel.actor(slot).timers;
         let of_program =
-            || timers.get(P::program_timer(self.actors[usize::from(slot)].as_ref()?, timer)?.pack());
+            || timers.get(P::find_program_timer(self.actors[usize::from(slot)].as_ref()?, timer)?.pack());
         let set = timers.oldest_matching(|timer| named(timer.packed_timer_id)).or_else(of_program).copied();
         let Some(timer) = set else { return false };
-        self.handle_or_enqueue(
+        self.handle_or_enqueue_input(
             slot,
             QueuedActorInput::TimerFired {
                 packed_timer_id: timer.packed_timer_id,
@@ -152,7 +159,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Lets an actor handle an event now, or queues it until the actor is idle.
-    pub(super) fn handle_or_enqueue(
+    pub(super) fn handle_or_enqueue_input(
         &mut self,
         slot: ActorIndex,
         input: QueuedActorInput,
@@ -163,7 +170,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    fn set_parameter(&mut self, parameter: &str, value: &str) -> bool {
+    fn try_set_live_parameter(&mut self, parameter: &str, value: &str) -> bool {
         let before = self.parameters.clone();
         let live = self.parameters.find(parameter).is_ok_and(|(_, spec)| spec.live);
         if !live || self.parameters.set(parameter, value).is_err() || self.parameters == before {
@@ -175,7 +182,7 @@ impl<P: Protocol> World<P> {
         true
     }
 
-    fn tamper_with_message(&mut self, selector: &MessageSelector, behaviour: &str) -> bool {
+    fn try_tamper_with_message(&mut self, selector: &MessageSelector, behaviour: &str) -> bool {
         let Some(at) = self.kernel.resolve_message_handle(selector) else { return false };
         let flight = *self.kernel.in_flight_messages.get(at);
         let draw = self.kernel.actor_rng(flight.from, RandomPurpose::MessageTampering).random_u64();
@@ -193,7 +200,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    fn issue_lab_command(
+    fn try_issue_lab_command(
         &mut self,
         verb: &Arc<str>,
         selector: &ActorSelector,
@@ -219,7 +226,7 @@ impl<P: Protocol> World<P> {
         let asked =
             IssuedLabCommand { command_name: Arc::clone(verb), args: all.into(), triggering_event: event };
         let input = self.kernel.store_lab_command(asked);
-        self.handle_or_enqueue(slot, input, recorder);
+        self.handle_or_enqueue_input(slot, input, recorder);
         true
     }
 }

@@ -4,7 +4,7 @@ mod commands;
 mod no_effect;
 mod views;
 
-pub use crate::protocol::storage::PayloadAndDiskStore;
+pub use crate::protocol::storage::ProtocolTypedStorage;
 
 use crate::chaos;
 use crate::command::{ActorSelector, Command, TimedCommand};
@@ -23,7 +23,7 @@ use crate::protocol::{
 use crate::random::mix_word;
 use crate::rules::RuleFiring;
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::{TimelineLane, TimelineState};
+use crate::timeline_data::{TimelineActorState, TimelineLane};
 use crate::trace::{EventKind, TraceRecorder, Violation};
 use crate::view::{AbortReason, ActorStatus, ClusterView};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
@@ -35,7 +35,7 @@ use std::sync::Arc;
 pub struct World<P: Protocol> {
     setup: RunSetup,
     kernel: Kernel,
-    messages_and_disks: PayloadAndDiskStore<P>,
+    messages_and_disks: ProtocolTypedStorage<P>,
     actors: Vec<Option<P::Actor>>,
     settings: P::Settings,
     parameters: Parameters,
@@ -63,12 +63,12 @@ impl<P: Protocol> World<P> {
             Arc::clone(&setup.commands),
             plan.into(),
         );
-        kernel.init_clock_errors(|who, draw| P::crystal(&settings, who, draw));
+        kernel.init_clock_inaccuracies(|who, draw| P::crystal(&settings, who, draw));
         kernel.init_sites(P::sites(&settings));
         let count = kernel.actor_indices().len();
         Self {
             monitor: P::Monitor::new(&settings, &setup.parameters),
-            messages_and_disks: PayloadAndDiskStore {
+            messages_and_disks: ProtocolTypedStorage {
                 messages: Vec::new(),
                 disks: (0..count).map(|_| Disk::default()).collect(),
             },
@@ -137,7 +137,7 @@ impl<P: Protocol> World<P> {
                 self.deliver_message(actor_index, message_handle, recorder)
             }
             KernelStep::HandleInput { actor_index } => {
-                self.dispatch_input(actor_index, self.kernel.next_handler_input, recorder)
+                self.dispatch_input(actor_index, self.kernel.input_awaiting_dispatch, recorder)
             }
             KernelStep::HandledByKernel => {}
             KernelStep::FaultEnded(event) => self.mark_healed_if_faults_ended(event, recorder),
@@ -157,7 +157,7 @@ impl<P: Protocol> World<P> {
                     self.messages_and_disks
                         .disk_mut(actor_index)
                         .make_durable_up_to(cumulative_writes_covered);
-                    self.handle_or_enqueue(
+                    self.handle_or_enqueue_input(
                         actor_index,
                         QueuedActorInput::SyncCompleted { id, triggering_event },
                         recorder,
@@ -172,12 +172,12 @@ impl<P: Protocol> World<P> {
     fn start_actor(&mut self, slot: ActorIndex, recorder: &mut TraceRecorder<'_>) {
         let state = self.kernel.actor_mut(slot);
         let recovery = RecoveryInfo {
-            starts: state.start_count,
+            starts: state.boot_count,
             torn: state.disk.has_torn_write,
             corrupt: state.disk.is_corrupt,
         };
         state.status = ActorStatus::Up;
-        state.start_count += 1;
+        state.boot_count += 1;
         state.abort_reason = None;
         (state.disk.has_torn_write, state.disk.is_corrupt) = (false, false);
         let event = self.kernel.begin_event(
@@ -187,7 +187,7 @@ impl<P: Protocol> World<P> {
             u64::from(recovery.starts),
             recorder,
         );
-        self.kernel.start_timeline_band(slot, TimelineState::Up, event, recorder);
+        self.kernel.record_actor_state_change(slot, TimelineActorState::Up, event, recorder);
         if recovery.starts > 0 {
             let sentence = format!("{} restarts and recovers from its disk", self.kernel.actor_id(slot));
             self.kernel.record_kernel_fact(slot, event, "started", sentence, recorder);
@@ -362,7 +362,7 @@ impl<P: Protocol> World<P> {
     ) {
         let reference = self.monitor.reference().and_then(|id| self.kernel.actor_index_of(id));
         let clock = |slot| self.kernel.monotonic_time(slot);
-        let whole = self.monitor.looks_around() && self.kernel.is_healthy();
+        let whole = self.monitor.looks_around() && self.kernel.is_cluster_fault_free();
         let mut report =
             MonitorReport::with_clocks(clock(slot), reference.map(clock)).with_cluster_healthy(whole);
         let (now, id) = (self.kernel.now(), self.kernel.actor_id(slot));
@@ -444,7 +444,7 @@ impl<P: Protocol> World<P> {
             surviving_writes.unwrap_or_else(|| draw.random_below(u64::from(pending) + 1) as u32).min(pending);
         disk.crash(kept);
         let tore =
-            kept < pending && (torn || (surviving_writes.is_none() && draw.random_bool_basis_points(5_000)));
+            kept < pending && (torn || (surviving_writes.is_none() && draw.chance_in_basis_points(5_000)));
         self.kernel.actor_mut(slot).disk.has_torn_write = tore;
         self.kernel.trace_hash = mix_word(self.kernel.trace_hash, u64::from(kept) << 1 | u64::from(tore));
         self.notify_monitor(slot, event, &MonitorEvent::Crashed, recorder);
@@ -496,9 +496,9 @@ impl<P: Protocol> Running for World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) -> StopReason {
         self.init_trace_if_empty(recorder);
-        self.kernel.extra_cpu_cost_in_events = 0;
+        self.kernel.extra_cpu_event_equivalents = 0;
         let last = self.kernel.event_count().0.saturating_add(max_events);
-        while self.kernel.event_count().0.saturating_add(self.kernel.extra_cpu_cost_in_events) < last {
+        while self.kernel.event_count().0.saturating_add(self.kernel.extra_cpu_event_equivalents) < last {
             let halted = self.kernel.halt_reason.clone().map(StopReason::Stuck);
             if let Some(stop) = halted.or_else(|| self.step_once(until, recorder)) {
                 if matches!(stop, StopReason::ReachedTargetTime | StopReason::NoMoreEvents) {
@@ -510,7 +510,7 @@ impl<P: Protocol> Running for World<P> {
                 return stop;
             }
         }
-        StopReason::EventLimit
+        StopReason::EventLimitReached
     }
 
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>) {
@@ -559,7 +559,7 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn compare_nodes(&self, first: ActorId, second: ActorId) -> Option<Vec<(u64, FieldComparison)>> {
-        let compare = P::COMPARE?;
+        let compare = P::NODE_COMPARATOR?;
         Some(self.actor(first).zip(self.actor(second)).map_or_else(Vec::new, |(a, b)| compare(a, b)))
     }
 
@@ -591,7 +591,7 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn hand_moment(&mut self) -> RunPosition {
-        self.kernel.next_command_position()
+        self.kernel.position_for_user_command()
     }
 
     fn weight(&self) -> u64 {

@@ -20,7 +20,7 @@ impl<P: Protocol> World<P> {
         match expanded_commands.first() {
             Some(Command::Verb { verb, who, .. }) => self.explain_unhandled_lab_command(verb, who),
             Some(expanded_command) => {
-                explain_ineffective_expanded_command(&self.kernel, display_names_for::<P>(), expanded_command)
+                explain_ineffective_resolved_command(&self.kernel, display_names_for::<P>(), expanded_command)
             }
             None => NO_MATCHING_TARGET_TEXT.to_owned(),
         }
@@ -86,7 +86,7 @@ fn describe_actor_status(kernel: &Kernel, slot: ActorIndex) -> String {
     }
 }
 
-fn explain_ineffective_expanded_command(
+fn explain_ineffective_resolved_command(
     kernel: &Kernel,
     names: DisplayNames,
     expanded_command: &Command,

@@ -7,7 +7,7 @@ use crate::command::{
 };
 use crate::ids::ActorId;
 use crate::kernel::in_flight::DeliveryStage;
-use crate::kernel::links::{Partition, PendingDropCommand};
+use crate::kernel::links::{Partition, PendingMessageDrops};
 use crate::kernel::{ActorIndex, Kernel};
 use crate::names::{DisplayNames, NameKind};
 use crate::ordered::SortedMap;
@@ -55,7 +55,8 @@ fn build_actor_view<P: Protocol>(world: &World<P>, slot: ActorIndex) -> ActorVie
     view.written = disk.total_write_count();
     P::view(view.id, world.actors[at].as_ref(), disk.durable(), &mut view);
     if view.headline.is_empty() {
-        view.headline = default_headline(&view, &world.kernel, crate::protocol::display_names_for::<P>());
+        view.headline =
+            default_actor_headline(&view, &world.kernel, crate::protocol::display_names_for::<P>());
     }
     view
 }
@@ -93,7 +94,7 @@ fn site_view(kernel: &Kernel, slot: ActorIndex) -> Option<SiteView> {
     Some(SiteView { name: Arc::clone(name), away })
 }
 
-fn default_headline(view: &ActorView, kernel: &Kernel, names: DisplayNames) -> String {
+fn default_actor_headline(view: &ActorView, kernel: &Kernel, names: DisplayNames) -> String {
     match (view.status, view.role) {
         (ActorStatus::Down, _) => "Down".to_owned(),
         (ActorStatus::NotStarted, _) if kernel.now().0 == 0 => "Not started yet".to_owned(),
@@ -191,7 +192,7 @@ fn active_faults(kernel: &Kernel, parameters: &Parameters, names: DisplayNames) 
     }
     collect_active_link_faults(kernel, &mut chips);
     chips.extend(
-        kernel.links.pending_drop_commands.iter().map(|drop| pending_drop_fault_view(kernel, names, drop)),
+        kernel.links.pending_message_drops.iter().map(|drop| pending_drop_fault_view(kernel, names, drop)),
     );
     for spec in parameters.specs().iter().filter(|spec| spec.pothole) {
         if parameters.get_switch(spec.id) {
@@ -241,7 +242,7 @@ fn partition_fault_view(kernel: &Kernel, cut: &Partition) -> ActiveFault {
 }
 
 /// Returns the entry in the UI's list of active faults for a `drop next` command that still has messages to drop.
-fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingDropCommand) -> ActiveFault {
+fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingMessageDrops) -> ActiveFault {
     let end = |slot: Option<ActorIndex>| slot.map(|slot| kernel.actor_id(slot));
     let (from, to) = (end(drop.from), end(drop.to));
     let which = MessageSelector {
@@ -354,20 +355,20 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
 fn collect_active_link_faults(kernel: &Kernel, faults: &mut Vec<ActiveFault>) {
     let pairs = kernel.actor_indices().len() * (kernel.actor_indices().len().saturating_sub(1));
     let mut groups: SortedMap<String, Vec<(ActorIndex, ActorIndex)>> = SortedMap::new();
-    for (from, to) in kernel.links.overridden_links() {
+    for (from, to) in kernel.links.links_with_quality_override() {
         groups.entry(describe_link_quality(&kernel.links.quality(from, to))).or_default().push((from, to));
     }
     for (words, links) in groups {
         let ok = |links| Command::Link { links, quality: None, span: None };
-        add_faults_for_links(kernel, &words, &links, pairs, "fix", ok, faults);
+        add_link_fault_views(kernel, &words, &links, pairs, "fix", ok, faults);
     }
     let held = kernel.links.held_links();
     if !held.is_empty() {
-        add_faults_for_links(kernel, "held", &held, pairs, "release", Command::Release, faults);
+        add_link_fault_views(kernel, "held", &held, pairs, "release", Command::Release, faults);
     }
 }
 
-fn add_faults_for_links(
+fn add_link_fault_views(
     kernel: &Kernel,
     description: &str,
     links: &[(ActorIndex, ActorIndex)],
@@ -384,7 +385,7 @@ fn add_faults_for_links(
         return;
     }
     let mut left = links.to_vec();
-    for (selector, sides) in take_site_to_site_links(kernel, &mut left) {
+    for (selector, sides) in extract_fully_linked_site_pairs(kernel, &mut left) {
         push(format!("{selector}: {description}"), mend(selector), sides);
     }
     for (from, to) in &left {
@@ -401,7 +402,7 @@ fn add_faults_for_links(
 
 /// Finds each pair of sites for which `links` contains every link from one site to the other, in one or both directions, and
 /// removes those links. Returns, for each pair, a selector for the removed links and the members of the two sites.
-fn take_site_to_site_links(
+fn extract_fully_linked_site_pairs(
     kernel: &Kernel,
     links: &mut Vec<(ActorIndex, ActorIndex)>,
 ) -> Vec<(LinkSelector, Vec<Vec<ActorId>>)> {
@@ -450,12 +451,12 @@ pub(super) fn describe_command_without_executing<P: Protocol>(world: &World<P>, 
     };
     told.dedup();
     if told.len() > 1 {
-        told.retain(|one| one != NO_EFFECT_TEXT);
+        told.retain(|one| one != COMMAND_HAS_NO_EFFECT_TEXT);
     }
-    if told.is_empty() { NO_EFFECT_TEXT.to_owned() } else { told.join("; ") }
+    if told.is_empty() { COMMAND_HAS_NO_EFFECT_TEXT.to_owned() } else { told.join("; ") }
 }
 
-const NO_EFFECT_TEXT: &str = "no effect";
+const COMMAND_HAS_NO_EFFECT_TEXT: &str = "no effect";
 
 /// Describes how many nodes each affected node could reach after these commands.
 fn describe_reachability_after_commands(kernel: &Kernel, expanded_commands: &[Command]) -> String {
@@ -519,5 +520,5 @@ fn describe_command_effect(
         }
         _ => Some(String::new()),
     };
-    told.unwrap_or_else(|| NO_EFFECT_TEXT.to_owned())
+    told.unwrap_or_else(|| COMMAND_HAS_NO_EFFECT_TEXT.to_owned())
 }

@@ -62,7 +62,7 @@ fn two_runs_of_one_seed_agree_event_by_event() {
             if step % 97 == 0 {
                 assert_eq!(one.world.state_digest(), two.world.state_digest(), "seed {seed}, event {step}");
             }
-            if stop != StopReason::EventLimit {
+            if stop != StopReason::EventLimitReached {
                 assert!(step > 1_000, "seed {seed}: only {step} events");
                 break;
             }

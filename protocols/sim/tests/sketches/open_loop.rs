@@ -42,7 +42,7 @@ impl Request for Ping {
 
     fn load((): &()) -> OpenLoopPacing {
         OpenLoopPacing {
-            mean_interval: Some(Span::millis(50)),
+            mean_arrival_interval: Some(Span::millis(50)),
             retry_timeout: Span::millis(100),
             deadline: Span::secs(1),
         }

@@ -3,7 +3,7 @@
 use crate::support::{Run, setup};
 use serde::Serialize;
 use sim::chaos::ChaosLevel;
-use sim::client::{Client, LeaderSearch, OpenRequest, Requests, UniqueValues};
+use sim::client::{Client, LeaderSearch, OutstandingRequest, Requests, UniqueValueGenerator};
 use sim::kit::monitor::ClusterHealth;
 use sim::kit::replicated_log::{self, DurableState, DurableWrite, Host, NotLeader, ReplicatedLog};
 use sim::lab::{FaultClass, RunSetup};
@@ -115,7 +115,7 @@ fn handle_at_member(log: &mut ReplicatedLog<Command>, event: Event<Ledger>, cont
 #[derive(Clone, Debug, Default, Serialize)]
 struct Writer {
     search: LeaderSearch,
-    values: UniqueValues,
+    values: UniqueValueGenerator,
 }
 
 impl Requests for Writer {
@@ -134,10 +134,15 @@ impl Requests for Writer {
         let node = sim::client::random_node(context.node_count(), context.new_rng());
         (
             context.invoke_operation("append", "", [(*value).into()], "append".to_owned()),
-            self.search.start_at(node),
+            self.search.restart_from_node(node),
         )
     }
-    fn send(&mut self, open: &mut OpenRequest<u64>, again: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(
+        &mut self,
+        open: &mut OutstandingRequest<u64>,
+        again: bool,
+        context: &mut Context<'_>,
+    ) -> Option<Span> {
         if again {
             open.node = self.search.next_node(context.node_count());
         }
@@ -145,16 +150,16 @@ impl Requests for Writer {
         context.send(open.node, Message::Propose { command });
         Some(Span::millis(100))
     }
-    fn gave_up(&mut self, _: &OpenRequest<u64>, _: &mut Context<'_>) {}
+    fn gave_up(&mut self, _: &OutstandingRequest<u64>, _: &mut Context<'_>) {}
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Done { number } => {
-                let Some(open) = client.take_request_if_current(number, context) else { return };
+                let Some(open) = client.take_request_for_response(number, context) else { return };
                 context.report_fact(Fact::Acknowledged);
                 client.complete_request(open.id, OperationOutcome::Ok, None, from, context);
             }
             Message::Redirect { number, leader }
-                if client.open_request_if_current(number, context).is_some() =>
+                if client.outstanding_request_for_response(number, context).is_some() =>
             {
                 if let Some(leader) = client.memory.search.follow_redirect(leader) {
                     client.redirect(leader, context);

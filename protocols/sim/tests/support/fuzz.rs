@@ -71,7 +71,7 @@ pub fn texts(count: u64, valid: &[&str], mut check: impl FnMut(&str)) {
     for case in 0..scaled(count) {
         let mut draw = KeyedRng::new(0x0dd, RandomPurpose::Workload, case, 0, 0);
         let bytes =
-            if draw.random_bool_basis_points(500) { noise(&mut draw) } else { damaged(&mut draw, valid) };
+            if draw.chance_in_basis_points(500) { noise(&mut draw) } else { damaged(&mut draw, valid) };
         let text = String::from_utf8_lossy(&bytes);
         let told = OnPanic(&text);
         check(&text);

@@ -7,7 +7,7 @@ use sim::client::excerpt;
 use sim::prelude::*;
 use std::sync::Arc;
 
-type PendingRequest = OpenRequest<ClientRequest>;
+type PendingRequest = OutstandingRequest<ClientRequest>;
 
 /// The client's behaviour: it asks the parameter server to train for more steps, or how many steps are saved.
 #[derive(Clone, Debug, Serialize)]
@@ -69,7 +69,7 @@ impl Requests for TrainingClient {
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let (text, told) = (open.request.hashed_trace_text().into(), answer.hashed_trace_text().into());
         let (outcome, step) = match answer {
             ServerResponse::Saved { step, .. } => (OperationOutcome::Ok, step),

@@ -2,7 +2,7 @@
 
 use super::measure::measure;
 use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 /// The name of the figure's curve: the largest learning rate at which training converges.
@@ -20,7 +20,7 @@ sim::figures! {
         x: Axis::linear("staleness", "steps"),
         y: Axis::linear("learning rate", ""),
         published: &[ReferenceCurve { name: LEARNING_RATE_CURVE_NAME, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
-        ours: FigureMethod::Computed { names: &[LEARNING_RATE_CURVE_NAME], parts: 4, part: find_max_stable_learning_rate },
+        ours: FigureReproductionMethod::Computed { names: &[LEARNING_RATE_CURVE_NAME], parts: 4, part: find_max_stable_learning_rate },
         tolerance: "within 0.03",
     }
 }

@@ -74,7 +74,7 @@ pub enum Message {
     #[says("start at step {}", model.step + 1)]
     #[detail(
         "generation {generation} starts at step {} with {}; the target is step {goal}",
-        model.step + 1, join_and(workers.iter())
+        model.step + 1, join_as_prose_list(workers.iter())
     )]
     #[asks]
     Begin { generation: u32, workers: Arc<[ActorId]>, model: Arc<Model>, goal: u64 },

@@ -4,23 +4,23 @@ use sim::names::Name;
 
 /// The titles and aliases that users see for the lab's IDs, such as those of its settings, guarantees and messages.
 pub(super) const DISPLAY_NAMES: &[Name] = &[
-    Name::setting("workers", "Workers").with_real_system_setting("PyTorch: world_size"),
+    Name::setting("workers", "Workers").with_real_world_equivalent("PyTorch: world_size"),
     Name::setting("exchange", "Gradient exchange"),
     Name::choice("exchange=ring", "Ring all-reduce"),
     Name::choice("exchange=server", "Parameter server"),
     Name::setting("gradient_size", "Gradient size"),
     Name::setting("bandwidth", "Bandwidth per node"),
     Name::setting("staleness", "Gradient staleness")
-        .with_real_system_setting("SSP paper: staleness threshold s"),
+        .with_real_world_equivalent("SSP paper: staleness threshold s"),
     Name::setting("rate", "Learning rate")
         .with_alias("learning_rate")
-        .with_real_system_setting("PyTorch: lr"),
-    Name::setting("batch", "Batch size").with_real_system_setting("Megatron-LM: --global-batch-size"),
+        .with_real_world_equivalent("PyTorch: lr"),
+    Name::setting("batch", "Batch size").with_real_world_equivalent("Megatron-LM: --global-batch-size"),
     Name::setting("samples", "Training set size"),
     Name::setting("sample", "Compute time per sample").with_alias("sample_time"),
     Name::setting("checkpoint", "Steps between checkpoints")
         .with_alias("checkpoint_every")
-        .with_real_system_setting("Hugging Face Trainer: save_steps"),
+        .with_real_world_equivalent("Hugging Face Trainer: save_steps"),
     Name::setting("save", "Checkpoint write time").with_alias("save_time"),
     Name::setting("beat", "Heartbeat interval").with_alias("heartbeat"),
     Name::setting("patience", "Worker timeout").with_alias("worker_timeout"),

@@ -226,7 +226,7 @@ impl ParameterServer {
         self.network_interface.reset_for_generation(generation, workers, context);
         context.report_fact(Fact::Begins { workers, step, generation });
         context.rule("members", || {
-            let workers = join_and(self.active_workers());
+            let workers = join_as_prose_list(self.active_workers());
             format!("starts generation {generation} with {workers}, from the checkpoint at step {step}")
         });
         self.active_workers().for_each(|worker| self.send_starting_model(worker, context));

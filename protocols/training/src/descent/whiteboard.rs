@@ -52,7 +52,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
         if is_ring { round.ring_panel(past) } else { round.parameter_server_panel(past, &server, saved) };
     let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
-        exchange.add_note(&format!("Not taking part: {}.", join_and(outside)), InTransition);
+        exchange.add_note(&format!("Not taking part: {}.", join_as_prose_list(outside)), InTransition);
     }
     exchange
         .notes

@@ -1,7 +1,7 @@
 //! The bank's clients, built on [`sim::client`]. A request is always retried at the server that it was first
 //! sent to, because only that server knows whether it has already been executed.
 
-use super::names::{expand_shorthand, reword_response};
+use super::names::{recorded_request_to_display_text, recorded_response_to_display_text};
 use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
 use sim::names::DisplayNames;
@@ -14,14 +14,17 @@ use std::sync::Arc;
 /// The events that clients record in the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum ClientFact {
-    #[says("client {me} asks {node} to {}", expand_shorthand(text))]
+    #[says("client {me} asks {node} to {}", recorded_request_to_display_text(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("client {me} retries, asking {node} to {}", expand_shorthand(text))]
+    #[says("client {me} retries, asking {node} to {}", recorded_request_to_display_text(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("client {me} receives “{}” from {node} in response to its request to {}", reword_response(answer).replace('“', "‘").replace('”', "’"), expand_shorthand(text))]
+    #[says("client {me} receives “{}” from {node} in response to its request to {}", recorded_response_to_display_text(answer).replace('“', "‘").replace('”', "’"), recorded_request_to_display_text(text))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("client {me} gives up on its request to {}, without learning the outcome", expand_shorthand(text))]
+    #[says(
+        "client {me} gives up on its request to {}, without learning the outcome",
+        recorded_request_to_display_text(text)
+    )]
     #[matters]
     GaveUp { text: Arc<str> },
 }
@@ -108,7 +111,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<Self::Request>,
+        open: &mut OutstandingRequest<Self::Request>,
         is_retry: bool,
         context: &mut Context<'_, B>,
     ) -> Option<Span> {
@@ -125,13 +128,13 @@ impl<B: Bank> Requests for BankCustomer<B> {
         Some(B::timeout(context.settings()))
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Self::Request>, context: &mut Context<'_, B>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<Self::Request>, context: &mut Context<'_, B>) {
         context.report_fact(B::FACT(ClientFact::GaveUp { text: open.request.ask.label().into() }));
     }
 
     fn on_message(client: &mut Client<B>, from: ActorId, message: B::Message, context: &mut Context<'_, B>) {
         let Some((number, answer)) = B::reply(message) else { return };
-        let Some(open) = client.open_request_if_current(number, context) else { return };
+        let Some(open) = client.outstanding_request_for_response(number, context) else { return };
         let asked = open.node;
         let (outcome, output) = match &answer {
             BankResponse::Succeeded => (OperationOutcome::Ok, None),
@@ -141,12 +144,12 @@ impl<B: Bank> Requests for BankCustomer<B> {
                 let known = client.memory.incarnation_by_server.entry(from).or_insert(1);
                 if *life > *known && asked == from {
                     *known = *life;
-                    client.send_open_request(false, context);
+                    client.send_outstanding_request(false, context);
                 }
                 return;
             }
         };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let (text, answer) = (open.request.ask.label().into(), answer.detail().into());
         context.report_fact(B::FACT(ClientFact::Answered { text, answer, node: from }));
         client.complete_request(open.id, outcome, output, from, context);

@@ -35,7 +35,10 @@ impl DeadlineTimer {
 
 /// The keys whose deadlines have passed. If there are none, the user has fired the timer early, and the keys with the earliest
 /// deadline count as due.
-pub(crate) fn due_keys<K>(deadlines: impl IntoIterator<Item = (K, Time)>, now: Time) -> Vec<K> {
+pub(crate) fn keys_with_due_deadlines<K>(
+    deadlines: impl IntoIterator<Item = (K, Time)>,
+    now: Time,
+) -> Vec<K> {
     let deadlines: Vec<(K, Time)> = deadlines.into_iter().collect();
     let cutoff = deadlines.iter().map(|(_, due)| *due).min().map_or(now, |earliest| earliest.max(now));
     deadlines.into_iter().filter(|(_, due)| *due <= cutoff).map(|(key, _)| key).collect()

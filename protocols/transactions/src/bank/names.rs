@@ -41,7 +41,7 @@ pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_
 
 /// Maps the fixed text that the trace records for a bank response or rejection reason to the wording that users see. The recorded
 /// text cannot change, because the trace hash includes it. The first matching entry is used.
-pub(crate) const RESPONSE_REWORDINGS: &[Name] = &[
+pub(crate) const BANK_RESPONSE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded("{} in all: {}", "total {} ({})"),
     Name::reworded("no, not enough in {}", "rejected because account “{}” has insufficient funds"),
     Name::reworded("no, {} is locked", "aborted because account “{}” is locked"),
@@ -64,7 +64,7 @@ pub(crate) const RESPONSE_REWORDINGS: &[Name] = &[
 
 /// Maps the fixed text that Percolator and Spanner record for a failed transaction to the wording that users see. The recorded
 /// text cannot change, because the trace hash includes it.
-pub(crate) const HOUSEHOLD_REWORDINGS: &[Name] = &[
+pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded(
         "no, there are only {} coins in both accounts together",
         "declined because the household's balance is only {}",
@@ -110,10 +110,10 @@ pub(crate) const HOUSEHOLD_REWORDINGS: &[Name] = &[
 
 /// Converts the fixed text that the trace records for a response or a failure reason, in any transaction lab, to the wording that
 /// users see.
-pub(crate) fn reword_response(text: &str) -> String {
-    let household = DisplayNames::new(HOUSEHOLD_REWORDINGS).current_wording(text);
+pub(crate) fn recorded_response_to_display_text(text: &str) -> String {
+    let household = DisplayNames::new(TRANSACTION_FAILURE_DISPLAY_TEXTS).current_wording(text);
     if household == text {
-        DisplayNames::new(RESPONSE_REWORDINGS).current_wording(text).into_owned()
+        DisplayNames::new(BANK_RESPONSE_DISPLAY_TEXTS).current_wording(text).into_owned()
     } else {
         household.into_owned()
     }
@@ -126,12 +126,12 @@ pub(crate) const TRANSFER_SENTENCE_TEMPLATE: &str = "{who} transfers {4} from ac
     {who} transfers {2} from one account to another ({1})";
 
 /// Rewords the label of a transfer on the timeline: `rent→food 20` is shown as "move 20 from rent to food".
-pub(crate) const TRANSFER_LABEL_REWORDINGS: &[Name] =
+pub(crate) const TRANSFER_LABEL_DISPLAY_TEXTS: &[Name] =
     &[Name::reworded("{}→{} {}", "move {3} from {1} to {2}")];
 
 /// Expands the short form in which the trace records a request into a verb phrase for display: `ann -40` becomes "withdraw 40
 /// from account “ann”".
-pub(crate) fn expand_shorthand(request: &str) -> String {
+pub(crate) fn recorded_request_to_display_text(request: &str) -> String {
     const REQUEST_REWORDINGS: DisplayNames = DisplayNames::new(&[
         Name::reworded("audit", "audit all accounts"),
         Name::reworded("read {} and {}", "read accounts “{}” and “{}”"),
@@ -181,7 +181,7 @@ mod tests {
             hashed.extend([why.to_string(), message::WorkerResponse::Beaten { why }.detail()]);
         }
         for text in hashed {
-            let shown = reword_response(&text);
+            let shown = recorded_response_to_display_text(&text);
             assert!(shown != text && !shown.contains("no, "), "{text}");
         }
     }

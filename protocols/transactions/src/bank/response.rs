@@ -65,14 +65,14 @@ impl BankResponse {
     /// Describes the response for display. It rewords the text of `detail()`, which cannot change because the trace hash includes
     /// it.
     pub(crate) fn describe(&self) -> String {
-        super::names::reword_response(&self.detail())
+        super::names::recorded_response_to_display_text(&self.detail())
     }
 }
 
 impl RejectionReason {
     /// The reason as a clause: "account rent is locked".
     pub(crate) fn describe(&self) -> String {
-        super::names::reword_response(&self.detail())
+        super::names::recorded_response_to_display_text(&self.detail())
     }
 }
 

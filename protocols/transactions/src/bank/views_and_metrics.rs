@@ -6,7 +6,7 @@ use sim::kit::{IntervalTracker, ResponseStats};
 use sim::view::Gauge;
 
 /// The maximum number of records shown per log. The newest are kept.
-const MAX_SHOWN_RECORDS: usize = 200;
+const MAX_SHOWN_LOG_RECORDS: usize = 200;
 
 /// A gauge that compares the money in accounts and in transit with the expected `total`.
 pub fn money_gauge(in_accounts: Coins, in_transit: Coins, total: Coins) -> Gauge {
@@ -20,13 +20,13 @@ pub fn money_gauge(in_accounts: Coins, in_transit: Coins, total: Coins) -> Gauge
 }
 
 /// Returns an actor's in-memory log and its number of durable records, or `None` for a client.
-type LogAndDurableCountFn<P> = fn(&<P as Protocol>::Actor) -> Option<(&<P as Protocol>::Durable, u64)>;
+type ActorLogAccessor<P> = fn(&<P as Protocol>::Actor) -> Option<(&<P as Protocol>::Durable, u64)>;
 
 /// Returns each node's log and its number of durable records. For a node that is down, the log comes from its
 /// disk.
 pub fn node_logs<'a, P: Protocol>(
     cluster: &'a Cluster<'_, P>,
-    log: LogAndDurableCountFn<P>,
+    log: ActorLogAccessor<P>,
 ) -> impl Iterator<Item = (ActorId, &'a P::Durable, u64)> {
     let nodes = cluster.actors.iter().filter(|(id, ..)| id.is_node());
     nodes.map(move |(id, actor, durable)| {
@@ -42,7 +42,7 @@ pub fn log_strip<'a, R: Clone + 'a>(
     describe: impl Fn(&R) -> (u64, String),
 ) -> StatePanel {
     let row = |(actor, records, durable_count): (ActorId, &ChunkedVec<R>, u64)| {
-        let newest = (1..=records.len()).rev().zip(records.iter().rev()).take(MAX_SHOWN_RECORDS);
+        let newest = (1..=records.len()).rev().zip(records.iter().rev()).take(MAX_SHOWN_LOG_RECORDS);
         let cell = |(column, record)| {
             let (version, text) = describe(record);
             let state = if column <= durable_count { LogCellState::Durable } else { LogCellState::Written };
@@ -60,8 +60,9 @@ pub fn log_strip<'a, R: Clone + 'a>(
 /// Returns statistics on the operations that got a definite response in a run that ended at `end`, and the percentage of those
 /// operations that were rejected.
 pub fn stats_and_reject_percent(trace: &Trace, end: Time) -> (ResponseStats, f64) {
-    let answers = ResponseStats::from_definite_responses(trace, end);
-    let refused = percent(trace.count_outcomes(OperationOutcome::Failed), answers.success_count());
+    let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
+    let refused =
+        percent(trace.count_operations_with_outcome(OperationOutcome::Failed), answers.success_count());
     (answers, refused)
 }
 

@@ -13,7 +13,7 @@ pub(super) const NAMES: [&str; 24] = [
 
 /// The largest numeric suffix that a command may use. Names repeat with a suffix (`ann2`) once the list is
 /// exhausted.
-const MAX_NAME_SUFFIX: u32 = 1_000_000;
+const MAX_ACCOUNT_NAME_NUMBER: u32 = 1_000_000;
 
 /// An account. Accounts `2n` and `2n + 1` form household `n`, which may spend up to their combined balance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, sim::ToValue)]
@@ -30,12 +30,12 @@ impl Account {
         self.0 / 2
     }
 
-    fn name_reuse_count(self) -> u32 {
+    fn holder_name_repeat_index(self) -> u32 {
         self.0 / NAMES.len() as u32
     }
 
     /// The account's name without its numeric suffix.
-    pub fn name_without_suffix(self) -> &'static str {
+    pub fn holder_name_without_number(self) -> &'static str {
         NAMES[self.0 as usize % NAMES.len()]
     }
 
@@ -49,7 +49,9 @@ impl Account {
         let index = NAMES.iter().zip(0..).find(|(known, _)| **known == name).map(|(_, index)| index);
         let round = match &text[name.len()..] {
             "" => Some(1),
-            number => number.parse::<u32>().ok().filter(|round| (2..=MAX_NAME_SUFFIX).contains(round)),
+            number => {
+                number.parse::<u32>().ok().filter(|round| (2..=MAX_ACCOUNT_NAME_NUMBER).contains(round))
+            }
         };
         let account =
             index.zip(round).map(|(index, round)| Account(index + (round - 1) * NAMES.len() as u32));
@@ -59,8 +61,12 @@ impl Account {
 
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name_without_suffix())?;
-        if self.name_reuse_count() > 0 { write!(f, "{}", self.name_reuse_count() + 1) } else { Ok(()) }
+        f.write_str(self.holder_name_without_number())?;
+        if self.holder_name_repeat_index() > 0 {
+            write!(f, "{}", self.holder_name_repeat_index() + 1)
+        } else {
+            Ok(())
+        }
     }
 }
 

@@ -9,11 +9,11 @@ use sim::random::KeyedRng;
 use std::sync::Arc;
 
 /// The combined balance at or below which a household counts as out of money, so that clients move on to the next one.
-const EXHAUSTED_HOUSEHOLD_BALANCE: Coins = Coins(10);
+const BALANCE_TRIGGERING_HOUSEHOLD_SWITCH: Coins = Coins(10);
 /// The number of ledger entries in a household's accounts at which clients move on to the next household.
-const MAX_ENTRIES_PER_HOUSEHOLD: usize = 12;
+const LEDGER_ENTRIES_BEFORE_HOUSEHOLD_SWITCH: usize = 12;
 /// The number of requests after which a client moves on to the next household, even if it has not seen the current one run out of
-/// money or reach `MAX_ENTRIES_PER_HOUSEHOLD`. Every version of an account holds all of its entries, so the lists must stay
+/// money or reach `LEDGER_ENTRIES_BEFORE_HOUSEHOLD_SWITCH`. Every version of an account holds all of its entries, so the lists must stay
 /// short.
 const MAX_REQUESTS_PER_HOUSEHOLD: u64 = 40;
 
@@ -39,7 +39,7 @@ pub struct HouseholdWorkload {
     /// The index of the first household still in use.
     first_active_household: u32,
     /// The value of `request_count` when the client moved to `first_active_household`.
-    request_count_at_last_move: u64,
+    request_count_at_household_switch: u64,
 }
 
 impl HouseholdWorkload {
@@ -60,12 +60,12 @@ impl HouseholdWorkload {
 
     /// Stores a unique name for the client's next request in `what`, and counts the request. Moves on to the next household after
     /// more than `MAX_REQUESTS_PER_HOUSEHOLD` requests without a move.
-    pub fn assign_next_request_name(&mut self, client: ActorId, mix: WorkloadMix) {
+    pub fn name_next_transaction(&mut self, client: ActorId, mix: WorkloadMix) {
         let client_index = u64::from(client.number()) - 1;
         self.what = unique_value(self.request_count * u64::from(mix.clients.max(1)) + client_index);
         self.request_count += 1;
-        if self.request_count - self.request_count_at_last_move > MAX_REQUESTS_PER_HOUSEHOLD {
-            (self.first_active_household, self.request_count_at_last_move) =
+        if self.request_count - self.request_count_at_household_switch > MAX_REQUESTS_PER_HOUSEHOLD {
+            (self.first_active_household, self.request_count_at_household_switch) =
                 (self.first_active_household + 1, self.request_count);
         }
     }
@@ -80,7 +80,7 @@ impl HouseholdWorkload {
     ) -> (Vec<Value>, String) {
         let left = values_read.iter().map(|(_, cell)| balance(cell, mix.opening)).sum();
         let entry_count = values_read.iter().map(|(_, cell)| cell.len()).sum();
-        self.skip_exhausted_household(request, left, entry_count, mix);
+        self.switch_household_if_used_up(request, left, entry_count, mix);
         let found = values_read.iter().map(|(name, cell)| format!("{name} {}", balance(cell, mix.opening)));
         let response = if request.is_read_only() { join_with(found, ", ") } else { "ok".to_owned() };
         (request.to_history_ops(&self.what, Some(values_read)), response)
@@ -96,14 +96,17 @@ impl HouseholdWorkload {
         values_read: &[(Account, LedgerEntries)],
         mix: WorkloadMix,
     ) -> (Vec<Value>, String) {
-        self.skip_exhausted_household(request, balance, 0, mix);
+        self.switch_household_if_used_up(request, balance, 0, mix);
         let response = insufficient_funds_text(balance);
-        ([response.to_value()].into_iter().chain(request.to_read_ops(values_read)).collect(), response)
+        (
+            [response.to_value()].into_iter().chain(request.to_history_read_ops(values_read)).collect(),
+            response,
+        )
     }
 
     /// Moves the client past the household of `request` if that household is in use and has run out of money or has too many
     /// entries. `balance` and `entry_count` are totals over the accounts that the request read.
-    fn skip_exhausted_household(
+    fn switch_household_if_used_up(
         &mut self,
         request: &TransactionRequest,
         balance: Coins,
@@ -112,10 +115,11 @@ impl HouseholdWorkload {
     ) {
         let own = self.first_active_household..self.first_active_household + mix.households;
         // A read of only one account does not reveal the household's balance.
-        let is_spent = balance <= EXHAUSTED_HOUSEHOLD_BALANCE && request.looks.len() > 1;
+        let is_spent = balance <= BALANCE_TRIGGERING_HOUSEHOLD_SWITCH && request.looks.len() > 1;
         let Some(pair) = request.looks.last().map(|account| account.household()) else { return };
-        if (is_spent || entry_count >= MAX_ENTRIES_PER_HOUSEHOLD) && own.contains(&pair) {
-            (self.first_active_household, self.request_count_at_last_move) = (pair + 1, self.request_count);
+        if (is_spent || entry_count >= LEDGER_ENTRIES_BEFORE_HOUSEHOLD_SWITCH) && own.contains(&pair) {
+            (self.first_active_household, self.request_count_at_household_switch) =
+                (pair + 1, self.request_count);
         }
     }
 }

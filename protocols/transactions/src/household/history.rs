@@ -7,7 +7,7 @@ use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
 
 /// How many of the newest transactions are searched for an anomaly.
-const MAX_SEARCHED_TRANSACTIONS: usize = 12;
+const MAX_TRANSACTIONS_SCANNED_FOR_ANOMALIES: usize = 12;
 
 /// A transaction as its client saw it.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ fn parse_ledger_entry(entry: &Value) -> Option<(&str, Coins)> {
 
 /// Parses one history operation, such as `["r", "ann", entries]`, into its account and the value read or appended, if present.
 /// Returns `None` unless the operation's function is `function_name` (`r` or `append`).
-fn parse_step<'a>(step: &'a Value, function_name: &str) -> Option<(Account, Option<&'a Value>)> {
+fn parse_history_op<'a>(step: &'a Value, function_name: &str) -> Option<(Account, Option<&'a Value>)> {
     let Value::List(parts) = step else { return None };
     let [Value::Text(function), Value::Text(account), rest @ ..] = &parts[..] else { return None };
     Some((Account::parse(account).ok().filter(|_| **function == *function_name)?, rest.first()))
@@ -43,13 +43,14 @@ impl ClientTransaction {
     fn new(operation: OperationRecord) -> Self {
         let (mut reads, mut writes, mut read_set) = (Vec::new(), Vec::new(), Vec::new());
         for input in &operation.input {
-            read_set.extend(parse_step(input, "r").map(|(account, _)| account));
+            read_set.extend(parse_history_op(input, "r").map(|(account, _)| account));
             writes.extend(
-                parse_step(input, "append").and_then(|(account, entry)| Some((account, entry?.clone()))),
+                parse_history_op(input, "append")
+                    .and_then(|(account, entry)| Some((account, entry?.clone()))),
             );
         }
         for output in &operation.output {
-            if let Some((account, Some(Value::List(entries)))) = parse_step(output, "r") {
+            if let Some((account, Some(Value::List(entries)))) = parse_history_op(output, "r") {
                 reads.push((account, entries.to_vec()));
             }
         }
@@ -58,7 +59,7 @@ impl ClientTransaction {
 
     /// The transaction's name, a purchase such as “milk”, taken from the ledger entry that it writes. Returns `None` for a
     /// read-only transaction, whose name the history does not record.
-    pub fn purchase_name(&self) -> Option<&str> {
+    pub fn recorded_transaction_name(&self) -> Option<&str> {
         parse_ledger_entry(&self.writes.first()?.1).map(|(name, _)| name)
     }
 
@@ -80,7 +81,7 @@ impl ClientTransaction {
     /// Finds an account that `other` wrote and this transaction read, such that the read included that write (if `has_seen_write`
     /// is true) or lacked it (if false). Returns `None` if there is no such account, or if `other` failed or is this same
     /// transaction.
-    fn visibility_witness(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
+    fn find_account_by_write_visibility(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
         let is_meant = |(account, entry): &&(Account, Value)| {
             let mut reads = self.reads.iter();
             reads.any(|(read, entries)| read == account && entries.contains(entry) == has_seen_write)
@@ -98,7 +99,8 @@ impl ClientTransaction {
     /// The transaction as a noun phrase, such as "c1's read".
     fn describe(&self) -> String {
         let client = self.operation.client;
-        self.purchase_name().map_or_else(|| format!("{client}'s read"), |name| format!("{client}'s “{name}”"))
+        self.recorded_transaction_name()
+            .map_or_else(|| format!("{client}'s read"), |name| format!("{client}'s “{name}”"))
     }
 }
 
@@ -117,12 +119,12 @@ impl ShownTransactions {
     pub fn select(past: &TraceSoFar<'_>, suspect_account: Option<Account>, max_transactions: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
         let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
-        let newest = operations.into_iter().rev().take(2 * MAX_SEARCHED_TRANSACTIONS);
+        let newest = operations.into_iter().rev().take(2 * MAX_TRANSACTIONS_SCANNED_FOR_ANOMALIES);
         let mut transactions: Vec<_> = newest.map(ClientTransaction::new).collect();
         let account = suspect_account.or_else(|| transactions.first()?.read_set.first().copied());
         let pair = account.map(Account::household);
         transactions.retain(|it| it.read_set.iter().any(|account| Some(account.household()) == pair));
-        transactions.truncate(MAX_SEARCHED_TRANSACTIONS);
+        transactions.truncate(MAX_TRANSACTIONS_SCANNED_FOR_ANOMALIES);
         transactions.reverse();
         let proof = past.counterexample_operations().into_iter().filter(|_| is_recent);
         let proof: Vec<_> = proof.map(ClientTransaction::new).collect();
@@ -138,7 +140,7 @@ impl ShownTransactions {
                 describe_dependency_cycle(&proof),
                 proof.iter().map(|it| it.with_anomaly_flag(true)).collect(),
             ),
-            None => (None, newest_including_writer(transactions, max_transactions)),
+            None => (None, latest_transactions_including_a_writer(transactions, max_transactions)),
         };
         transactions.truncate(max_transactions + 1);
         transactions.sort_by_key(|transaction| transaction.operation.invoked_by);
@@ -160,7 +162,10 @@ impl ShownTransactions {
 
 /// Returns the last `count` transactions of `all`, where `count` must be at least 1. If they are all read-only, the oldest is
 /// replaced by the latest earlier transaction that writes, if there is one.
-fn newest_including_writer(mut all: Vec<ClientTransaction>, count: usize) -> Vec<ClientTransaction> {
+fn latest_transactions_including_a_writer(
+    mut all: Vec<ClientTransaction>,
+    count: usize,
+) -> Vec<ClientTransaction> {
     let mut newest = all.split_off(all.len().saturating_sub(count));
     let write = all.into_iter().rfind(|transaction| !transaction.writes.is_empty());
     if let Some(write) = write.filter(|_| newest.iter().all(|transaction| transaction.writes.is_empty())) {
@@ -177,10 +182,11 @@ fn transactions_in_anomaly(
     missed_writer: &ClientTransaction,
     recent: &[ClientTransaction],
 ) -> Vec<ClientTransaction> {
-    let is_mutual = missed_writer.visibility_witness(reader, false).is_some()
+    let is_mutual = missed_writer.find_account_by_write_visibility(reader, false).is_some()
         && missed_writer.completed_at() > reader.operation.invoked;
     let is_later = |it: &ClientTransaction| it.operation.invoked > missed_writer.completed_at();
-    let seen = recent.iter().find(|it| is_later(it) && reader.visibility_witness(it, true).is_some());
+    let seen =
+        recent.iter().find(|it| is_later(it) && reader.find_account_by_write_visibility(it, true).is_some());
     [reader.with_anomaly_flag(true), missed_writer.with_anomaly_flag(is_mutual)]
         .into_iter()
         .chain(seen.cloned())
@@ -190,12 +196,12 @@ fn transactions_in_anomaly(
 /// Names and explains the anomaly (read skew, stale read, lost update or write skew) in which `reading` missed a write by
 /// `writing`. Returns `None` if these two transactions alone show no anomaly.
 fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransaction) -> Option<String> {
-    let account = reading.visibility_witness(writing, false)?;
+    let account = reading.find_account_by_write_visibility(writing, false)?;
     let both_committed = reading.operation.is_ok() && writing.operation.is_ok();
     let (reader, writer) = (reading.describe(), writing.describe());
     let shared =
         reading.writes.iter().find(|(account, _)| writing.writes.iter().any(|(its, _)| its == account));
-    if let Some(seen) = reading.visibility_witness(writing, true) {
+    if let Some(seen) = reading.find_account_by_write_visibility(writing, true) {
         Some(format!(
             "Read skew: {reader} saw the write of {writer} to {seen}, but not its write to {account}."
         ))
@@ -204,7 +210,7 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
             "Stale read: {reader} missed the write of {writer} to {account}, which was acknowledged before it began."
         ))
     } else {
-        writing.visibility_witness(reading, false).filter(|_| both_committed)?;
+        writing.find_account_by_write_visibility(reading, false).filter(|_| both_committed)?;
         Some(match shared {
             Some((account, _)) => format!(
                 "Lost update: {reader} and {writer} read the same version of {account}, and both committed a write to it."
@@ -222,11 +228,14 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
 fn describe_dependency_cycle(proof: &[ClientTransaction]) -> Option<String> {
     let mut edges = Vec::new();
     for (one, other) in proof.iter().flat_map(|one| proof.iter().map(move |other| (one, other))) {
-        let missed =
-            one.visibility_witness(other, false).filter(|_| other.visibility_witness(one, true).is_none());
-        let edge = one.visibility_witness(other, true).map(|_| "saw").or(missed.map(|_| "missed"));
+        let missed = one
+            .find_account_by_write_visibility(other, false)
+            .filter(|_| other.find_account_by_write_visibility(one, true).is_none());
+        let edge =
+            one.find_account_by_write_visibility(other, true).map(|_| "saw").or(missed.map(|_| "missed"));
         edges.extend(edge.map(|verb| format!("{} {verb} {}", one.describe(), other.describe())));
     }
     edges.truncate(4);
-    (!edges.is_empty()).then(|| format!("No serial order fits these transactions: {}.", join_and(&edges)))
+    (!edges.is_empty())
+        .then(|| format!("No serial order fits these transactions: {}.", join_as_prose_list(&edges)))
 }

@@ -26,7 +26,7 @@ pub(crate) const HOUSEHOLD_DISPLAY_NAMES: &[Name] = &[
 /// Patterns that expand a request's shorthand into its label on the timeline. For example, "ann -20" becomes "withdraw 20 from
 /// ann".
 pub(crate) const OPERATION_LABELS: &[Name] = &[
-    crate::bank::names::TRANSFER_LABEL_REWORDINGS[0],
+    crate::bank::names::TRANSFER_LABEL_DISPLAY_TEXTS[0],
     Name::reworded("{} -{}", "withdraw {2} from {1}"),
     Name::reworded("{} +{}", "deposit {2} into {1}"),
 ];

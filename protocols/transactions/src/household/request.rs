@@ -58,13 +58,14 @@ impl TransactionRequest {
 
     /// Checks the balances in `values_read` for insufficient funds. Returns the lowest combined balance among the
     /// households that the transaction would overdraw, or `None` if it overdraws none.
-    pub fn overdrawn_balance(
+    pub fn lowest_insufficient_balance(
         &self,
         values_read: &SortedMap<Account, LedgerEntries>,
         initial_balance: Coins,
     ) -> Option<Coins> {
-        let holds =
-            |account: &Account| balance(values_read.get(account).map_or(&[], |cell| &cell[..]), initial_balance);
+        let holds = |account: &Account| {
+            balance(values_read.get(account).map_or(&[], |cell| &cell[..]), initial_balance)
+        };
         let pairs = self.looks.chunks(2).map(|both| {
             let booked = self.books.iter().filter(|(account, _)| both.contains(account));
             let change: Coins = booked.map(|(_, amount)| *amount).sum();
@@ -129,12 +130,15 @@ impl TransactionRequest {
             Some(Value::List(["append".into(), account.to_value(), booking.to_value()].into()))
         };
         let books = self.books.iter().filter_map(|(account, _)| booked(*account));
-        self.to_read_ops(values_read.unwrap_or_default()).chain(books).collect()
+        self.to_history_read_ops(values_read.unwrap_or_default()).chain(books).collect()
     }
 
     /// One history operation, `["r", account, entries]`, for each account in the read set. The entries come from `values_read`,
     /// and are omitted for an account that is not in it.
-    pub fn to_read_ops(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> {
+    pub fn to_history_read_ops(
+        &self,
+        values_read: &[(Account, LedgerEntries)],
+    ) -> impl Iterator<Item = Value> {
         self.looks.iter().map(|account| {
             let found = values_read.iter().find(|(of, _)| of == account).map(|(_, cell)| cell.to_value());
             Value::List(["r".into(), account.to_value()].into_iter().chain(found).collect())

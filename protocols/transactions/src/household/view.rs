@@ -55,7 +55,9 @@ pub fn accounts_table_panel(
     };
     let of_pair = |pair: u32| {
         let both = Account::of_household(pair);
-        let holds = |account: &Account| shown.get(account).map_or(initial_balance, |it| balance(&it.cell, initial_balance));
+        let holds = |account: &Account| {
+            shown.get(account).map_or(initial_balance, |it| balance(&it.cell, initial_balance))
+        };
         let sum: Coins = both.iter().map(holds).sum();
         let tone = if sum < Coins(0) { Emphasis::Divergent } else { Emphasis::Plain };
         let together =

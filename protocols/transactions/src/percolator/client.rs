@@ -5,7 +5,7 @@ use super::{Context, Fact, Message, Percolator, Settings, Timer};
 use crate::bank::{self, ClientFact};
 use crate::household::names::operation_label;
 use crate::household::{HouseholdWorkload, TransactionRequest};
-use sim::client::split_target_node;
+use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -37,7 +37,7 @@ impl Requests for HouseholdClient {
 
     /// Parses `ann 60`, `ann→bob 20` or `ann`, with an optional `to n2`.
     fn read(verb: &str, args: &[Arc<str>]) -> Result<Request, String> {
-        let (args, node) = split_target_node(args)?;
+        let (args, node) = strip_target_node_argument(args)?;
         Ok(Request { ask: TransactionRequest::parse(verb, args)?, node })
     }
 
@@ -48,7 +48,7 @@ impl Requests for HouseholdClient {
 
     fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (me, settings) = (u64::from(context.me().number()), context.settings());
-        self.workload.assign_next_request_name(context.me(), settings.workload_mix());
+        self.workload.name_next_transaction(context.me(), settings.workload_mix());
         let own = u16::try_from((me - 1) % u64::from(settings.workers.max(1))).unwrap_or_default();
         let node = request.node.unwrap_or(ActorId::node(2 + own));
         self.target_worker_incarnation = self.incarnation_by_worker.get(&node).copied().unwrap_or(1);
@@ -60,7 +60,7 @@ impl Requests for HouseholdClient {
 
     fn send(
         &mut self,
-        open: &mut OpenRequest<Request>,
+        open: &mut OutstandingRequest<Request>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -77,7 +77,7 @@ impl Requests for HouseholdClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<Request>, context: &mut Context<'_>) {
         context.report_fact(Fact::Client(ClientFact::GaveUp { text: open.request.ask.to_string().into() }));
     }
 
@@ -87,7 +87,7 @@ impl Requests for HouseholdClient {
             Message::Back { life } => return client.memory.record_incarnation(from, life),
             _ => return,
         };
-        let Some(open) = client.take_request_if_current(number, context) else { return };
+        let Some(open) = client.take_request_for_response(number, context) else { return };
         let order = &open.request.ask;
         if let WorkerResponse::New { life } = answer {
             // The worker has restarted, so the outcome of the request is unknown.

@@ -2,7 +2,7 @@
 //! lesson conditions all read them.
 
 use super::{AbortReason, Timestamp};
-use crate::bank::names::expand_shorthand;
+use crate::bank::names::recorded_request_to_display_text;
 use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
 use sim::prelude::*;
@@ -21,11 +21,14 @@ pub enum Fact {
     #[says("worker {me} {}", if *life > 1 { "restarts with no memory of its earlier transactions" } else { "starts" })]
     #[role(WORKER_ROLE)]
     Runs { life: u32 },
-    #[says("shard {me} starts{}", describe_locks(*locked))]
+    #[says("shard {me} starts{}", locked_accounts_suffix(*locked))]
     #[role(SHARD_ROLE)]
     Keeps { locked: u64 },
 
-    #[says("worker {me} begins transaction “{what}” at timestamp {start}, to {}", expand_shorthand(text))]
+    #[says(
+        "worker {me} begins transaction “{what}” at timestamp {start}, to {}",
+        recorded_request_to_display_text(text)
+    )]
     #[values(what, start, text)]
     Begins { what: Arc<str>, start: Timestamp, text: Arc<str> },
     /// A read is blocked by a lock whose transaction may still commit before the reader's snapshot.
@@ -75,7 +78,7 @@ pub enum Fact {
 
     /// The oracle rejected a commit that would give `pivot` both an incoming and an outgoing read-write
     /// conflict. `both` is set if the two conflicts are with the same transaction.
-    #[says("timestamp oracle {me} rejects transaction “{what}” because {}", describe_conflict(what, pivot, *both))]
+    #[says("timestamp oracle {me} rejects transaction “{what}” because {}", describe_read_write_conflict(what, pivot, *both))]
     #[values(what, pivot)]
     #[matters]
     Refuses { what: Arc<str>, pivot: Arc<str>, both: bool },
@@ -84,7 +87,7 @@ pub enum Fact {
     Client(ClientFact),
 }
 
-fn describe_conflict(transaction: &str, pivot: &str, is_mutual: bool) -> String {
+fn describe_read_write_conflict(transaction: &str, pivot: &str, is_mutual: bool) -> String {
     const BOTH_CONFLICTS: &str = "both an incoming and an outgoing read-write conflict";
     match is_mutual {
         true => format!("it and transaction “{pivot}” each wrote data that the other had read"),
@@ -93,6 +96,6 @@ fn describe_conflict(transaction: &str, pivot: &str, is_mutual: bool) -> String 
     }
 }
 
-fn describe_locks(count: u64) -> String {
+fn locked_accounts_suffix(count: u64) -> String {
     if count == 0 { String::new() } else { format!(" with {}", pluralize(count, "locked account")) }
 }

@@ -1,11 +1,11 @@
 //! The lab's figure: the measured round trips per commit, compared with the paper's pseudocode.
 
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::prelude::*;
 
-const CURVE_NAMES: &[&str] = &["one after the other", "all at once"];
-const COMMIT_MODE_OVERRIDES: [&str; 2] = ["pace=one-by-one", "pace=together"];
+const COMMIT_MODE_CURVE_NAMES: &[&str] = &["one after the other", "all at once"];
+const COMMIT_MODE_SETTING_BY_CURVE: [&str; 2] = ["pace=one-by-one", "pace=together"];
 /// The largest number of accounts that one transaction writes in the "Round trips per commit" figure, and so the end of its
 /// x-axis.
 const MAX_ACCOUNTS_WRITTEN: u32 = 6;
@@ -17,31 +17,31 @@ sim::figures! {
     /// TiDB does, needs only 4. The transaction's reads are not counted.
     "trips": "Round trips per commit" {
         source: "Peng and Dabek, OSDI 2010, figure 6",
-        provenance[CURVE_NAMES[0]]: DerivedFromPublishedFormula,
-        provenance[CURVE_NAMES[1]]: OwnMeasurement,
+        provenance[COMMIT_MODE_CURVE_NAMES[0]]: DerivedFromPublishedFormula,
+        provenance[COMMIT_MODE_CURVE_NAMES[1]]: OwnMeasurement,
         x: Axis::linear("accounts written", ""),
         y: Axis::linear("round trips", ""),
         published: &[
             ReferenceCurve {
-                name: CURVE_NAMES[0],
+                name: COMMIT_MODE_CURVE_NAMES[0],
                 points: &[(1.0, 4.0), (2.0, 6.0), (3.0, 8.0), (4.0, 10.0), (5.0, 12.0), (6.0, 14.0)],
             },
-            ReferenceCurve { name: CURVE_NAMES[1], points: &[(1.0, 4.0), (6.0, 4.0)] },
+            ReferenceCurve { name: COMMIT_MODE_CURVE_NAMES[1], points: &[(1.0, 4.0), (6.0, 4.0)] },
         ],
-        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: round_trip_curve_points },
+        ours: FigureReproductionMethod::Computed { names: COMMIT_MODE_CURVE_NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: measure_commit_round_trips },
         tolerance: "equal",
     }
 }
 
 /// Measures one point of the "Round trips per commit" figure by simulating a withdrawal in which only messages take time.
 /// `part_index` encodes the commit mode and the number of accounts written, as `mode * MAX_ACCOUNTS_WRITTEN + accounts - 1`.
-fn round_trip_curve_points(part_index: u32) -> Vec<CurvePoint> {
-    let curve = (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_OVERRIDES.len();
+fn measure_commit_round_trips(part_index: u32) -> Vec<CurvePoint> {
+    let curve = (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_SETTING_BY_CURVE.len();
     let accounts = part_index % MAX_ACCOUNTS_WRITTEN + 1;
     let names = ["ann", "bob", "cleo", "dan", "eva", "finn"];
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s resend=1s")
-        .set(COMMIT_MODE_OVERRIDES[curve])
+        .set(COMMIT_MODE_SETTING_BY_CURVE[curve])
         .command(&format!("1s take c1 {} 10", names[..accounts as usize].join(" ")))
         .run(Span::secs(3));
     let latencies = trace.story.operations.iter().filter(|it| it.is_ok()).filter_map(|it| it.latency());
@@ -57,11 +57,15 @@ mod tests {
     #[test]
     fn a_commit_takes_the_expected_number_of_round_trips() {
         for part in 0..2 * MAX_ACCOUNTS_WRITTEN {
-            let [(curve, accounts, ours)] = round_trip_curve_points(part)[..] else {
+            let [(curve, accounts, ours)] = measure_commit_round_trips(part)[..] else {
                 panic!("no answer in part {part}")
             };
             let published = if curve == 0 { 2.0 * accounts + 2.0 } else { 4.0 };
-            assert!((ours - published).abs() < 1e-6, "{}, {accounts} accounts: {ours}", CURVE_NAMES[curve]);
+            assert!(
+                (ours - published).abs() < 1e-6,
+                "{}, {accounts} accounts: {ours}",
+                COMMIT_MODE_CURVE_NAMES[curve]
+            );
             let drawn = FIGURES[0].published[curve].points.iter().find(|(at, _)| *at == accounts);
             assert!(drawn.is_none_or(|(_, theirs)| *theirs == published));
         }

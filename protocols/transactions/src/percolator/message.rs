@@ -53,7 +53,7 @@ impl AbortReason {
     /// The abort reason worded for users, as a clause that can follow "because". It rewords the `Display` text, which cannot
     /// change because it is part of the trace hash.
     pub(super) fn describe(self) -> String {
-        crate::bank::names::reword_response(&self.to_string())
+        crate::bank::names::recorded_response_to_display_text(&self.to_string())
     }
 }
 
@@ -79,7 +79,7 @@ pub enum Message {
     #[asks]
     Request { number: u64, life: u32, what: Arc<str>, order: TransactionRequest },
     #[says("{}", answer.label())]
-    #[detail("response to request {number}: {}", crate::bank::names::reword_response(&answer.detail()))]
+    #[detail("response to request {number}: {}", crate::bank::names::recorded_response_to_display_text(&answer.detail()))]
     Reply { number: u64, answer: WorkerResponse },
     /// Announces a worker's restart, once, to every client. `life` is the worker's new incarnation number. A client that misses
     /// the announcement learns of the restart from the response to its next write.

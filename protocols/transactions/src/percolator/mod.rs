@@ -105,7 +105,7 @@ impl Actor {
 pub enum Timer {
     /// A worker resends a request, or retries a transaction after its backoff.
     #[named("again")]
-    ResendOrRetry,
+    ResendOrEndBackoff,
     #[named("think")]
     ClientNextRequest,
     #[named("retry")]

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// The maximum number of transactions that the monitor tracks, and also the maximum number of accounts. Beyond that it forgets
 /// the oldest, which are no longer in use.
-const MAX_TRACKED_ENTRIES: usize = 1_024;
+const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
 
 /// An account's committed balance and lock at its shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,14 +23,14 @@ struct AccountState {
 }
 
 /// The accounts on which a transaction was committed (`true`) or rolled back (`false`).
-type AccountOutcomes = SmallVec<[(Account, bool); 2]>;
+type IsCommittedByAccount = SmallVec<[(Account, bool); 2]>;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     layout: NodeLayout,
     initial_balance: Coins,
     accounts: Arc<SortedMap<Account, AccountState>>,
-    outcomes_by_start_ts: Arc<SortedMap<Timestamp, AccountOutcomes>>,
+    outcomes_by_start_ts: Arc<SortedMap<Timestamp, IsCommittedByAccount>>,
 }
 
 impl sim::Monitor<Percolator> for Monitor {
@@ -50,12 +50,12 @@ impl sim::Monitor<Percolator> for Monitor {
                 if let Some((_, holds)) = tracked.prewrite.take_if(|(by, _)| by == start) {
                     tracked.committed_balance = holds;
                 }
-                self.record_outcome(*start, *account, true, what, report);
+                self.record_commit_or_rollback(*start, *account, true, what, report);
                 self.check_overdrafts(*start, *account, report);
             }
             Fact::RollsBack { account, start, what } => {
                 self.account_mut(*account).prewrite.take_if(|(by, _)| by == start);
-                self.record_outcome(*start, *account, false, what, report);
+                self.record_commit_or_rollback(*start, *account, false, what, report);
             }
 
             _ => {}
@@ -88,11 +88,11 @@ impl sim::Monitor<Percolator> for Monitor {
 impl Monitor {
     fn account_mut(&mut self, account: Account) -> &mut AccountState {
         let (accounts, opening) = (Arc::make_mut(&mut self.accounts), self.initial_balance);
-        keep_highest_keys(accounts, MAX_TRACKED_ENTRIES);
+        keep_highest_keys(accounts, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
         accounts.entry(account).or_insert(AccountState { committed_balance: opening, prewrite: None })
     }
 
-    fn record_outcome(
+    fn record_commit_or_rollback(
         &mut self,
         start: Timestamp,
         account: Account,
@@ -101,7 +101,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let outcomes = Arc::make_mut(&mut self.outcomes_by_start_ts);
-        keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
+        keep_highest_keys(outcomes, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
         let fate = outcomes.entry(start).or_default();
         if let Some((other, _)) = fate.iter().find(|(_, committed)| *committed != is_committed) {
             let (one, other) = if is_committed { (account, *other) } else { (*other, account) };

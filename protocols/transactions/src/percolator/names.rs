@@ -1,6 +1,6 @@
 //! Titles and aliases for the IDs of this lab.
 
-use crate::bank::names::HOUSEHOLD_REWORDINGS;
+use crate::bank::names::TRANSACTION_FAILURE_DISPLAY_TEXTS;
 use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
@@ -13,7 +13,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    HOUSEHOLD_REWORDINGS,
+    TRANSACTION_FAILURE_DISPLAY_TEXTS,
     OPERATION_LABELS,
 ];
 
@@ -21,7 +21,7 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("workers", "Workers"),
     Name::setting("shards", "Shards"),
     Name::setting("isolation", "Isolation level")
-        .with_real_system_setting("PostgreSQL: default_transaction_isolation"),
+        .with_real_world_equivalent("PostgreSQL: default_transaction_isolation"),
     Name::choice("isolation=serializable", "Serializable"),
     Name::choice("isolation=snapshot", "Snapshot isolation"),
     Name::setting("looks", "Read mode").with_alias("read_mode"),
@@ -29,17 +29,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::choice("looks=stale", "Stale reads"),
     Name::setting("stale_for", "Maximum staleness")
         .with_alias("max_staleness")
-        .with_real_system_setting("TiDB: tidb_read_staleness"),
+        .with_real_world_equivalent("TiDB: tidb_read_staleness"),
     Name::setting("pace", "Commit mode").with_alias("commit_mode"),
     Name::choice("pace=together", "Parallel").with_alias("parallel"),
     Name::choice("pace=one-by-one", "Sequential").with_alias("sequential"),
     Name::setting("patience", "Lock TTL")
         .with_alias("lock_ttl")
-        .with_real_system_setting("TiKV: lock_ttl in a prewrite request"),
+        .with_real_world_equivalent("TiKV: lock_ttl in a prewrite request"),
     Name::setting("resend", "Worker resend interval").with_alias("resend_interval"),
     Name::setting("tries", "Attempts per transaction")
         .with_alias("max_attempts")
-        .with_real_system_setting("TiDB: tidb_retry_limit, which excludes the first attempt"),
+        .with_real_world_equivalent("TiDB: tidb_retry_limit, which excludes the first attempt"),
     Name::pothole("no_rollback_record", "With rollback records", "Without rollback records"),
     Name::pothole("oracle_goes_back", "Monotonic timestamps", "Reissued timestamps")
         .with_alias("timestamp_regression"),

@@ -16,7 +16,10 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Percolator>) -> Vec<(Invaria
     row_violations(&rows, cluster.settings.opening)
 }
 
-fn row_violations(rows: &SortedMap<Account, &AccountRow>, initial_balance: Coins) -> Vec<(Invariant, String)> {
+fn row_violations(
+    rows: &SortedMap<Account, &AccountRow>,
+    initial_balance: Coins,
+) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let versions = rows.values().flat_map(|row| &row.versions);
     let committed: SortedSet<_> = versions.map(|version| version.start).collect();

@@ -18,7 +18,7 @@ pub struct Shard {
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
     /// When each lock was taken, on the monotonic clock. Locks from before the last restart have no entry.
-    lock_time_by_account: SortedMap<Account, Time>,
+    lock_acquisition_times: SortedMap<Account, Time>,
 }
 
 impl Shard {
@@ -45,7 +45,9 @@ impl Shard {
             _ => return,
         };
         let answer = match message {
-            Message::Read { ticket, start, account } => self.read_at_snapshot(ticket, start, account, context),
+            Message::Read { ticket, start, account } => {
+                self.read_at_snapshot(ticket, start, account, context)
+            }
             Message::Lock { ticket, start, primary, account, cell } => {
                 let what = cell.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
                 let refused = self.prewrite(account, Lock { what, start, primary, cell }, context);
@@ -82,7 +84,13 @@ impl Shard {
 
     /// Reads the snapshot at `start`. A lock from that timestamp or earlier blocks the read, because its
     /// write may belong in the snapshot.
-    fn read_at_snapshot(&self, attempt_id: u64, start: Timestamp, account: Account, context: &mut Context<'_>) -> Message {
+    fn read_at_snapshot(
+        &self,
+        attempt_id: u64,
+        start: Timestamp,
+        account: Account,
+        context: &mut Context<'_>,
+    ) -> Message {
         let row = self.store.row(account);
         let lock = row.and_then(|row| row.lock.as_ref()).filter(|lock| lock.start <= start);
         if let Some(Lock { what, start: by, primary, .. }) = lock.cloned() {
@@ -117,7 +125,7 @@ impl Shard {
         }
         let holds = balance(&lock.cell, self.opening);
         context.report_fact(Fact::Locks { account, what: Arc::clone(&lock.what), start, holds });
-        self.lock_time_by_account.insert(account, context.monotonic_time());
+        self.lock_acquisition_times.insert(account, context.monotonic_time());
         self.persist(DiskRecord::Lock(account, lock), context);
         None
     }
@@ -135,8 +143,13 @@ impl Shard {
         let Some(lock) = row.and_then(|row| row.lock_held_by(start)) else {
             return row.is_some_and(|row| row.commit_timestamp_of(start).is_some());
         };
-        context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at: commit_timestamp });
-        self.lock_time_by_account.remove(&account);
+        context.report_fact(Fact::Commits {
+            account,
+            what: Arc::clone(&lock.what),
+            start,
+            at: commit_timestamp,
+        });
+        self.lock_acquisition_times.remove(&account);
         self.persist(DiskRecord::Commit(account, start, commit_timestamp), context);
         true
     }
@@ -157,7 +170,7 @@ impl Shard {
             });
             return Committed(at);
         }
-        let since = self.lock_time_by_account.get(&primary).copied().unwrap_or(self.started_at);
+        let since = self.lock_acquisition_times.get(&primary).copied().unwrap_or(self.started_at);
         let waited = context.monotonic_time().since(since);
         let is_locked = row.is_some_and(|row| row.lock_held_by(start).is_some());
         if is_locked && waited < context.settings().patience {
@@ -194,7 +207,7 @@ impl Shard {
         }
         // Keep the age of a lock that belongs to another transaction.
         if is_held {
-            self.lock_time_by_account.remove(&account);
+            self.lock_acquisition_times.remove(&account);
         }
     }
 }

@@ -59,7 +59,7 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
         };
         format!("“{}” {phase}", open.what)
     });
-    view.subline = join_or(phases, "; ", "No open transactions");
+    view.subline = join_or_fallback(phases, "; ", "No open transactions");
     view.add_field("life", "incarnation", worker.incarnation(), "runs");
     view.add_field("open", "open transactions", worker.open_transactions().len(), "begins");
 }
@@ -74,12 +74,17 @@ fn describe_rows(store: &DurableState, initial_balance: Option<Coins>, view: &mu
     if store.rows().next().is_none() {
         return;
     }
-    view.subline = join_or(&locked, ", ", "No locks held");
+    view.subline = join_or_fallback(&locked, ", ", "No locks held");
     view.add_field("locked", "locked accounts", locked.len(), "locks");
     for (account, row) in rows() {
         let cell = row.versions.last().map_or(&[][..], |version| &version.cell);
         let holds = initial_balance.map_or_else(|| format_entries(cell), |it| balance(cell, it).to_string());
-        view.add_field(account.name_without_suffix(), account.name_without_suffix(), holds, "commits");
+        view.add_field(
+            account.holder_name_without_number(),
+            account.holder_name_without_number(),
+            holds,
+            "commits",
+        );
     }
 }
 
@@ -91,7 +96,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Percolator>) -> Vec<StatePanel>
 
 fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     let (opening, nodes) = (cluster.settings.opening, cluster.settings.node_layout());
-    let stores = nodes.shards().filter_map(|shard| cluster.memory_or_disk(shard, Actor::store));
+    let stores = nodes.shards().filter_map(|shard| cluster.latest_durable_state(shard, Actor::store));
     let of_lock = |lock: &Lock| ShownLock {
         what: Arc::clone(&lock.what),
         would: Some(balance(&lock.cell, opening)),
@@ -107,7 +112,7 @@ fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
 
 /// Whether `reader` read an account without seeing the write of `writer` to it. Only a committed `writer` that started before the
 /// reader's commit timestamp (or its start timestamp, if it has none) counts.
-fn missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
+fn has_missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
     let is_missing =
         |account| reader.seen.get(account).is_some_and(|cell| cell.iter().all(|it| it.what != writer.what));
     let before = !writer.refused && writer.at.is_some() && writer.start < reader.at.unwrap_or(reader.start);
@@ -115,8 +120,8 @@ fn missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> b
 }
 
 /// Whether `reader` missed a write that committed before it began, which violates snapshot isolation.
-fn missed_earlier_commit(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
-    missed_write(reader, writer) && writer.at.is_some_and(|at| at <= reader.start)
+fn has_missed_earlier_commit(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
+    has_missed_write(reader, writer) && writer.at.is_some_and(|at| at <= reader.start)
 }
 
 fn transactions_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
@@ -127,11 +132,11 @@ fn transactions_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
 
     let row = |(worker, one): &(ActorId, &FinishedTransaction)| {
         let others = || past.iter().map(|(_, other)| *other).filter(|other| other.what != one.what);
-        let missed: Vec<&str> = others().filter(|it| missed_write(one, it)).map(|it| &*it.what).collect();
+        let missed: Vec<&str> = others().filter(|it| has_missed_write(one, it)).map(|it| &*it.what).collect();
         // Every dependency cycle has a pivot with both an incoming and an outgoing conflict (Cahill, Röhm and
         // Fekete).
-        let is_pivot = !missed.is_empty() && others().any(|other| missed_write(other, one));
-        let is_anomalous = is_pivot || others().any(|other| missed_earlier_commit(one, other));
+        let is_pivot = !missed.is_empty() && others().any(|other| has_missed_write(other, one));
+        let is_anomalous = is_pivot || others().any(|other| has_missed_earlier_commit(one, other));
         let tone = if is_anomalous { Emphasis::Divergent } else { Emphasis::Plain };
         let entries = vec![
             TableEntry::new(format!("{}{}", one.order, if one.refused { " (declined)" } else { "" })),

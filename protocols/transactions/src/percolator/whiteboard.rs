@@ -15,7 +15,7 @@ const SHOWN_TRANSACTION_COUNT: usize = 3;
 const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
 /// The most columns that the timestamp grid can have and still scroll on a narrow screen. With more, it omits the oldest columns
 /// that do not fit.
-const MAX_SCROLLABLE_COLUMNS: usize = 7;
+const MAX_GRID_COLUMNS_WITH_SCROLLING: usize = 7;
 
 type TimestampedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
@@ -50,7 +50,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
     let split = last_change.and_then(|(_, start, what)| find_partial_commit(&facts, start, what));
 
     let accounts = selection.household_accounts();
-    let versions = accounts.iter().map(|it| versions_row(cluster, *it, range, split.as_ref()));
+    let versions = accounts.iter().map(|it| account_versions_row(cluster, *it, range, split.as_ref()));
     let lines = versions.chain(transactions).collect();
     let oracle = cluster.settings.node_layout().oracle();
     let state = if cluster.actor_state(oracle).is_some() { "" } else { ", down" };
@@ -67,12 +67,12 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
 
 /// An account's row in its shard's memory, or on the disk of a shard that is down.
 fn account_row<'a>(cluster: &'a Cluster<'_, Percolator>, account: Account) -> Option<&'a AccountRow> {
-    cluster.memory_or_disk(cluster.settings.node_layout().shard_of(account), Actor::store)?.row(account)
+    cluster.latest_durable_state(cluster.settings.node_layout().shard_of(account), Actor::store)?.row(account)
 }
 
 /// Builds an account's row in the timestamp grid: its versions and rollback records between `from` and `to`, and its lock. If
 /// `partial_commit` is a partial commit that was rolled back on this account, that rollback is highlighted as a violation.
-fn versions_row(
+fn account_versions_row(
     cluster: &Cluster<'_, Percolator>,
     account: Account,
     (from, to): (Timestamp, Timestamp),
@@ -112,9 +112,13 @@ fn versions_row(
 
 /// Builds a transaction's row in the timestamp grid, with a cell at each attempt's start timestamp and one at the commit
 /// timestamp. `initial_balance` is each account's initial balance.
-fn transaction_row(transaction: &ClientTransaction, facts: &TimestampedFacts<'_>, initial_balance: Coins) -> TimestampRow {
+fn transaction_row(
+    transaction: &ClientTransaction,
+    facts: &TimestampedFacts<'_>,
+    initial_balance: Coins,
+) -> TimestampRow {
     let operation = &transaction.operation;
-    let (mut name, mut asked) = (transaction.purchase_name(), None);
+    let (mut name, mut asked) = (transaction.recorded_transaction_name(), None);
     let mut line = TimestampRow::default();
     let period = operation.invoked..=transaction.completed_at();
     for &(_, actor, fact) in facts.iter().filter(|(at, ..)| period.contains(at)) {
@@ -171,7 +175,7 @@ fn timestamp_grid(lines: Vec<TimestampRow>) -> Grid {
     let stamps = newest_timestamps(used, MAX_TIMESTAMP_GRID_COLUMNS);
     let heading = |stamp: &Timestamp| if stamp.0 == 0 { "earlier".to_owned() } else { stamp.to_string() };
     let mut grid = Grid::with_columns("timestamp", stamps.iter().map(heading));
-    grid.focused_column = (stamps.len() > MAX_SCROLLABLE_COLUMNS).then(|| stamps.len() - 1);
+    grid.focused_column = (stamps.len() > MAX_GRID_COLUMNS_WITH_SCROLLING).then(|| stamps.len() - 1);
     for TimestampRow { heading: head, cells, execution_interval } in lines {
         let cell = |stamp: &Timestamp| {
             let runs = execution_interval.is_some_and(|(start, end)| start < *stamp && *stamp < end);
@@ -192,7 +196,11 @@ struct PartialCommit {
 }
 
 /// Finds out whether the transaction that began at `start` committed on one account and was rolled back on another.
-fn find_partial_commit(facts: &TimestampedFacts<'_>, start: Timestamp, transaction_name: &str) -> Option<PartialCommit> {
+fn find_partial_commit(
+    facts: &TimestampedFacts<'_>,
+    start: Timestamp,
+    transaction_name: &str,
+) -> Option<PartialCommit> {
     let (mut committed, mut rolled_back) = (None, None);
     for (.., fact) in facts {
         match fact {
@@ -202,8 +210,9 @@ fn find_partial_commit(facts: &TimestampedFacts<'_>, start: Timestamp, transacti
         }
     }
     let (committed, rolled_back) = (committed?, *rolled_back?);
-    let description =
-        format!("Partial commit: “{transaction_name}” committed on {committed} but was rolled back on {rolled_back}.");
+    let description = format!(
+        "Partial commit: “{transaction_name}” committed on {committed} but was rolled back on {rolled_back}."
+    );
     Some(PartialCommit { start, rolled_back_account: rolled_back, description })
 }
 
@@ -236,7 +245,11 @@ fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) 
         }
         sum += row.and_then(|row| row.versions.last()).map_or(opening, |it| balance(&it.cell, opening));
     }
-    let describe =
-        || format!("The combined balance of {} is {sum}, and must not be negative.", join_and(household));
+    let describe = || {
+        format!(
+            "The combined balance of {} is {sum}, and must not be negative.",
+            join_as_prose_list(household)
+        )
+    };
     (sum < Coins(0)).then(describe)
 }

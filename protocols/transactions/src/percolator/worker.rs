@@ -57,9 +57,9 @@ pub struct OpenTransaction {
     pub lacks: Option<Coins>,
     pub phase: TransactionPhase,
     /// The accounts that have not yet responded in this phase.
-    awaited_accounts: Vec<Account>,
+    accounts_yet_to_respond: Vec<Account>,
     /// When to resend, or when the backoff ends, on the monotonic clock.
-    resend_or_retry_at: Time,
+    resend_or_backoff_deadline: Time,
 }
 
 impl OpenTransaction {
@@ -132,7 +132,7 @@ pub struct Worker {
     open_transactions: SortedMap<u64, OpenTransaction>,
     client_sessions: SortedMap<ActorId, ClientSession>,
     /// The highest timestamp received, and when it arrived on the monotonic clock. Stale reads reuse it.
-    cached_timestamp: Option<(Timestamp, Time)>,
+    cached_timestamp_with_arrival_time: Option<(Timestamp, Time)>,
     finished_transactions: VecDeque<FinishedTransaction>,
     resend_timer: DeadlineTimer,
 }
@@ -163,10 +163,12 @@ impl Worker {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::ResendOrRetry) => {
+            Event::Timer(Timer::ResendOrEndBackoff) => {
                 self.resend_timer.mark_fired();
                 let now = context.monotonic_time();
-                for ticket in keys_where(&self.open_transactions, |open| open.resend_or_retry_at <= now) {
+                for ticket in
+                    keys_where(&self.open_transactions, |open| open.resend_or_backoff_deadline <= now)
+                {
                     match self.phase_of(ticket) {
                         Some(BackingOff) => self.begin_attempt(ticket, context),
                         _ => self.send_phase_requests(ticket, context),
@@ -175,8 +177,8 @@ impl Worker {
             }
             _ => {}
         }
-        let due = self.open_transactions.values().map(|open| open.resend_or_retry_at).min();
-        self.resend_timer.set(Timer::ResendOrRetry, due, context);
+        let due = self.open_transactions.values().map(|open| open.resend_or_backoff_deadline).min();
+        self.resend_timer.set(Timer::ResendOrEndBackoff, due, context);
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -219,7 +221,7 @@ impl Worker {
                         self.finish_read_only(ticket, Some(at), context);
                     }
                     (Ok(at), Some(primary)) => {
-                        (open.phase, open.awaited_accounts) = (Commits(at), vec![primary]);
+                        (open.phase, open.accounts_yet_to_respond) = (Commits(at), vec![primary]);
                         context.rule("commit", || format!("asks to commit the primary lock of transaction “{}”, on account “{primary}”, at timestamp {at}", open.what));
                         self.update_latest_timestamp(at, context);
                         self.send_phase_requests(ticket, context);
@@ -247,8 +249,8 @@ impl Worker {
     }
 
     fn update_latest_timestamp(&mut self, at: Timestamp, context: &Context<'_>) {
-        if self.cached_timestamp.is_none_or(|(newest, _)| newest < at) {
-            self.cached_timestamp = Some((at, context.monotonic_time()));
+        if self.cached_timestamp_with_arrival_time.is_none_or(|(newest, _)| newest < at) {
+            self.cached_timestamp_with_arrival_time = Some((at, context.monotonic_time()));
         }
     }
 
@@ -292,8 +294,8 @@ impl Worker {
             values_read: SortedMap::new(),
             lacks: None,
             phase: BackingOff,
-            awaited_accounts: Vec::new(),
-            resend_or_retry_at: Time::ZERO,
+            accounts_yet_to_respond: Vec::new(),
+            resend_or_backoff_deadline: Time::ZERO,
         };
         self.open_transactions.insert(self.last_attempt_id, open);
         self.begin_attempt(self.last_attempt_id, context);
@@ -325,7 +327,8 @@ impl Worker {
     /// read-only transaction's first attempt may reuse a recent timestamp instead.
     fn begin_attempt(&mut self, attempt_id: u64, context: &mut Context<'_>) {
         let (now, stale_for) = (context.monotonic_time(), context.settings().stale_for);
-        let known = self.cached_timestamp.filter(|(_, since)| now.since(*since) < stale_for);
+        let known =
+            self.cached_timestamp_with_arrival_time.filter(|(_, since)| now.since(*since) < stale_for);
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         open.attempt_count += 1;
         open.phase = AwaitingStartTimestamp;
@@ -348,9 +351,9 @@ impl Worker {
             ),
         });
         open.phase = Reading;
-        open.awaited_accounts =
+        open.accounts_yet_to_respond =
             open.order.looks.iter().copied().filter(|it| !open.values_read.contains_key(it)).collect();
-        match open.awaited_accounts.is_empty() {
+        match open.accounts_yet_to_respond.is_empty() {
             true => self.advance_phase(attempt_id, context),
             false => self.send_phase_requests(attempt_id, context),
         }
@@ -359,11 +362,13 @@ impl Worker {
     /// Records an account's response in the current phase, and advances if it was the last one.
     fn on_account_response(&mut self, attempt_id: u64, account: Account, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
-        let before = open.awaited_accounts.len();
-        open.awaited_accounts.retain(|left| *left != account);
-        if open.awaited_accounts.is_empty() {
+        let before = open.accounts_yet_to_respond.len();
+        open.accounts_yet_to_respond.retain(|left| *left != account);
+        if open.accounts_yet_to_respond.is_empty() {
             self.advance_phase(attempt_id, context);
-        } else if open.awaited_accounts.len() < before && context.settings().pace == CommitMode::Sequential {
+        } else if open.accounts_yet_to_respond.len() < before
+            && context.settings().pace == CommitMode::Sequential
+        {
             self.send_phase_requests(attempt_id, context);
         }
     }
@@ -374,11 +379,11 @@ impl Worker {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         match open.phase {
             Reading => {
-                open.lacks = open.order.overdrawn_balance(&open.values_read, opening);
+                open.lacks = open.order.lowest_insufficient_balance(&open.values_read, opening);
                 if let Some(left) = open.lacks {
                     context.report_fact(Fact::TooLittle { what: Arc::clone(&open.what), left });
                 }
-                open.awaited_accounts = open.write_set().collect();
+                open.accounts_yet_to_respond = open.write_set().collect();
                 // A decline reveals what was read just as a balance does, so both must be reported to the
                 // oracle.
                 let is_counted = context.settings().isolation == Isolation::Serializable
@@ -394,8 +399,9 @@ impl Worker {
             Commits(at) => {
                 context.report_fact(Fact::Done { what: Arc::clone(&open.what), start: open.start, at });
                 context.rule("commit", || format!("learns that the primary of transaction “{}” has committed, which commits the whole transaction", open.what));
-                (open.phase, open.awaited_accounts) = (Spreads(at), open.write_set().skip(1).collect());
-                let is_last = open.awaited_accounts.is_empty();
+                (open.phase, open.accounts_yet_to_respond) =
+                    (Spreads(at), open.write_set().skip(1).collect());
+                let is_last = open.accounts_yet_to_respond.is_empty();
                 self.record_finished_transaction(attempt_id, Some(at));
                 if pace == CommitMode::Parallel {
                     self.send_final_response(attempt_id, context);
@@ -428,7 +434,12 @@ impl Worker {
         self.reply_to_client(attempt_id, open.client_response(), context);
     }
 
-    fn finish_read_only(&mut self, attempt_id: u64, commit_timestamp: Option<Timestamp>, context: &mut Context<'_>) {
+    fn finish_read_only(
+        &mut self,
+        attempt_id: u64,
+        commit_timestamp: Option<Timestamp>,
+        context: &mut Context<'_>,
+    ) {
         self.record_finished_transaction(attempt_id, commit_timestamp);
         self.send_final_response(attempt_id, context);
         self.open_transactions.remove(&attempt_id);
@@ -438,7 +449,8 @@ impl Worker {
         let Some(open) = self.open_transactions.get(&attempt_id) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
         let (refused, seen) = (open.lacks.is_some(), open.values_read.clone());
-        let finished = FinishedTransaction { what, order, refused, start: open.start, at: commit_timestamp, seen };
+        let finished =
+            FinishedTransaction { what, order, refused, start: open.start, at: commit_timestamp, seen };
         push_bounded(&mut self.finished_transactions, finished, MAX_FINISHED_TRANSACTIONS);
     }
 
@@ -447,10 +459,12 @@ impl Worker {
         let Settings { pace, isolation, .. } = *context.settings();
         let nodes = context.settings().node_layout();
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
-        open.resend_or_retry_at = context.monotonic_time() + context.settings().resend;
+        open.resend_or_backoff_deadline = context.monotonic_time() + context.settings().resend;
         let OpenTransaction { start, phase, ref order, ref what, .. } = *open;
         match phase {
-            AwaitingStartTimestamp => return context.send(nodes.oracle(), Message::Begin { ticket: attempt_id }),
+            AwaitingStartTimestamp => {
+                return context.send(nodes.oracle(), Message::Begin { ticket: attempt_id });
+            }
             AwaitingCommitTimestamp => {
                 let (looks, wrote) = match isolation {
                     Isolation::Serializable => (Arc::clone(&order.looks), open.write_set().collect()),
@@ -463,7 +477,7 @@ impl Worker {
         }
         let primary = open.primary_account().unwrap_or_default();
         let at_once = if pace == CommitMode::Sequential && phase != Reading { 1 } else { usize::MAX };
-        for account in open.awaited_accounts.iter().copied().take(at_once) {
+        for account in open.accounts_yet_to_respond.iter().copied().take(at_once) {
             let message = match phase {
                 Reading => Message::Read { ticket: attempt_id, start, account },
                 Prewriting => {
@@ -535,7 +549,7 @@ impl Worker {
         let max_backoff = context.settings().resend.0;
         let span = Span(context.new_rng().random_range(0..=max_backoff)) * open.attempt_count;
         (open.phase, open.lacks) = (BackingOff, None);
-        open.resend_or_retry_at = context.monotonic_time() + span;
+        open.resend_or_backoff_deadline = context.monotonic_time() + span;
         if !context.settings().potholes.blind_retry {
             open.values_read.clear();
         }

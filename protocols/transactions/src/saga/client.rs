@@ -2,7 +2,7 @@
 
 use super::{Fact, Message, Saga, Settings, ShopRequest, TheatreShow, Timer};
 use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, parse_account};
-use sim::client::split_target_node;
+use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ impl Bank for Saga {
     /// Parses `jazz from rent` or `jazz rent` for a purchase, or no arguments for an audit.
     fn read(verb: &str, words: &[Arc<str>]) -> Result<AddressedRequest<ShopRequest>, String> {
         let alone = || format!("only the orchestrator, {}, accepts requests", Settings::ORCHESTRATOR);
-        let (words, node) = split_target_node(words).map_err(|_| alone())?;
+        let (words, node) = strip_target_node_argument(words).map_err(|_| alone())?;
         if node.is_some_and(|node| node != Settings::ORCHESTRATOR) {
             return Err(alone());
         }

@@ -32,7 +32,7 @@ pub enum Fact {
     Recognised { client: ActorId, number: u64 },
     /// The orchestrator requested an order's next step or compensation.
     #[says("orchestrator {me} requests {}", key.describe())]
-    #[values(key.order.0, key.step_verb())]
+    #[values(key.order.0, key.short_action_name())]
     Goes { key: IdempotencyKey },
     #[says("orchestrator {me} cancels order {order} because its deadline passed")]
     #[values(order.0)]
@@ -49,21 +49,21 @@ pub enum Fact {
         describe_applied_step(*key, *item),
         if *times > 1 { format!(" a {} time", ordinal(u64::from(*times))) } else { String::new() }
     )]
-    #[values(key.order.0, key.step_verb(), times)]
+    #[values(key.order.0, key.short_action_name(), times)]
     #[matters]
     Did { key: IdempotencyKey, item: Purchase, times: u32 },
     #[says("participant {me} rejects {} because {}", key.describe(), describe_rejection(*reason))]
-    #[values(key.order.0, key.step_verb())]
+    #[values(key.order.0, key.short_action_name())]
     #[matters]
     Refused { key: IdempotencyKey, reason: RejectionReason },
     /// A participant received a compensation for a step that it has not applied.
     #[says("participant {me} records {}, although there is nothing to compensate", key.describe())]
-    #[values(key.order.0, key.step_verb())]
+    #[values(key.order.0, key.short_action_name())]
     #[matters]
     Nothing { key: IdempotencyKey },
     /// A participant skipped a duplicate of a step or compensation that it has already applied or rejected.
     #[says("participant {me} recognises the idempotency key of {} and skips the duplicate", key.describe())]
-    #[values(key.order.0, key.step_verb())]
+    #[values(key.order.0, key.short_action_name())]
     #[matters]
     Known { key: IdempotencyKey },
     #[says("orchestrator {me} completes client {client}'s audit with a total balance of {total}")]

@@ -4,7 +4,7 @@
 //! Each entry is one local transaction. It holds both a state change and the message that the change causes,
 //! so a crash can never preserve one without the other.
 
-use self::ParticipantChange::{Balance, Seats};
+use self::ParticipantStateChange::{Balance, Seats};
 use super::order::SagaStep::{BookSeat, ChargeBuyer};
 use super::{IdempotencyKey, OrderId, Purchase, SagaStep, StepOutcome, TheatreShow};
 use crate::bank::response::RejectionReason;
@@ -39,7 +39,7 @@ pub enum OrderStage {
 
 impl OrderStage {
     /// The idempotency key of the step or compensation that an order in this stage is waiting for.
-    pub(super) fn awaited_key(self, order: OrderId) -> IdempotencyKey {
+    pub(super) fn pending_step_idempotency_key(self, order: OrderId) -> IdempotencyKey {
         match self {
             OrderStage::Doing(step) => IdempotencyKey { order, step, undo: false },
             OrderStage::Undoing(step, _) => IdempotencyKey { order, step, undo: true },
@@ -64,7 +64,7 @@ impl OrderOutcome {
 
 /// The state change that a step makes at a participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum ParticipantChange {
+pub enum ParticipantStateChange {
     /// An account's new balance.
     Balance(Account, Coins),
     /// A show's new number of free seats.
@@ -83,7 +83,7 @@ pub enum LogRecord {
     Step {
         key: IdempotencyKey,
         outcome: StepOutcome,
-        change: Option<ParticipantChange>,
+        change: Option<ParticipantStateChange>,
         /// The orchestrator's low-water mark. All orders with lower IDs have finished, so their idempotency keys can be
         /// discarded.
         settled: OrderId,
@@ -114,7 +114,7 @@ impl fmt::Display for LogRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             LogRecord::Begin { order, .. } => write!(f, "begin {order}"),
-            LogRecord::Move { order, stage } => write!(f, "{}", stage.awaited_key(*order)),
+            LogRecord::Move { order, stage } => write!(f, "{}", stage.pending_step_idempotency_key(*order)),
             LogRecord::End { order, ending } => write!(f, "{} {order}", ending.label()),
             LogRecord::Step { key, outcome: StepOutcome::Succeeded, .. } => write!(f, "{key}"),
             LogRecord::Step { key, outcome: StepOutcome::Refused(_), .. } => write!(f, "reject {key}"),
@@ -216,7 +216,7 @@ impl Fold for SagaLog {
                     Some(Seats(show, seats)) => _ = self.free_seats_by_show.insert(show, seats),
                     None => {}
                 }
-                self.discard_keys_before(settled);
+                self.discard_idempotency_keys_before(settled);
             }
             LogRecord::Arrived(key) => drop(self.outbox.remove(&key)),
         }
@@ -231,7 +231,7 @@ impl SagaLog {
 
     /// Discards the keys of the orders before `settled`. Those orders have finished, so a late message for
     /// one can be rejected by its order ID alone.
-    fn discard_keys_before(&mut self, settled: OrderId) {
+    fn discard_idempotency_keys_before(&mut self, settled: OrderId) {
         if settled <= self.settled {
             return;
         }

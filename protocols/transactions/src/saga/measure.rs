@@ -23,7 +23,7 @@ sim::measures! {
     /// 99th percentile of the time from request to response.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// Longest time that an order stayed open.
-    open_longest in "s" = open_order_periods(trace).longest_seconds(end);
+    open_longest in "s" = open_order_periods(trace).longest_interval_seconds(end);
     /// Share of finished orders that were rolled back.
     undone in "%" = percent(count_facts!(trace, Fact::Ended { ending: OrderOutcome::Undone(_), .. }), finished);
     /// Messages between the orchestrator and the participants per finished order.

@@ -34,14 +34,14 @@ pub enum Message {
     /// `life`.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::expand_shorthand(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: ShopRequest },
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.describe())]
     Reply { number: u64, answer: BankResponse },
     /// Requests a step or compensation. All orders before `settled` have finished.
-    #[named(key.step_verb())]
+    #[named(key.short_action_name())]
     #[says("{key}")]
     #[detail("requests {} ({}, price {})", key.describe(), item.describe(), item.price)]
     #[asks]

@@ -24,27 +24,27 @@ struct TrackedOrder {
     accepted_at: Time,
     outcome: Option<OrderOutcome>,
     /// How many times each step and each compensation has been applied. The key's `bool` is true for the compensation.
-    times_applied_by_step: SortedMap<(SagaStep, bool), u32>,
+    forward_and_compensation_counts: SortedMap<(SagaStep, bool), u32>,
 }
 
 impl TrackedOrder {
     fn new(purchase: Purchase, accepted_at: Time) -> Self {
-        Self { purchase, accepted_at, outcome: None, times_applied_by_step: SortedMap::new() }
+        Self { purchase, accepted_at, outcome: None, forward_and_compensation_counts: SortedMap::new() }
     }
 
     /// Records that a step or compensation has been applied `apply_count` times, and checks that this is allowed.
     fn record_step(&mut self, key: IdempotencyKey, apply_count: u32, report: &mut MonitorReport) {
-        self.times_applied_by_step.insert((key.step, key.undo), apply_count);
+        self.forward_and_compensation_counts.insert((key.step, key.undo), apply_count);
         report.violation_if(apply_count > 1, StepAppliedAtMostOnce, || {
             format!("{} was applied {}", key.describe(), format_repeat_count(apply_count))
         });
-        report.violation_if(!self.matches_outcome(), Atomicity, || {
+        report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
             format!("{} was applied after the order had finished", key.describe())
         });
     }
 
     fn was_step_applied(&self, step: SagaStep, is_compensation: bool) -> bool {
-        self.times_applied_by_step.get(&(step, is_compensation)).is_some_and(|times| *times > 0)
+        self.forward_and_compensation_counts.get(&(step, is_compensation)).is_some_and(|times| *times > 0)
     }
 
     /// Whether the step has been applied and not compensated.
@@ -65,7 +65,7 @@ impl TrackedOrder {
 
     /// Whether the steps in effect match the order's outcome: all if it completed, none if it was rolled
     /// back.
-    fn matches_outcome(&self) -> bool {
+    fn steps_agree_with_outcome(&self) -> bool {
         let in_effect = SAGA_STEPS.map(|step| self.is_step_in_effect(step));
         match self.outcome {
             None => true,
@@ -75,13 +75,15 @@ impl TrackedOrder {
     }
 
     fn check_outcome(&self, order: OrderId, report: &mut MonitorReport) {
-        report.violation_if(!self.matches_outcome(), Atomicity, || describe_partial_order(order, self));
+        report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
+            describe_order_atomicity_violation(order, self)
+        });
     }
 }
 
 /// A participant's total money and free seats.
 #[derive(Clone, Copy, Debug, Default)]
-struct ShardTotals {
+struct ShardHoldings {
     coins: Coins,
     free_seats: u64,
 }
@@ -100,9 +102,9 @@ pub struct Monitor {
     /// The open orders and the most recently finished ones.
     orders: Arc<SortedMap<OrderId, TrackedOrder>>,
     /// The number of seats sold by orders that are no longer tracked.
-    untracked_seats_sold: u64,
+    seats_sold_by_evicted_orders: u64,
     total_seats: u64,
-    shard_totals: SortedMap<ActorId, ShardTotals>,
+    shard_totals: SortedMap<ActorId, ShardHoldings>,
     /// How many records each node has written.
     log_record_count_by_node: SortedMap<ActorId, u64>,
 }
@@ -115,7 +117,7 @@ impl sim::Monitor<Saga> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let placement = settings.account_placement();
         let (log, shows) = (SagaLog::default(), (settings.shows, settings.seats));
-        let opened = |node| ShardTotals {
+        let opened = |node| ShardHoldings {
             coins: balances(node, &placement, &log).map(|(_, coins)| coins).sum(),
             free_seats: free_seats(node, &placement, shows, &log).map(|(_, seats)| seats).sum(),
         };
@@ -141,7 +143,7 @@ impl sim::Monitor<Saga> for Monitor {
         match happening {
             MonitorEvent::Fact(fact @ Fact::Client(_)) => Invariant::report_coverage(fact, report),
             MonitorEvent::Fact(fact) => {
-                self.check_fact_invariants(at, fact, report);
+                self.track_order_event(at, fact, report);
                 if let Some(Actor::Shard(shard)) = state {
                     self.check_shard_balances(actor, shard, report);
                 }
@@ -166,7 +168,7 @@ impl sim::Monitor<Saga> for Monitor {
 }
 
 impl Monitor {
-    fn check_fact_invariants(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
+    fn track_order_event(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Begun { order, item, .. } => {
@@ -190,7 +192,7 @@ impl Monitor {
         let Some(tracked) = orders.get_mut(&order) else { return };
         tracked.outcome = Some(ending);
         tracked.check_outcome(order, report);
-        let has_steps = !tracked.times_applied_by_step.is_empty();
+        let has_steps = !tracked.forward_and_compensation_counts.is_empty();
         match ending {
             OrderOutcome::Completed => report.goal_reached(SometimesCompletedOrder),
             OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, SometimesCompensatedOrder),
@@ -199,7 +201,7 @@ impl Monitor {
         let finished = keys_where(orders, |tracked| tracked.outcome.is_some());
         let oldest = finished.iter().take(finished.len().saturating_sub(MAX_RETAINED_ORDERS));
         let removed = oldest.filter_map(|order| orders.remove(order));
-        self.untracked_seats_sold += removed.filter(TrackedOrder::occupies_seat).count() as u64;
+        self.seats_sold_by_evicted_orders += removed.filter(TrackedOrder::occupies_seat).count() as u64;
     }
 
     /// Updates the applied steps and accepted orders from the log that a node recovered.
@@ -211,7 +213,7 @@ impl Monitor {
         match state {
             Some(Actor::Shard(shard)) => {
                 for (order, tracked) in orders.iter_mut().filter(|(order, _)| **order >= log.settled) {
-                    for ((step, undo), times) in &mut tracked.times_applied_by_step {
+                    for ((step, undo), times) in &mut tracked.forward_and_compensation_counts {
                         if step.executing_shard(&tracked.purchase, &self.placement) == node {
                             *times = log.times_step_applied(*order, *step, *undo);
                         }
@@ -223,7 +225,9 @@ impl Monitor {
             // An order whose begin record was lost counts as never accepted, unless one of its steps was
             // applied.
             _ => orders.retain(|order, it| {
-                it.outcome.is_some() || log.open.contains_key(order) || !it.times_applied_by_step.is_empty()
+                it.outcome.is_some()
+                    || log.open.contains_key(order)
+                    || !it.forward_and_compensation_counts.is_empty()
             }),
         }
     }
@@ -235,7 +239,7 @@ impl Monitor {
         }
         let coins = shard.balances().map(|(_, coins)| coins).sum();
         let free_seats = shard.free_seats().map(|(_, seats)| seats).sum();
-        self.shard_totals.insert(node, ShardTotals { coins, free_seats });
+        self.shard_totals.insert(node, ShardHoldings { coins, free_seats });
     }
 
     fn check_conservation(&mut self, at: Time, report: &mut MonitorReport) {
@@ -246,8 +250,8 @@ impl Monitor {
             describe_wrong_total(in_accounts, on_its_way, total)
         });
         let free: u64 = self.shard_totals.values().map(|held| held.free_seats).sum();
-        let taken =
-            self.untracked_seats_sold + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
+        let taken = self.seats_sold_by_evicted_orders
+            + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
         let (seats, all) = (free + taken, self.total_seats);
         report.violation_if(seats != all, MoneyAndSeatsConserved, || {
             format!("the seat count is {seats} instead of {all} ({free} free, {taken} held or sold)")
@@ -276,22 +280,22 @@ pub(super) fn format_repeat_count(times: u32) -> String {
     if times == 2 { "twice".to_owned() } else { format!("{times} times") }
 }
 
-fn describe_partial_order(order: OrderId, tracked: &TrackedOrder) -> String {
+fn describe_order_atomicity_violation(order: OrderId, tracked: &TrackedOrder) -> String {
     let clauses = SAGA_STEPS.map(|step| {
         let key = IdempotencyKey { order, step, undo: false };
         match (tracked.was_step_applied(step, false), tracked.was_step_applied(step, true)) {
-            (true, false) => format!("its {} was applied", key.step_noun()),
-            (true, true) => format!("its {} was compensated", key.step_noun()),
-            (false, _) => format!("its {} never ran", key.step_noun()),
+            (true, false) => format!("its {} was applied", key.descriptive_action_name()),
+            (true, true) => format!("its {} was compensated", key.descriptive_action_name()),
+            (false, _) => format!("its {} never ran", key.descriptive_action_name()),
         }
     });
     let how = if tracked.outcome == Some(OrderOutcome::Completed) { "completed" } else { "rolled back" };
-    format!("order {order} was reported as {how}, but {}", join_and(clauses))
+    format!("order {order} was reported as {how}, but {}", join_as_prose_list(clauses))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantChange};
+    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantStateChange};
     use super::super::message::StepOutcome;
     use super::super::order::TheatreShow;
     use super::*;
@@ -321,7 +325,7 @@ mod tests {
         for (second, fact) in (1..).zip(facts) {
             if let Fact::Did { key, .. } = fact {
                 let held = watch.shard_totals.get_mut(&N2).unwrap();
-                match key.step_verb() {
+                match key.short_action_name() {
                     "charge" => held.coins = held.coins - ITEM.price,
                     "refund" | "pay" => held.coins += ITEM.price,
                     "book" => held.free_seats -= 1,
@@ -418,7 +422,11 @@ mod tests {
     }
 
     /// Starts the first participant with this step in its log, and returns the violated invariants.
-    fn started(watch: &mut Monitor, key: IdempotencyKey, change: ParticipantChange) -> Vec<&'static str> {
+    fn started(
+        watch: &mut Monitor,
+        key: IdempotencyKey,
+        change: ParticipantStateChange,
+    ) -> Vec<&'static str> {
         let (mut report, mut log) = (MonitorReport::default(), SagaLog::default());
         let record = LogRecord::Step {
             key,
@@ -436,8 +444,10 @@ mod tests {
     #[test]
     fn detects_an_overdraft() {
         let key = IdempotencyKey { order: ORDER, step: SagaStep::ChargeBuyer, undo: false };
-        assert!(started(&mut watch(), key, ParticipantChange::Balance(ITEM.account, Coins(0))).is_empty());
-        let below = started(&mut watch(), key, ParticipantChange::Balance(ITEM.account, Coins(-1)));
+        assert!(
+            started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(0))).is_empty()
+        );
+        let below = started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(-1)));
         assert_eq!(below, ["no account is overdrawn"]);
     }
 
@@ -452,7 +462,7 @@ mod tests {
         assert!(after(&mut watch, &[begun(), charge, book, pay, ended(OrderOutcome::Completed)]).is_empty());
         // The charge was applied at n2, but n2's recovered log holds only a charge for another order.
         let key = IdempotencyKey { order: OrderId(2), step: SagaStep::ChargeBuyer, undo: false };
-        let missed = started(&mut watch, key, ParticipantChange::Balance(ITEM.account, Coins(85)));
+        let missed = started(&mut watch, key, ParticipantStateChange::Balance(ITEM.account, Coins(85)));
         assert_eq!(missed, ["atomic"]);
     }
 }

@@ -12,7 +12,7 @@ use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
 use super::{Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage};
 use super::{OutboxMessage, OutboxPayload, Purchase, SagaLog, ShopRequest, StepOutcome, Timer};
-use crate::bank::deadline_timer::due_keys;
+use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
 use sim::prelude::*;
@@ -38,7 +38,7 @@ pub struct Orchestrator {
     pending_audits: SortedMap<ActorId, PendingAudit>,
     /// The values last reported in a [`Fact::Orders`], kept so that only changes are reported: `(open orders, orders being
     /// compensated, money in transit)`.
-    reported_order_stats: (u64, u64, Coins),
+    last_reported_open_order_stats: (u64, u64, Coins),
 }
 
 impl Orchestrator {
@@ -55,7 +55,7 @@ impl Orchestrator {
         let until = context.monotonic_time() + context.settings().patience;
         let order_deadlines = log.open.keys().map(|order| (*order, until)).collect();
         let mut orchestrator = Self { outbox: Outbox::new(log, context), order_deadlines, ..Self::default() };
-        orchestrator.rearm_timer_and_report_stats(context);
+        orchestrator.refresh_open_order_tracking(context);
         orchestrator
     }
 
@@ -91,7 +91,7 @@ impl Orchestrator {
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
         }
-        self.rearm_timer_and_report_stats(context);
+        self.refresh_open_order_tracking(context);
     }
 
     // --- requests ---
@@ -173,7 +173,7 @@ impl Orchestrator {
     /// Advances an order, given the result of its current step.
     fn on_step_result(&mut self, key: IdempotencyKey, outcome: StepOutcome, context: &mut Context<'_>) {
         let stage = self.log().open.get(&key.order).map(|open| open.stage);
-        let Some(stage) = stage.filter(|stage| stage.awaited_key(key.order) == key) else {
+        let Some(stage) = stage.filter(|stage| stage.pending_step_idempotency_key(key.order) == key) else {
             return context
                 .rule("advance", || format!("is no longer waiting for the result of {}", key.describe()));
         };
@@ -198,7 +198,7 @@ impl Orchestrator {
 
     fn enter_stage(&mut self, order: OrderId, stage: OrderStage, context: &mut Context<'_>) {
         let Some(open) = self.log().open.get(&order).copied() else { return };
-        let key = stage.awaited_key(order);
+        let key = stage.pending_step_idempotency_key(order);
         if key.undo || key.step == PaySeller {
             self.order_deadlines.remove(&order);
         }
@@ -233,13 +233,13 @@ impl Orchestrator {
     /// it is compensated anyway. The participant records the compensation in case the step arrives later.
     fn on_deadline(&mut self, context: &mut Context<'_>) {
         self.deadline_timer.mark_fired();
-        for order in due_keys(self.order_deadlines.clone(), context.monotonic_time()) {
+        for order in keys_with_due_deadlines(self.order_deadlines.clone(), context.monotonic_time()) {
             self.order_deadlines.remove(&order);
             let stage = self.log().open.get(&order).map(|open| open.stage);
             if let Some(Doing(step @ (ChargeBuyer | BookSeat))) = stage {
                 context.report_fact(Fact::Cancelled { order });
                 context.rule("deadline", || {
-                    let step = IdempotencyKey { order, step, undo: false }.step_noun();
+                    let step = IdempotencyKey { order, step, undo: false }.descriptive_action_name();
                     format!("cancels order {order} without knowing whether the {step} was applied")
                 });
                 self.enter_stage(order, Undoing(step, RejectionReason::Cancelled), context);
@@ -292,14 +292,14 @@ impl Orchestrator {
 
     // --- timers and reporting ---
 
-    fn rearm_timer_and_report_stats(&mut self, context: &mut Context<'_>) {
+    fn refresh_open_order_tracking(&mut self, context: &mut Context<'_>) {
         self.deadline_timer.set(Timer::SagaDeadline, self.order_deadlines.values().min().copied(), context);
         let open = &self.log().open;
         let undoing = open.values().filter(|open| matches!(open.stage, Undoing(..))).count() as u64;
         let charged = open.values().filter(|open| open.stage != Doing(ChargeBuyer));
         let reported_counts = (open.len() as u64, undoing, charged.map(|open| open.item.price).sum());
-        if reported_counts != self.reported_order_stats {
-            self.reported_order_stats = reported_counts;
+        if reported_counts != self.last_reported_open_order_stats {
+            self.last_reported_open_order_stats = reported_counts;
             let (open, undoing, on_its_way) = reported_counts;
             context.report_fact(Fact::Orders { open, undoing, on_its_way });
         }

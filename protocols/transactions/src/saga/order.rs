@@ -11,9 +11,9 @@ use sim::prelude::*;
 #[display("{}", self.name())]
 pub struct TheatreShow(pub u8);
 
-pub const MAX_SHOWS: u8 = 6;
+pub const MAX_THEATRE_SHOWS: u8 = 6;
 
-pub(super) const THEATRE_SHOW_NAMES: [&str; MAX_SHOWS as usize] =
+pub(super) const THEATRE_SHOW_NAMES: [&str; MAX_THEATRE_SHOWS as usize] =
     ["jazz", "opera", "film", "ballet", "circus", "play"];
 
 impl TheatreShow {
@@ -99,7 +99,7 @@ impl SagaStep {
 /// An idempotency key: identifies one step of an order, or its compensation, so that a participant can detect
 /// duplicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
-#[display("{} {order}", self.step_verb())]
+#[display("{} {order}", self.short_action_name())]
 pub struct IdempotencyKey {
     pub order: OrderId,
     pub step: SagaStep,
@@ -110,10 +110,10 @@ pub struct IdempotencyKey {
 impl IdempotencyKey {
     /// The step or compensation as a noun phrase: "the refund for order 3".
     pub(super) fn describe(self) -> String {
-        format!("the {} for order {}", self.step_noun(), self.order)
+        format!("the {} for order {}", self.descriptive_action_name(), self.order)
     }
 
-    pub(super) fn step_noun(self) -> &'static str {
+    pub(super) fn descriptive_action_name(self) -> &'static str {
         match (self.step, self.undo) {
             (ChargeBuyer, false) => "charge",
             (ChargeBuyer, true) => "refund",
@@ -125,7 +125,7 @@ impl IdempotencyKey {
     }
 
     /// A one-word name for the step or compensation, such as `refund`.
-    pub fn step_verb(self) -> &'static str {
+    pub fn short_action_name(self) -> &'static str {
         match (self.step, self.undo) {
             (ChargeBuyer, false) => "charge",
             (ChargeBuyer, true) => "refund",

@@ -8,7 +8,7 @@ use super::OutboxPayload::{Came, Do};
 use super::settings::Potholes;
 use super::{AtomicLogWrite, Context, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage};
 use super::{SagaLog, Timer};
-use crate::bank::deadline_timer::due_keys;
+use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{DeadlineTimer, WriteAheadLog};
 use sim::prelude::*;
 
@@ -107,7 +107,7 @@ impl Outbox {
     fn resend_overdue(&mut self, context: &mut Context<'_>) {
         let (now, resend) = (context.monotonic_time(), context.settings().resend);
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
-        for key in due_keys(self.resend_time_by_key.clone(), now) {
+        for key in keys_with_due_deadlines(self.resend_time_by_key.clone(), now) {
             if key.undo && context.settings().potholes.undo_once {
                 context.rule("relay", || {
                     format!("does not resend its unacknowledged message about {}", key.describe())

@@ -27,7 +27,7 @@ pub(super) type LogsByNode<'a> = [(ActorId, &'a SagaLog)];
 
 /// For each order whose idempotency keys are still in `logs`, whether each of its steps (charge, book, pay) has been applied and
 /// not compensated.
-pub(super) fn steps_in_effect(logs: &LogsByNode<'_>) -> SortedMap<OrderId, [bool; 3]> {
+pub(super) fn uncompensated_steps_by_order(logs: &LogsByNode<'_>) -> SortedMap<OrderId, [bool; 3]> {
     let orders = SortedSet::from_iter(logs.iter().flat_map(|(_, log)| log.keys.keys()).map(|key| key.order));
     let ran = |order, step, undo| logs.iter().any(|(_, log)| log.times_step_applied(order, step, undo) > 0);
     let is_in_effect = |order, step| ran(order, step, false) && !ran(order, step, true);
@@ -44,9 +44,9 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
         totals.free_seats += seats.map(|(_, seats)| seats).sum::<u64>();
         totals.taken_seats += log.sold;
     }
-    let low_water_mark = low_water_mark(&logs);
-    for (order, [charged, booked, paid]) in steps_in_effect(&logs) {
-        if order >= low_water_mark && charged && !paid {
+    let finished_orders_low_water_mark = finished_orders_low_water_mark(&logs);
+    for (order, [charged, booked, paid]) in uncompensated_steps_by_order(&logs) {
+        if order >= finished_orders_low_water_mark && charged && !paid {
             totals.money_in_transit += settings.price;
         }
         totals.taken_seats += u64::from(booked);
@@ -55,7 +55,7 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
 }
 
 /// The highest low-water mark in any of the `logs`. All orders with lower IDs have finished.
-fn low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
+fn finished_orders_low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
     let marks = logs.iter().map(|(node, log)| match *node == Settings::ORCHESTRATOR {
         true => orchestrator_low_water_mark(log),
         false => log.settled,
@@ -96,8 +96,10 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         );
         violations.push((Invariant::MoneyAndSeatsConserved, sentence));
     }
-    let settled = low_water_mark(&logs);
-    for (order, in_effect) in steps_in_effect(&logs).into_iter().filter(|(order, _)| *order < settled) {
+    let settled = finished_orders_low_water_mark(&logs);
+    for (order, in_effect) in
+        uncompensated_steps_by_order(&logs).into_iter().filter(|(order, _)| *order < settled)
+    {
         // Some participants may have discarded a finished order's keys, so judge only the steps that are
         // still recorded.
         let paid_for_nothing = in_effect == [false, false, true];
@@ -113,7 +115,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
 
 #[cfg(test)]
 mod tests {
-    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantChange};
+    use super::super::log::{AtomicLogWrite, LogRecord, ParticipantStateChange};
     use super::super::message::StepOutcome;
     use super::super::order::{IdempotencyKey, SagaStep};
     use super::super::shard::Shard;
@@ -128,7 +130,7 @@ mod tests {
         let (mut log, mut other_log) = (SagaLog::default(), SagaLog::default());
         for &(step, undo) in steps {
             let key = IdempotencyKey { order: OrderId(1), step, undo };
-            let change = Some(ParticipantChange::Balance(Account(0), Coins(balance)));
+            let change = Some(ParticipantStateChange::Balance(Account(0), Coins(balance)));
             let record =
                 LogRecord::Step { key, outcome: StepOutcome::Succeeded, change, settled: OrderId(0) };
             log.apply(&AtomicLogWrite { record, parcel: None });

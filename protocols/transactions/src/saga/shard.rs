@@ -6,7 +6,7 @@
 //! must then be rejected.
 
 use super::StepOutcome::{Refused, Succeeded};
-use super::log::ParticipantChange::{self, Balance, Seats};
+use super::log::ParticipantStateChange::{self, Balance, Seats};
 use super::message::describe_rejection;
 use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
@@ -124,7 +124,7 @@ impl Shard {
         key: IdempotencyKey,
         item: Purchase,
         context: &mut Context<'_>,
-    ) -> (StepOutcome, Option<ParticipantChange>) {
+    ) -> (StepOutcome, Option<ParticipantStateChange>) {
         if !key.undo && self.log().keys.contains_key(&IdempotencyKey { undo: true, ..key }) {
             return (Refused(Cancelled), None);
         }
@@ -155,7 +155,11 @@ impl Shard {
 
 /// Describes how a participant handled the step or compensation `key`, as a phrase without a subject, such as "rejects the charge
 /// for order 3 because …".
-fn describe_result(key: IdempotencyKey, outcome: StepOutcome, change: Option<ParticipantChange>) -> String {
+fn describe_result(
+    key: IdempotencyKey,
+    outcome: StepOutcome,
+    change: Option<ParticipantStateChange>,
+) -> String {
     let step = key.describe();
     match (outcome, change) {
         (Refused(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),

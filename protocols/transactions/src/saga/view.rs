@@ -43,9 +43,9 @@ fn describe_orchestrator(orchestrator: &Orchestrator, view: &mut ActorView) {
     if !open.is_empty() {
         view.badge = format!("{} open", open.len());
     }
-    let steps = open.iter().map(|(order, open)| open.stage.awaited_key(*order));
+    let steps = open.iter().map(|(order, open)| open.stage.pending_step_idempotency_key(*order));
     view.add_field("open", "open orders", open.len(), "begun");
-    view.add_field("at", "current step of each order", join_or(steps, ", ", "none"), "goes");
+    view.add_field("at", "current step of each order", join_or_fallback(steps, ", ", "none"), "goes");
     view.add_field("undoing", "orders being compensated", undoing, "goes");
     add_log_fields(orchestrator.log(), view);
 }
@@ -64,14 +64,19 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
 }
 
 fn add_log_fields(log: &SagaLog, view: &mut ActorView) {
-    view.add_field("outbox", "outbox", join_or(log.outbox.keys(), ", ", "none"), "");
+    view.add_field("outbox", "outbox", join_or_fallback(log.outbox.keys(), ", ", "none"), "");
     view.add_field("records", "log records", log.records().len(), "");
 }
 
 // --- strips ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
-    vec![orders_panel(cluster), accounts_panel(cluster), totals_panel(cluster), logs_panel(cluster)]
+    vec![
+        orders_panel(cluster),
+        accounts_panel(cluster),
+        conserved_totals_panel(cluster),
+        write_ahead_logs_panel(cluster),
+    ]
 }
 
 /// A table of the newest orders and the state of their three steps.
@@ -81,16 +86,21 @@ fn orders_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let known = SortedSet::from_iter(keyed.chain(logs.iter().flat_map(|(_, log)| log.open.keys())).copied());
     let rows = known.iter().skip(known.len().saturating_sub(MAX_SHOWN_ORDERS)).map(|order| {
         let stage = logs.iter().find_map(|(_, log)| log.open.get(order)).map(|open| open.stage);
-        let entries = SAGA_STEPS.map(|step| step_cell(*order, step, stage, &logs));
+        let entries = SAGA_STEPS.map(|step| step_status_table_cell(*order, step, stage, &logs));
         TableRow::with_label(Some(Settings::ORCHESTRATOR), format!("order {order}"), entries)
     });
     let legend = "The state of each step in the participants' logs. A coloured step is in progress.";
     StatePanel::table("Orders", legend, ["charge", "book", "pay"], rows)
 }
 
-fn step_cell(order: OrderId, step: SagaStep, stage: Option<OrderStage>, logs: &LogsByNode<'_>) -> TableEntry {
+fn step_status_table_cell(
+    order: OrderId,
+    step: SagaStep,
+    stage: Option<OrderStage>,
+    logs: &LogsByNode<'_>,
+) -> TableEntry {
     let mark = |undo| logs.iter().find_map(|(_, log)| log.keys.get(&IdempotencyKey { order, step, undo }));
-    let asked = stage.is_some_and(|stage| stage.awaited_key(order).step == step);
+    let asked = stage.is_some_and(|stage| stage.pending_step_idempotency_key(order).step == step);
     let text = match (mark(false).map(|mark| mark.outcome), mark(true).map(|mark| mark.times)) {
         (None, None) if asked => "requested".to_owned(),
         (None, None) => String::new(),
@@ -126,7 +136,7 @@ fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     StatePanel::table("Accounts and seats", legend, columns, rows)
 }
 
-fn totals_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn conserved_totals_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let (books, settings) = (money_and_seat_totals(cluster), cluster.settings);
     let detail = format!("{} free, {} held or sold", books.free_seats, books.taken_seats);
     let seats = Gauge::new("total seats", (books.free_seats + books.taken_seats) as f64, "seats", &detail)
@@ -137,7 +147,7 @@ fn totals_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     StatePanel::gauges("All money, all seats", legend, [money, seats])
 }
 
-fn logs_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn write_ahead_logs_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = drawn::node_logs(cluster, Actor::log_and_durable_count)
         .map(|(node, log, durable_count)| (node, log.records(), durable_count));
     drawn::log_strip(logs, |record| (record.order_id().0, record.to_string()))

@@ -10,61 +10,61 @@ use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How many of a participant's newest log records are searched for an order's steps.
-const MAX_SEARCHED_RECORDS: u64 = 600;
+const MAX_LOG_RECORDS_SCANNED: u64 = 600;
 /// How many of the most recently active orders the whiteboard examines to find the one that caused a violation.
-const MAX_SUSPECT_ORDERS: usize = 16;
+const MAX_ORDERS_SCANNED_FOR_VIOLATION: usize = 16;
 
-type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
+type TimedTraceFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 /// An order, reconstructed from the facts and the logs.
-struct ShownOrder {
+struct OrderProgress {
     id: OrderId,
     purchase: Purchase,
     stage: Option<OrderStage>,
     outcome: Option<OrderOutcome>,
     /// For each step in saga order, `[times the step was applied, times its compensation was applied]`.
-    applied_counts_by_step: [[u32; 2]; 3],
+    forward_and_compensation_counts: [[u32; 2]; 3],
 }
 
-impl ShownOrder {
-    fn reconstruct(id: OrderId, facts: &RecordedFacts<'_>, logs: &LogsByNode<'_>) -> Option<Self> {
+impl OrderProgress {
+    fn reconstruct(id: OrderId, facts: &TimedTraceFacts<'_>, logs: &LogsByNode<'_>) -> Option<Self> {
         let open = logs.first().and_then(|(_, log)| log.open.get(&id));
         let (mut purchase, mut outcome) = (open.map(|open| open.item), None);
-        for (.., fact) in facts.iter().filter(|(.., fact)| order_of_fact(fact) == Some(id)) {
+        for (.., fact) in facts.iter().filter(|(.., fact)| order_id_mentioned_by(fact) == Some(id)) {
             match fact {
                 Fact::Begun { item, .. } | Fact::Did { item, .. } => purchase = Some(*item),
                 Fact::Ended { item, ending: how, .. } => (purchase, outcome) = (Some(*item), Some(*how)),
                 _ => {}
             }
         }
-        let mut applied_counts_by_step = [[0; 2]; 3];
+        let mut forward_and_compensation_counts = [[0; 2]; 3];
         for (_, log) in logs.iter().skip(1) {
             // A participant drops the keys of finished orders, which leaves only their log records.
             let records = log.records();
-            let searched = if id < log.settled { MAX_SEARCHED_RECORDS } else { 0 };
+            let searched = if id < log.settled { MAX_LOG_RECORDS_SCANNED } else { 0 };
             for record in records.range(records.len().saturating_sub(searched), records.len()) {
                 let LogRecord::Step { key, change: Some(_), .. } = record else { continue };
-                applied_counts_by_step[key.step as usize][usize::from(key.undo)] +=
+                forward_and_compensation_counts[key.step as usize][usize::from(key.undo)] +=
                     u32::from(key.order == id);
             }
             for (key, mark) in log.keys.iter().filter(|(key, _)| key.order == id && id >= log.settled) {
-                applied_counts_by_step[key.step as usize][usize::from(key.undo)] += mark.times;
+                forward_and_compensation_counts[key.step as usize][usize::from(key.undo)] += mark.times;
             }
         }
         let stage = open.map(|open| open.stage);
-        Some(Self { id, purchase: purchase?, stage, outcome, applied_counts_by_step })
+        Some(Self { id, purchase: purchase?, stage, outcome, forward_and_compensation_counts })
     }
 
     /// The step or compensation that the orchestrator is waiting for.
-    fn awaited_step(&self) -> Option<IdempotencyKey> {
-        self.stage.map(|stage| stage.awaited_key(self.id))
+    fn awaited_step_key(&self) -> Option<IdempotencyKey> {
+        self.stage.map(|stage| stage.pending_step_idempotency_key(self.id))
     }
 
     /// Returns the key of the step or compensation that this order is waiting for, and a sentence that reports the order as stuck
     /// on it. Returns `None` if the order is not open.
     fn describe_stall(&self) -> Option<(IdempotencyKey, String)> {
-        let (id, key) = (self.id, self.awaited_step()?);
-        let step = key.step_noun();
+        let (id, key) = (self.id, self.awaited_step_key()?);
+        let step = key.descriptive_action_name();
         Some((key, format!("Order {id} is stuck: the orchestrator never gets a result for the {step}.")))
     }
 
@@ -72,9 +72,9 @@ impl ShownOrder {
     /// key and a sentence that explains the problem.
     fn find_anomaly(&self) -> Option<(IdempotencyKey, String)> {
         let Self { id, purchase: Purchase { account, price, .. }, .. } = *self;
-        SAGA_STEPS.into_iter().zip(self.applied_counts_by_step).find_map(|(step, [done, undone])| {
+        SAGA_STEPS.into_iter().zip(self.forward_and_compensation_counts).find_map(|(step, [done, undone])| {
             let key = IdempotencyKey { order: id, step, undo: undone > 1 };
-            let (noun, times) = (key.step_noun(), done.max(undone));
+            let (noun, times) = (key.descriptive_action_name(), done.max(undone));
             let text = match self.outcome {
                 _ if times > 1 && step == ChargeBuyer => format!(
                     "Duplicate {noun}: a retry applied it again, so account “{account}” got {times} {noun}s of {price} for one seat."
@@ -94,12 +94,12 @@ impl ShownOrder {
 pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<_> = past.facts::<Fact>(whiteboard_helpers::diagram_time_range(past)).collect();
     let logs = node_logs(cluster);
-    let read = |id| ShownOrder::reconstruct(id, &facts, &logs);
+    let read = |id| OrderProgress::reconstruct(id, &facts, &logs);
     let oldest = logs.first().and_then(|(_, log)| read(*log.open.keys().next()?));
     let mut suspects: Vec<OrderId> = Vec::new();
     let earlier = facts.iter().rev().filter(|(at, ..)| *at <= past.focus_time());
-    for id in earlier.filter_map(|(.., fact)| order_of_fact(fact)) {
-        if suspects.len() < MAX_SUSPECT_ORDERS && !suspects.contains(&id) {
+    for id in earlier.filter_map(|(.., fact)| order_id_mentioned_by(fact)) {
+        if suspects.len() < MAX_ORDERS_SCANNED_FOR_VIOLATION && !suspects.contains(&id) {
             suspects.push(id);
         }
     }
@@ -108,16 +108,19 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let order = violation.and_then(find_wrong).or(oldest).or_else(|| read(*suspects.first()?));
     let liveness = [Invariant::EveryOrderEnds.name(), "progress"];
     let is_stuck = past.shown_violation().is_some_and(|it| liveness.contains(&it.id));
-    let diagnose = |it: &ShownOrder| it.find_anomaly().or_else(|| it.describe_stall().filter(|_| is_stuck));
+    let diagnose =
+        |it: &OrderProgress| it.find_anomaly().or_else(|| it.describe_stall().filter(|_| is_stuck));
     let anomaly = order.as_ref().filter(|_| violation.is_some()).and_then(diagnose);
     let violating_step = anomaly.as_ref().map(|(key, _)| *key);
     let mut messages = sequence_panel(cluster, past, &facts, order.as_ref(), violating_step);
     whiteboard_helpers::add_violation_note(&mut messages, anomaly.as_ref().map(|(_, text)| &**text), past);
-    Whiteboard { panels: vec![messages, steps_panel(cluster.settings, &logs, order.as_ref(), violating_step)] }
+    Whiteboard {
+        panels: vec![messages, steps_panel(cluster.settings, &logs, order.as_ref(), violating_step)],
+    }
 }
 
 /// The order that a fact is about.
-fn order_of_fact(fact: &Fact) -> Option<OrderId> {
+fn order_id_mentioned_by(fact: &Fact) -> Option<OrderId> {
     use Fact::*;
     match fact {
         Begun { order, .. } | Cancelled { order } | Ended { order, .. } => Some(*order),
@@ -132,12 +135,12 @@ fn order_of_fact(fact: &Fact) -> Option<OrderId> {
 fn sequence_panel(
     cluster: &Cluster<'_, Saga>,
     past: &TraceSoFar<'_>,
-    facts: &RecordedFacts<'_>,
-    order: Option<&ShownOrder>,
+    facts: &TimedTraceFacts<'_>,
+    order: Option<&OrderProgress>,
     violating_step: Option<IdempotencyKey>,
 ) -> Panel {
     let (branches, id) = (cluster.settings.account_placement(), order.map(|order| order.id));
-    let own = || facts.iter().filter(|(.., fact)| id.is_some() && order_of_fact(fact) == id);
+    let own = || facts.iter().filter(|(.., fact)| id.is_some() && order_id_mentioned_by(fact) == id);
     let mut sequence = SequenceDiagram::new(past);
     if let Some((.., Fact::Begun { client, .. })) = own().next() {
         sequence.add_lane(*client, &format!("client {client}"));
@@ -149,8 +152,12 @@ fn sequence_panel(
     }
     for &(at, node, fact) in own() {
         let (text, style) = match fact {
-            Fact::Did { key, times: 2.., .. } => (&*format!("{} again", key.step_noun()), Violation),
-            Fact::Did { key, .. } => (key.step_noun(), if key.undo { InTransition } else { Leader }),
+            Fact::Did { key, times: 2.., .. } => {
+                (&*format!("{} again", key.descriptive_action_name()), Violation)
+            }
+            Fact::Did { key, .. } => {
+                (key.descriptive_action_name(), if key.undo { InTransition } else { Leader })
+            }
             Fact::Refused { reason: RejectionReason::SoldOut(_), .. } => ("sold out", InTransition),
             Fact::Refused { reason: RejectionReason::NotEnough(_), .. } => ("low balance", InTransition),
             Fact::Refused { .. } => ("rejected", InTransition),
@@ -167,15 +174,15 @@ fn sequence_panel(
         sequence.add_point(at, node, DiagramItem::new(text, style));
     }
     let is_open = violating_step.is_none() && order.is_some_and(|order| order.outcome.is_none());
-    let title = order.map_or("Saga for an order".to_owned(), |ShownOrder { id, purchase, .. }| {
+    let title = order.map_or("Saga for an order".to_owned(), |OrderProgress { id, purchase, .. }| {
         format!("Saga for order {id}: one “{}” seat for {} coins", purchase.show, purchase.price)
     });
-    Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(is_open, arrow_label)))
+    Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(is_open, sequence_diagram_message_label)))
 }
 
 /// The sequence diagram's label for a message of this `kind`, or `None` for a kind that is not drawn. Messages for steps are
 /// labelled only "request" or "result", because the participant's lane names the step.
-fn arrow_label(kind: &'static str) -> Option<&'static str> {
+fn sequence_diagram_message_label(kind: &'static str) -> Option<&'static str> {
     match kind {
         "charge" | "refund" | "book" | "unbook" | "pay" => Some("request"),
         "done" | "refused" => Some("result"),
@@ -189,7 +196,7 @@ fn arrow_label(kind: &'static str) -> Option<&'static str> {
 fn steps_panel(
     settings: &Settings,
     logs: &LogsByNode<'_>,
-    order: Option<&ShownOrder>,
+    order: Option<&OrderProgress>,
     violating_step: Option<IdempotencyKey>,
 ) -> Panel {
     const STEP_AND_COMPENSATION_CARDS: [(SagaStep, bool, &str); 5] = [
@@ -205,8 +212,9 @@ fn steps_panel(
         if let Some(order) = order {
             let key = IdempotencyKey { order: order.id, step, undo };
             let node = step.executing_shard(&order.purchase, &settings.account_placement());
-            let (state, style) = match order.applied_counts_by_step[step as usize][usize::from(undo)] {
-                0 if order.awaited_step() == Some(key) => ("requested".to_owned(), Pending),
+            let (state, style) = match order.forward_and_compensation_counts[step as usize][usize::from(undo)]
+            {
+                0 if order.awaited_step_key() == Some(key) => ("requested".to_owned(), Pending),
                 0 => ("not applied".to_owned(), Faint),
                 1 => ("applied".to_owned(), if undo { InTransition } else { Leader }),
                 times => (format!("applied {times} times"), Violation),

@@ -10,7 +10,7 @@ use super::{TransactionAttempt, truetime_now};
 use crate::bank::{self, ClientFact, Coins};
 use crate::household::names::operation_label;
 use crate::household::{Account, HouseholdWorkload, LedgerEntries, TransactionRequest};
-use sim::client::split_target_node;
+use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -61,7 +61,7 @@ impl Requests for HouseholdClient {
 
     /// Parses `ann 60` or `ann→bob 20`, or `ann` with an optional `to n2`.
     fn read(verb: &str, args: &[Arc<str>]) -> Result<AddressedTransaction, String> {
-        let (args, node) = split_target_node(args)?;
+        let (args, node) = strip_target_node_argument(args)?;
         let ask = TransactionRequest::parse(verb, args)?;
         if node.is_some() && !ask.is_read_only() {
             return Err("only a read can be sent to a specific replica. Remove “to” and the node".to_owned());
@@ -77,7 +77,7 @@ impl Requests for HouseholdClient {
     fn begin(&mut self, request: &AddressedTransaction, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (settings, order) = (context.settings(), &request.ask);
         let groups = settings.group_layout();
-        self.workload.assign_next_request_name(context.me(), settings.workload_mix());
+        self.workload.name_next_transaction(context.me(), settings.workload_mix());
         // Spread clients over the replicas, unless the command names one.
         let own_index = context.me().number() - 1;
         let read_replica_index = request.node.map_or(own_index, |node| groups.index_in_group(node));
@@ -114,7 +114,7 @@ impl Requests for HouseholdClient {
     /// Starts a new attempt or, if `is_retry` is set, resends the current one to the next replica.
     fn send(
         &mut self,
-        open: &mut OpenRequest<AddressedTransaction>,
+        open: &mut OutstandingRequest<AddressedTransaction>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -142,7 +142,7 @@ impl Requests for HouseholdClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<AddressedTransaction>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<AddressedTransaction>, context: &mut Context<'_>) {
         let order = &open.request.ask;
         context.report_fact(Fact::Client(ClientFact::GaveUp { text: order.to_string().into() }));
         let Some(current) = self.current_attempt.as_mut().filter(|it| it.phase == Locking) else { return };
@@ -154,7 +154,7 @@ impl Requests for HouseholdClient {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         use AttemptResponse::*;
         let Message::Reply { number, answer } = message else { return };
-        let Some(open) = client.open_request() else { return };
+        let Some(open) = client.outstanding_request() else { return };
         let order = open.request.ask.clone();
         let (groups, mix) = (context.settings().group_layout(), context.settings().workload_mix());
         let HouseholdClient { current_attempt, leader_cache, workload, .. } = &mut client.memory;
@@ -175,7 +175,7 @@ impl Requests for HouseholdClient {
                     let txn = &attempt.txn;
                     format!("retries transaction “{txn}” with its original age, because {from} aborted it")
                 });
-                return client.send_open_request(false, context);
+                return client.send_outstanding_request(false, context);
             }
             _ => return,
         }
@@ -189,7 +189,7 @@ impl Requests for HouseholdClient {
         let seen: Vec<(Account, LedgerEntries)> = attempt.values_read.clone().into_iter().collect();
         let (outcome, (output, response)) = match attempt.phase {
             Locking => {
-                let lacks = order.overdrawn_balance(&attempt.values_read, mix.opening);
+                let lacks = order.lowest_insufficient_balance(&attempt.values_read, mix.opening);
                 attempt.phase = lacks.map_or(Committing, DecliningOverdraft);
                 let txn = &attempt.txn;
                 context.rule("transact", || match lacks {
@@ -211,7 +211,7 @@ impl Requests for HouseholdClient {
                 (OperationOutcome::Ok, workload.record_success(&order, &seen, mix))
             }
         };
-        let Some(open) = client.take_open_request() else { return };
+        let Some(open) = client.take_outstanding_request() else { return };
         client.memory.current_attempt = None;
         let (text, answer) = (open.request.ask.to_string().into(), response.into());
         context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));

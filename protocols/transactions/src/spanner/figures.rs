@@ -1,14 +1,14 @@
 //! The lab's figure: write latency with and without commit wait, compared with the paper's table 3.
 
 use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const LATENCY_CURVE_NAME: &str = "a write";
 /// The x-axis labels of the write latency figure, one for each replica configuration taken from table 3 of the Spanner paper.
-/// `LATENCY_TABLE_OVERRIDES` holds the settings for each.
+/// `SETTINGS_PER_LATENCY_TABLE_ROW` holds the settings for each.
 const LATENCY_TABLE_LABELS: [&str; 4] = ["1 replica, no commit wait", "1", "3", "5"];
-const LATENCY_TABLE_OVERRIDES: [&str; 4] =
+const SETTINGS_PER_LATENCY_TABLE_ROW: [&str; 4] =
     ["replicas=1 no_commit_wait=on", "replicas=1", "replicas=3", "replicas=5"];
 const PUBLISHED_LATENCIES_MS: &[(f64, f64)] = &[(0.0, 9.4), (1.0, 14.4), (2.0, 13.9), (3.0, 14.4)];
 
@@ -22,7 +22,7 @@ sim::figures! {
         x: Axis::categories("replicas", &LATENCY_TABLE_LABELS),
         y: Axis::linear("latency", "ms"),
         published: &[ReferenceCurve { name: LATENCY_CURVE_NAME, points: PUBLISHED_LATENCIES_MS }],
-        ours: FigureMethod::Computed { names: &[LATENCY_CURVE_NAME], parts: 4, part: write_latency_points },
+        ours: FigureReproductionMethod::Computed { names: &[LATENCY_CURVE_NAME], parts: 4, part: measure_write_latency },
         tolerance: "within 5 %",
     }
 }
@@ -40,8 +40,8 @@ fn commit_latency_ms(settings: &str) -> Option<f64> {
     Some(commit.latency()?.milliseconds() - 0.2)
 }
 
-fn write_latency_points(row_index: u32) -> Vec<CurvePoint> {
-    let row = LATENCY_TABLE_OVERRIDES.get(row_index as usize);
+fn measure_write_latency(row_index: u32) -> Vec<CurvePoint> {
+    let row = SETTINGS_PER_LATENCY_TABLE_ROW.get(row_index as usize);
     let took = row.and_then(|row| commit_latency_ms(&format!("doubt=7ms sync_min=9ms sync_max=9ms {row}")));
     took.map(|took| (0, f64::from(row_index), took)).into_iter().collect()
 }
@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn write_latency_matches_the_paper() {
         for (part, (row, published)) in (0..).zip(PUBLISHED_LATENCIES_MS) {
-            let [(_, at, ours)] = write_latency_points(part)[..] else { panic!("no answer in row {part}") };
+            let [(_, at, ours)] = measure_write_latency(part)[..] else { panic!("no answer in row {part}") };
             assert_eq!(at, *row);
             assert!((ours / published - 1.0).abs() < 0.05, "{}: {ours}", LATENCY_TABLE_LABELS[part as usize]);
         }

@@ -12,11 +12,11 @@ pub enum Invariant {
     /// Once an account has been read at a timestamp, no write to it commits at or before that timestamp (Corbett et al.
     /// 2012, section 4.1.3).
     #[always("snapshots stay")]
-    SnapshotsAreStable,
+    SnapshotReadsAreRepeatable,
     /// Successive writes to an account get increasing timestamps, even across leader changes (Corbett et al. 2012,
     /// section 4.1.2).
     #[always("times rise")]
-    TimestampsIncrease,
+    WriteTimestampsIncrease,
     /// A read waits because its timestamp is later than the replica's safe time.
     #[sometimes("a read waits for safe time", when = Fact::Later { .. })]
     SometimesSafeTimeWait,

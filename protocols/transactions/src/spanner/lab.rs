@@ -1,6 +1,6 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
-use super::Invariant::{Atomicity, SnapshotsAreStable, TimestampsIncrease};
+use super::Invariant::{Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease};
 use super::{Invariant, ReadMode, Settings};
 use sim::prelude::*;
 
@@ -47,7 +47,7 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let fresh = (settings.looks == ReadMode::Strong).then_some("strict-serializable");
-    let invariants = [Atomicity, SnapshotsAreStable, TimestampsIncrease].map(Invariant::name);
+    let invariants = [Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease].map(Invariant::name);
     let names = fresh.into_iter().chain(["serializable"]).chain(invariants);
     let mut claims: Vec<GuaranteeClaim> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
     if settings.timeouts_allow_progress() {

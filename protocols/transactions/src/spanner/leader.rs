@@ -1,6 +1,6 @@
 //! The leader of a Paxos group: replicates its log and tracks its lease.
 
-use super::transaction_manager::{BallotAndLease, TransactionManager};
+use super::transaction_manager::{LeaderTerm, TransactionManager};
 use super::{Context, Fact, Message, ReplicaCore, Timer, truetime_now};
 use crate::bank::DeadlineTimer;
 use sim::prelude::*;
@@ -34,10 +34,10 @@ pub struct Leader {
     log_len_at_election: u64,
     /// The highest timestamp that this replica assigned in an earlier ballot. It must not serve until that
     /// timestamp has passed.
-    max_inherited_timestamp: Time,
+    max_timestamp_from_earlier_ballots: Time,
     is_serving: bool,
     transaction_manager: TransactionManager,
-    wake_timer: DeadlineTimer,
+    timestamp_wait_timer: DeadlineTimer,
 }
 
 impl Leader {
@@ -55,13 +55,13 @@ impl Leader {
         };
         let replica_progress = groups.members(group).map(|node| (node, progress(node))).collect();
         let waits = !context.settings().potholes.old_lease_ignored;
-        let max_inherited_timestamp = if waits { core.last } else { Time::ZERO };
+        let max_timestamp_from_earlier_ballots = if waits { core.last } else { Time::ZERO };
         core.last = core.last.max(truetime_now(context).latest);
         context.report_fact(Fact::Leads { group, ballot, after: core.last });
         Self {
             replica_progress,
             log_len_at_election,
-            max_inherited_timestamp,
+            max_timestamp_from_earlier_ballots,
             transaction_manager: TransactionManager::new(core.last),
             ..Self::default()
         }
@@ -72,7 +72,10 @@ impl Leader {
     }
 
     /// The highest value of `value_of` that a majority of the replicas have reached.
-    fn quorum_value<T: Ord + Copy + Default>(&self, value_of: impl Fn(&ReplicaProgress) -> T) -> T {
+    fn highest_reached_by_majority<T: Ord + Copy + Default>(
+        &self,
+        value_of: impl Fn(&ReplicaProgress) -> T,
+    ) -> T {
         let mut all: Vec<T> = self.replica_progress.values().map(value_of).collect();
         all.sort_unstable();
         all.get(all.len().saturating_sub(1) / 2).copied().unwrap_or_default()
@@ -81,7 +84,7 @@ impl Leader {
     /// When this leader's lease expires: the latest time up to which it has lease votes from a majority. It never assigns a
     /// timestamp beyond this time.
     pub fn lease_expiry(&self) -> Time {
-        self.quorum_value(|peer| peer.lease_vote_expiry)
+        self.highest_reached_by_majority(|peer| peer.lease_vote_expiry)
     }
 
     // --- the log ---
@@ -139,14 +142,19 @@ impl Leader {
 
     /// The leader's ballot and lease expiry time if it may serve requests now. Returns `None` if it holds no valid lease or has
     /// not yet caught up with the log that it inherited.
-    fn lease_if_serving(&self, core: &ReplicaCore, context: &Context<'_>) -> Option<BallotAndLease> {
+    fn lease_if_serving(&self, core: &ReplicaCore, context: &Context<'_>) -> Option<LeaderTerm> {
         let lease = self.lease_expiry();
         let leads = self.is_serving && truetime_now(context).latest <= lease;
-        leads.then_some(BallotAndLease { ballot: core.disk.accepted, lease })
+        leads.then_some(LeaderTerm { ballot: core.disk.accepted, lease })
     }
 
     /// Handles a request for the leader. A leader that cannot serve yet ignores it, and the sender retries.
-    pub fn on_leader_request(&mut self, request: Message, core: &mut ReplicaCore, context: &mut Context<'_>) {
+    pub fn on_transaction_message(
+        &mut self,
+        request: Message,
+        core: &mut ReplicaCore,
+        context: &mut Context<'_>,
+    ) {
         match self.lease_if_serving(core, context) {
             Some(term) => self.transaction_manager.on_message(request, term, core, context),
             None => context.rule("lead", || {
@@ -156,18 +164,18 @@ impl Leader {
         }
     }
 
-    pub fn on_wake_timer(&mut self) {
-        self.wake_timer.mark_fired();
+    pub fn on_timestamp_wait_timer(&mut self) {
+        self.timestamp_wait_timer.mark_fired();
     }
 
     /// Makes all possible progress: applies chosen records, advances transactions, serves reads and
     /// replicates. Runs after every event.
-    pub fn make_progress(&mut self, core: &mut ReplicaCore, context: &mut Context<'_>) {
-        let chosen = self.quorum_value(|peer| peer.durable_log_len);
+    pub fn perform_pending_leader_work(&mut self, core: &mut ReplicaCore, context: &mut Context<'_>) {
+        let chosen = self.highest_reached_by_majority(|peer| peer.durable_log_len);
         core.apply_chosen_records(chosen, true, context);
         if !self.is_serving
             && core.disk.applied >= self.log_len_at_election
-            && truetime_now(context).is_definitely_after(self.max_inherited_timestamp)
+            && truetime_now(context).is_definitely_after(self.max_timestamp_from_earlier_ballots)
         {
             self.is_serving = true;
             context.rule("lead", || {
@@ -180,8 +188,8 @@ impl Leader {
         }
         let mut due = None;
         if let Some(term) = self.lease_if_serving(core, context) {
-            due = self.transaction_manager.advance_all(term, core, context);
-            core.serve_safe_reads(context);
+            due = self.transaction_manager.advance_open_transactions(term, core, context);
+            core.serve_reads_within_safe_time(context);
         }
         // The number of records that are durable here or covered by a sync in progress.
         let requested_len = self.pending_log_syncs.back().map_or(self.log_len_at_election, |(_, len)| *len);
@@ -191,7 +199,7 @@ impl Leader {
         self.send_appends(false, core, context);
         let due = due.into_iter().chain(core.time_until_read_servable(context)).min();
         let deadline = due.map(|left| context.monotonic_time() + left);
-        self.wake_timer.set(Timer::CommitWaitOrReadDue, deadline, context);
+        self.timestamp_wait_timer.set(Timer::TimestampWaitEnded, deadline, context);
     }
 }
 

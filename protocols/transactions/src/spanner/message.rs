@@ -5,7 +5,7 @@ use crate::household::{Account, LedgerEntries, format_account};
 use sim::prelude::*;
 use std::sync::Arc;
 
-pub type AccountValues = Arc<[(Account, LedgerEntries)]>;
+pub type LedgerEntriesByAccount = Arc<[(Account, LedgerEntries)]>;
 
 /// A response to one attempt at a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
@@ -14,10 +14,10 @@ pub enum AttemptResponse {
     /// current values.
     #[says("{}", format_values(cells))]
     #[detail("locks granted; {}", format_values(cells))]
-    Locked { held: Ballot, cells: AccountValues },
+    Locked { held: Ballot, cells: LedgerEntriesByAccount },
     /// The result of a snapshot read.
     #[says("{}", format_values(cells))]
-    Seen { cells: AccountValues },
+    Seen { cells: LedgerEntriesByAccount },
     /// The locks were held until this release, so the transaction's reads were consistent.
     #[says("locks released")]
     #[detail("the locks are now released, and the transaction had not lost any of them")]
@@ -150,12 +150,12 @@ fn describe_decision(txn: &TransactionAttempt, commit_timestamp: Option<Time>) -
 /// Formats log records as a list such as `record 3 (commit milk)`. `from` is the number of records that precede them in the log.
 fn format_records(records: &[LogRecord], from: u64) -> String {
     let numbered = (from + 1..).zip(records).map(|(index, it)| format!("record {index} ({})", it.label()));
-    join_or(numbered, ", ", "no new records")
+    join_or_fallback(numbered, ", ", "no new records")
 }
 
 /// Formats accounts as `ann and bob`.
 pub(super) fn format_accounts(accounts: &[Account]) -> String {
-    if accounts.is_empty() { "no accounts".to_owned() } else { sim::kit::join_and(accounts) }
+    if accounts.is_empty() { "no accounts".to_owned() } else { sim::kit::join_as_prose_list(accounts) }
 }
 
 fn describe_lock_modes(locks: &LockSet) -> String {
@@ -165,14 +165,14 @@ fn describe_lock_modes(locks: &LockSet) -> String {
     }
 }
 
-fn format_values(values: &AccountValues) -> String {
+fn format_values(values: &LedgerEntriesByAccount) -> String {
     join_with(values.iter().map(|(account, cell)| format_account(*account, cell)), "; ")
 }
 
 /// Formats writes as a comma-separated list of accounts and signed amounts, such as `ann -60, bob +60`.
 fn format_writes(changes: &BalanceChanges) -> String {
     let writes = changes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
-    join_or(writes, ", ", "no writes in this group")
+    join_or_fallback(writes, ", ", "no writes in this group")
 }
 
 crate::deprecated::aliases!(spanner::message);

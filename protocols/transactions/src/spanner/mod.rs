@@ -103,7 +103,7 @@ pub enum Timer {
     /// A commit wait has ended, or a queued read's timestamp has been reached.
     #[shown]
     #[named("pass")]
-    CommitWaitOrReadDue,
+    TimestampWaitEnded,
     #[named("think")]
     ClientNextRequest,
     #[named("retry")]

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 /// The maximum number of transactions, and separately of accounts, that the monitor tracks. Beyond that it drops the oldest,
 /// which the workload no longer uses.
-const MAX_TRACKED_ENTRIES: usize = 1_024;
+const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
 
 /// The timestamps at which an account has been written and read.
 #[derive(Clone, Debug, Default)]
@@ -37,9 +37,9 @@ impl sim::Monitor<Spanner> for Monitor {
         match fact {
             Fact::Books { account, txn, at, .. } => {
                 self.on_write(*account, txn, *at, report);
-                self.record_outcome(txn, Some(*at), report);
+                self.check_groups_agree_on_outcome(txn, Some(*at), report);
             }
-            Fact::Drops { txn } => self.record_outcome(txn, None, report),
+            Fact::Drops { txn } => self.check_groups_agree_on_outcome(txn, None, report),
             Fact::Shows { account, at, .. } => {
                 let history = self.account_mut(*account);
                 history.highest_read_timestamp = history.highest_read_timestamp.max(*at);
@@ -53,7 +53,7 @@ impl sim::Monitor<Spanner> for Monitor {
 impl Monitor {
     fn account_mut(&mut self, account: Account) -> &mut AccountHistory {
         let accounts = Arc::make_mut(&mut self.accounts);
-        keep_highest_keys(accounts, MAX_TRACKED_ENTRIES);
+        keep_highest_keys(accounts, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
         accounts.entry(account).or_default()
     }
 
@@ -68,7 +68,7 @@ impl Monitor {
                 "transaction “{txn}” wrote to account “{account}” at timestamp {at}, although an earlier \
                  write already had timestamp {last}"
             );
-            report.violation(Invariant::TimestampsIncrease, sentence);
+            report.violation(Invariant::WriteTimestampsIncrease, sentence);
         }
         if at <= history.highest_read_timestamp {
             let shown = history.highest_read_timestamp;
@@ -76,14 +76,19 @@ impl Monitor {
                 "a client read account “{account}” at timestamp {shown}, and transaction “{txn}” then \
                  wrote to it at timestamp {at}"
             );
-            report.violation(Invariant::SnapshotsAreStable, sentence);
+            report.violation(Invariant::SnapshotReadsAreRepeatable, sentence);
         }
         history.write_timestamps.push(at);
     }
 
-    fn record_outcome(&mut self, txn: &TransactionAttempt, commit_timestamp: Option<Time>, report: &mut MonitorReport) {
+    fn check_groups_agree_on_outcome(
+        &mut self,
+        txn: &TransactionAttempt,
+        commit_timestamp: Option<Time>,
+        report: &mut MonitorReport,
+    ) {
         let outcomes = Arc::make_mut(&mut self.commit_timestamp_by_attempt);
-        keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
+        keep_highest_keys(outcomes, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
         let before = *outcomes.entry(txn.clone()).or_insert(commit_timestamp);
         if before != commit_timestamp {
             let describe =
@@ -135,11 +140,11 @@ mod tests {
     fn detects_a_changed_snapshot_and_unordered_timestamps() {
         let shows = |at| Fact::Shows { account: ANN, client: ActorId::client(1), at: Time::millis(at) };
         assert!(after(&[books(ANN, 1, 10), shows(10), books(ANN, 1, 10), books(ANN, 2, 11)]).is_empty());
-        assert_eq!(after(&[shows(10), books(ANN, 1, 10)]), [Invariant::SnapshotsAreStable.name()]);
+        assert_eq!(after(&[shows(10), books(ANN, 1, 10)]), [Invariant::SnapshotReadsAreRepeatable.name()]);
         for at in [9, 10] {
             assert_eq!(
                 after(&[books(ANN, 1, 10), books(ANN, 2, at)]),
-                [Invariant::TimestampsIncrease.name()]
+                [Invariant::WriteTimestampsIncrease.name()]
             );
         }
     }

@@ -1,6 +1,6 @@
 //! Titles and aliases for the IDs of this lab.
 
-use crate::bank::names::HOUSEHOLD_REWORDINGS;
+use crate::bank::names::TRANSACTION_FAILURE_DISPLAY_TEXTS;
 use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
@@ -13,7 +13,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    HOUSEHOLD_REWORDINGS,
+    TRANSACTION_FAILURE_DISPLAY_TEXTS,
     OPERATION_LABELS,
 ];
 
@@ -22,17 +22,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("replicas", "Replicas per group"),
     Name::setting("doubt", "Clock uncertainty")
         .with_alias("uncertainty")
-        .with_real_system_setting("Spanner: TrueTime's ε"),
+        .with_real_world_equivalent("Spanner: TrueTime's ε"),
     Name::setting("looks", "Read mode")
         .with_alias("read_mode")
-        .with_real_system_setting("Cloud Spanner: timestamp bound"),
+        .with_real_world_equivalent("Cloud Spanner: timestamp bound"),
     Name::choice("looks=now", "Strong reads").with_alias("strong"),
     Name::choice("looks=past", "Stale reads").with_alias("stale"),
     Name::setting("ago", "Read staleness")
         .with_alias("staleness")
-        .with_real_system_setting("Cloud Spanner: exact_staleness"),
+        .with_real_world_equivalent("Cloud Spanner: exact_staleness"),
     Name::setting("lease", "Leader lease duration")
-        .with_real_system_setting("Spanner: Paxos leader lease (10 s by default)"),
+        .with_real_world_equivalent("Spanner: Paxos leader lease (10 s by default)"),
     Name::setting("heartbeat", "Heartbeat interval"),
     Name::setting("patience", "Idle transaction timeout").with_alias("transaction_timeout"),
     Name::pothole("no_commit_wait", "With commit wait", "Without commit wait"),

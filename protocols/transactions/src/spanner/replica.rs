@@ -31,12 +31,12 @@ pub struct Candidacy {
     ballot: Ballot,
     /// Whether the candidate has won and adopted the most up-to-date log. It leads once that log is durable.
     has_won_election: bool,
-    votes: SortedMap<ActorId, VoterLog>,
+    votes: SortedMap<ActorId, ReportedLogSuffix>,
 }
 
 /// The log that a voter reported, without the prefix that the candidate already knows to be chosen.
 #[derive(Clone, Debug, Serialize)]
-struct VoterLog {
+struct ReportedLogSuffix {
     accepted_ballot: Ballot,
     record_count: u64,
     /// The index of the first record in `records`.
@@ -44,7 +44,7 @@ struct VoterLog {
     records: Arc<[LogRecord]>,
 }
 
-impl VoterLog {
+impl ReportedLogSuffix {
     /// A key that orders logs by ballot and then by length. The greatest log in a majority holds every chosen
     /// record.
     fn log_recency_key(&self) -> (Ballot, u64) {
@@ -108,24 +108,24 @@ impl Replica {
                     _ => {}
                 }
             }
-            Event::Timer(Timer::CommitWaitOrReadDue) if let Role::Leads(it) = &mut self.role => {
-                it.on_wake_timer()
+            Event::Timer(Timer::TimestampWaitEnded) if let Role::Leads(it) = &mut self.role => {
+                it.on_timestamp_wait_timer()
             }
             _ => {}
         }
         if let Role::Leads(leader) = &mut self.role {
-            leader.make_progress(&mut self.core, context);
+            leader.perform_pending_leader_work(&mut self.core, context);
         }
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Elect { ballot, holds, from: index } => {
-                self.on_elect(from, ballot, holds, index, context)
+                self.on_vote_request(from, ballot, holds, index, context)
             }
             Message::Vote { ballot, accepted: accepted_ballot, length: record_count, records } => {
                 let first_index = record_count - records.len() as u64;
-                let log = VoterLog { accepted_ballot, record_count, first_index, records };
+                let log = ReportedLogSuffix { accepted_ballot, record_count, first_index, records };
                 self.on_vote(from, ballot, log, context);
             }
             Message::Later { until } => self.on_lease_vote_refusal(until, context),
@@ -138,7 +138,7 @@ impl Replica {
                 if self.core.disk.accepted == ballot && chosen <= self.core.disk.log.len() {
                     self.core.apply_chosen_records(chosen, false, context);
                     self.core.safe = self.core.safe.max(safe);
-                    self.core.serve_safe_reads(context);
+                    self.core.serve_reads_within_safe_time(context);
                 }
             }
             Message::Stored { ballot, length, sent, .. } => {
@@ -154,7 +154,7 @@ impl Replica {
             }
             Message::Reply { .. } => {}
             request => match &mut self.role {
-                Role::Leads(leader) => leader.on_leader_request(request, &mut self.core, context),
+                Role::Leads(leader) => leader.on_transaction_message(request, &mut self.core, context),
                 _ => self.forward_to_leader(from, request, context),
             },
         }
@@ -223,7 +223,7 @@ impl Replica {
         self.count_votes(context);
     }
 
-    fn on_elect(
+    fn on_vote_request(
         &mut self,
         from: ActorId,
         ballot: Ballot,
@@ -277,13 +277,13 @@ impl Replica {
         if !matches!(self.role, Role::Follows) {
             self.role = Role::Follows;
             context.cancel_timer(Timer::Heartbeat);
-            context.cancel_timer(Timer::CommitWaitOrReadDue);
+            context.cancel_timer(Timer::TimestampWaitEnded);
             context.report_fact(Fact::Keeps { group: self.group });
         }
         self.reset_election_timer(context);
     }
 
-    fn on_vote(&mut self, from: ActorId, ballot: Ballot, log: VoterLog, context: &mut Context<'_>) {
+    fn on_vote(&mut self, from: ActorId, ballot: Ballot, log: ReportedLogSuffix, context: &mut Context<'_>) {
         let Role::Stands(candidacy) = &mut self.role else { return };
         if candidacy.ballot != ballot {
             return;

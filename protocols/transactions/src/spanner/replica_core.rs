@@ -55,7 +55,7 @@ impl ReplicaCore {
             && let Some(record) = self.disk.log.get(self.disk.applied).cloned()
         {
             if is_leader {
-                self.report_facts_for_record(&record, context);
+                self.trace_applied_record(&record, context);
             }
             let write = DiskRecord::Apply(self.disk.applied + 1);
             self.disk.apply(&write);
@@ -63,7 +63,7 @@ impl ReplicaCore {
         }
     }
 
-    fn report_facts_for_record(&self, record: &LogRecord, context: &mut Context<'_>) {
+    fn trace_applied_record(&self, record: &LogRecord, context: &mut Context<'_>) {
         use LogRecord::{Commit, Prepare, Settle};
         let (txn, books, at) = match record {
             Prepare { txn, part } => {
@@ -92,7 +92,7 @@ impl ReplicaCore {
         let PendingRead { client, at, .. } = reader;
         self.pending_reads.retain(|other| other.client != client);
         self.pending_reads.push(reader);
-        self.serve_safe_reads(context);
+        self.serve_reads_within_safe_time(context);
         if self.pending_reads.iter().any(|reader| reader.client == client) {
             let safe = self.safe;
             context.report_fact(Fact::Later { client, at, safe });
@@ -101,7 +101,7 @@ impl ReplicaCore {
     }
 
     /// Serves every queued read whose timestamp is at or before the safe time.
-    pub fn serve_safe_reads(&mut self, context: &mut Context<'_>) {
+    pub fn serve_reads_within_safe_time(&mut self, context: &mut Context<'_>) {
         let safe = self.safe;
         let servable = self.pending_reads.extract_if(.., |reader| reader.at <= safe);
         for PendingRead { client, number, at, accounts } in servable {

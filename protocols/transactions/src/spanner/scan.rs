@@ -5,10 +5,12 @@ use super::{Actor, DurableState, Invariant, LogRecord, Spanner};
 use sim::prelude::*;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, Spanner>) -> Vec<(Invariant, String)> {
-    disk_violations(cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk))
+    find_violations_in_durable_state(cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk))
 }
 
-fn disk_violations<'a>(disks: impl Iterator<Item = &'a DurableState> + Clone) -> Vec<(Invariant, String)> {
+fn find_violations_in_durable_state<'a>(
+    disks: impl Iterator<Item = &'a DurableState> + Clone,
+) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let mut committed = SortedMap::new();
     for (account, versions) in disks.clone().flat_map(|disk| disk.store.versions_by_account()) {
@@ -18,7 +20,7 @@ fn disk_violations<'a>(disks: impl Iterator<Item = &'a DurableState> + Clone) ->
                  an earlier timestamp",
                 pair[0].txn, pair[1].txn
             );
-            violations.push((Invariant::TimestampsIncrease, sentence));
+            violations.push((Invariant::WriteTimestampsIncrease, sentence));
         }
         for version in versions {
             if committed.insert(&version.txn, version.at).is_some_and(|before| before != version.at) {
@@ -71,13 +73,13 @@ mod tests {
             disk
         };
         let disks: Vec<DurableState> = logs.iter().map(disk).collect();
-        disk_violations(disks.iter()).into_iter().map(|(invariant, _)| invariant).collect()
+        find_violations_in_durable_state(disks.iter()).into_iter().map(|(invariant, _)| invariant).collect()
     }
 
     #[test]
     fn timestamps_that_do_not_rise_are_found() {
         assert!(found(&[&[commit(1, 0, 10), commit(2, 0, 11)]]).is_empty());
-        assert_eq!(found(&[&[commit(1, 0, 10), commit(2, 0, 10)]]), [Invariant::TimestampsIncrease]);
+        assert_eq!(found(&[&[commit(1, 0, 10), commit(2, 0, 10)]]), [Invariant::WriteTimestampsIncrease]);
     }
 
     #[test]

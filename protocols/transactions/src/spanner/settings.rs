@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant::{Atomicity, SnapshotsAreStable, TimestampsIncrease};
+use super::Invariant::{Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease};
 use super::groups::GroupLayout;
 use crate::bank::Coins;
 use crate::household::WorkloadMix;
@@ -96,8 +96,8 @@ pub struct Potholes {
         "Clock uncertainty is understated",
         "strict-serializable",
         "serializable",
-        TimestampsIncrease,
-        SnapshotsAreStable,
+        WriteTimestampsIncrease,
+        SnapshotReadsAreRepeatable,
         Atomicity
     )]
     pub doubt_too_small: bool,
@@ -107,7 +107,7 @@ pub struct Potholes {
         "Safe time ignores prepared transactions",
         "strict-serializable",
         "serializable",
-        SnapshotsAreStable
+        SnapshotReadsAreRepeatable
     )]
     pub lease_start_is_safe: bool,
     /// Replicas vote for a new leader before the old leader's lease has expired.
@@ -115,8 +115,8 @@ pub struct Potholes {
         "Election during the old lease",
         "strict-serializable",
         "serializable",
-        TimestampsIncrease,
-        SnapshotsAreStable,
+        WriteTimestampsIncrease,
+        SnapshotReadsAreRepeatable,
         Atomicity
     )]
     pub old_lease_ignored: bool,

@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 /// A leader's ballot and the expiry time of its lease.
 #[derive(Clone, Copy, Debug)]
-pub struct BallotAndLease {
+pub struct LeaderTerm {
     pub ballot: Ballot,
     /// When the leader's lease expires.
     pub lease: Time,
@@ -58,7 +58,7 @@ pub struct OpenTransaction {
     lock_set: LockSet,
     pub phase: TransactionPhase,
     /// When the client last sent a message, on the monotonic clock.
-    last_heard_at: Time,
+    last_client_message_at: Time,
     /// The groups that have prepared, each with its prepare timestamp and the leader that reported it.
     votes_by_group: SortedMap<u16, (Time, ActorId)>,
 }
@@ -99,7 +99,7 @@ impl TransactionManager {
     pub fn on_message(
         &mut self,
         message: Message,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
@@ -115,7 +115,8 @@ impl TransactionManager {
                 }
             }
             Message::Release { txn, held } => {
-                let answer = if self.holds_locks(&txn, held, term) { LocksReleased } else { Aborted };
+                let answer =
+                    if self.still_holds_granted_locks(&txn, held, term) { LocksReleased } else { Aborted };
                 self.end_attempt(&txn);
                 reply_to_client(&txn, answer, context);
             }
@@ -154,7 +155,7 @@ impl TransactionManager {
         &mut self,
         txn: TransactionAttempt,
         lock_set: LockSet,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
@@ -165,9 +166,9 @@ impl TransactionManager {
         if lock_set.books.iter().any(|account| core.disk.commit_timestamp_of(*account, &txn).is_some()) {
             return;
         }
-        let last_heard_at = context.monotonic_time();
+        let last_client_message_at = context.monotonic_time();
         if let Some(open) = self.open_transactions.get_mut(&txn) {
-            open.last_heard_at = last_heard_at;
+            open.last_client_message_at = last_client_message_at;
             if open.phase == HoldingLocks {
                 reply_to_client(&txn, lock_granted_response(&open.lock_set, term, core), context);
             }
@@ -178,9 +179,9 @@ impl TransactionManager {
         self.open_transactions.retain(|other, open| other.client != txn.client || !is_locking(open));
         self.last_attempt_by_client.insert(txn.client, txn.number - 1);
         let (phase, votes_by_group) = (WaitingForLocks, SortedMap::new());
-        let open = OpenTransaction { lock_set, phase, last_heard_at, votes_by_group };
+        let open = OpenTransaction { lock_set, phase, last_client_message_at, votes_by_group };
         self.open_transactions.insert(txn.clone(), open);
-        if let Some(holder) = self.try_grant_locks(&txn, term, core, context) {
+        if let Some(holder) = self.grant_locks_or_find_blocker(&txn, term, core, context) {
             context.rule("lock", || format!("makes transaction “{txn}” wait, because transaction “{holder}” is older or already committing"));
             context.report_fact(Fact::Waits { txn, holder });
         }
@@ -189,10 +190,10 @@ impl TransactionManager {
     /// Tries to grant a transaction its locks, wounding any younger holders that have no log record yet.
     /// Returns the transaction that blocks it, if any. An older waiter also blocks it, so that a wounded
     /// transaction cannot retry and overtake the one that wounded it.
-    fn try_grant_locks(
+    fn grant_locks_or_find_blocker(
         &mut self,
         txn: &TransactionAttempt,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &ReplicaCore,
         context: &mut Context<'_>,
     ) -> Option<TransactionAttempt> {
@@ -215,7 +216,7 @@ impl TransactionManager {
         if holder.is_none() {
             self.open_transactions.get_mut(txn)?.phase = HoldingLocks;
             context.rule("lock", || {
-                format!("grants transaction “{txn}” its locks on {}", join_and(claim.looks.iter()))
+                format!("grants transaction “{txn}” its locks on {}", join_as_prose_list(claim.looks.iter()))
             });
             reply_to_client(txn, lock_granted_response(&claim, term, core), context);
         }
@@ -242,7 +243,12 @@ impl TransactionManager {
 
     /// Whether the transaction still holds the locks granted in ballot `granted_ballot`. Locks from an earlier leader
     /// are lost.
-    fn holds_locks(&self, txn: &TransactionAttempt, granted_ballot: Ballot, term: BallotAndLease) -> bool {
+    fn still_holds_granted_locks(
+        &self,
+        txn: &TransactionAttempt,
+        granted_ballot: Ballot,
+        term: LeaderTerm,
+    ) -> bool {
         let open = self.open_transactions.get(txn);
         granted_ballot == term.ballot && open.is_some_and(|open| open.phase == HoldingLocks)
     }
@@ -251,19 +257,21 @@ impl TransactionManager {
     fn on_commit_as_coordinator(
         &mut self,
         request: CommitRequest,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
         let (heard, after) = (context.monotonic_time(), truetime_now(context).latest);
-        let holds = self.holds_locks(&request.txn, request.held, term);
+        let holds = self.still_holds_granted_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, groups, .. } = request;
         match (self.open_transactions.get_mut(&txn), core.disk.commit_timestamp_of(primary, &txn)) {
             (None, Some(at)) => reply_to_client(&txn, Committed { at }, context),
             (Some(it), _) if holds => {
-                (it.phase, it.last_heard_at) = (Decides { books, groups, after }, heard)
+                (it.phase, it.last_client_message_at) = (Decides { books, groups, after }, heard)
             }
-            (Some(it), _) if matches!(it.phase, Decides { .. } | Commits { .. }) => it.last_heard_at = heard,
+            (Some(it), _) if matches!(it.phase, Decides { .. } | Commits { .. }) => {
+                it.last_client_message_at = heard
+            }
             _ => {
                 self.end_attempt(&txn);
                 reply_to_client(&txn, Aborted, context);
@@ -276,11 +284,11 @@ impl TransactionManager {
     fn on_commit_as_participant(
         &mut self,
         request: CommitRequest,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
-        let holds = self.holds_locks(&request.txn, request.held, term);
+        let holds = self.still_holds_granted_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, to, .. } = request;
         let phase = self.open_transactions.get(&txn).map(|open| &open.phase);
         if matches!(phase, Some(Prepares { .. })) || core.disk.store.prepared.contains_key(&txn) {
@@ -305,9 +313,9 @@ impl TransactionManager {
 
     /// Moves each open transaction to its next phase where possible, grants locks, sends the votes that are due and advances the
     /// safe time. Returns the time until the next commit wait ends, or `None` if no transaction is waiting.
-    pub fn advance_all(
+    pub fn advance_open_transactions(
         &mut self,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -316,9 +324,9 @@ impl TransactionManager {
         }
         // Grant locks to the oldest waiters first.
         for txn in keys_where(&self.open_transactions, |open| open.phase == WaitingForLocks) {
-            self.try_grant_locks(&txn, term, core, context);
+            self.grant_locks_or_find_blocker(&txn, term, core, context);
         }
-        self.send_votes(core, context);
+        self.send_due_prepare_votes(core, context);
         self.advance_safe_time(term, core, context);
         let now = truetime_now(context);
         let left = |open: &OpenTransaction| match open.phase {
@@ -331,12 +339,13 @@ impl TransactionManager {
     fn advance_transaction(
         &mut self,
         txn: &TransactionAttempt,
-        term: BallotAndLease,
+        term: LeaderTerm,
         core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
         let Some(open) = self.open_transactions.get_mut(txn) else { return };
-        let silent = context.monotonic_time().since(open.last_heard_at) >= context.settings().patience;
+        let silent =
+            context.monotonic_time().since(open.last_client_message_at) >= context.settings().patience;
         match &open.phase {
             Decides { books, groups, after }
                 if groups.iter().skip(1).all(|group| open.votes_by_group.contains_key(group)) =>
@@ -384,7 +393,13 @@ impl TransactionManager {
 
     /// Ends commit wait: acknowledges the commit to the client, tells the participants and releases the
     /// locks.
-    fn finish_commit(&mut self, txn: &TransactionAttempt, commit_timestamp: Time, waited: Span, context: &mut Context<'_>) {
+    fn finish_commit(
+        &mut self,
+        txn: &TransactionAttempt,
+        commit_timestamp: Time,
+        waited: Span,
+        context: &mut Context<'_>,
+    ) {
         context.report_fact(Fact::Released { txn: txn.clone(), waited });
         reply_to_client(txn, Committed { at: commit_timestamp }, context);
         let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
@@ -394,7 +409,7 @@ impl TransactionManager {
 
     /// Sends the vote for each prepared transaction to its coordinator, and repeats it until the decision
     /// arrives.
-    fn send_votes(&mut self, core: &ReplicaCore, context: &mut Context<'_>) {
+    fn send_due_prepare_votes(&mut self, core: &ReplicaCore, context: &mut Context<'_>) {
         let (clock, groups, by) = (context.monotonic_time(), context.settings().group_layout(), context.me());
         let prepared = &core.disk.store.prepared;
         self.vote_resend_time_by_attempt.retain(|txn, _| prepared.contains_key(txn));
@@ -416,7 +431,7 @@ impl TransactionManager {
     /// Advances the safe time (section 4.1.3 of the Spanner paper), staying within the lease and below the earliest timestamp at
     /// which a pending transaction may commit. The safe time advances even when the group is idle, and every timestamp assigned
     /// afterwards is higher (section 4.2.4).
-    fn advance_safe_time(&self, term: BallotAndLease, core: &mut ReplicaCore, context: &mut Context<'_>) {
+    fn advance_safe_time(&self, term: LeaderTerm, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let prepared = core.disk.store.prepared.values().map(|part| part.at);
         let prepared = prepared.filter(|at| !potholes.lease_start_is_safe || *at > self.term_started_at);
@@ -446,7 +461,7 @@ impl TransactionManager {
 
 /// Assigns a timestamp that is at least `min_timestamp` and later than all earlier ones. Returns `None` if it would
 /// exceed the lease.
-fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, core: &mut ReplicaCore) -> Option<Time> {
+fn assign_timestamp(min_timestamp: Time, term: LeaderTerm, core: &mut ReplicaCore) -> Option<Time> {
     let at = min_timestamp.max(Time(core.last.0 + 1));
     (at <= term.lease).then(|| {
         core.last = at;
@@ -455,7 +470,7 @@ fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, core: &mut Replic
 }
 
 /// The response that grants these locks, with the latest values of the accounts.
-fn lock_granted_response(locks: &LockSet, term: BallotAndLease, core: &ReplicaCore) -> AttemptResponse {
+fn lock_granted_response(locks: &LockSet, term: LeaderTerm, core: &ReplicaCore) -> AttemptResponse {
     Locked { held: term.ballot, cells: core.disk.store.snapshot_at(Time::MAX, &locks.looks) }
 }
 

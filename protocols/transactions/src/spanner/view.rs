@@ -11,7 +11,7 @@ use super::{Actor, DurableState, Replica, Spanner, TransactionAttempt};
 use crate::bank::Coins;
 use crate::household::view::{ShownAccount, ShownLock};
 use crate::household::{self, Account, balance, format_entries};
-use clocks::sync::signed_nanos_between;
+use clocks::sync::signed_difference_nanos;
 use sim::kit::inspector::*;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         view.introduce(LEADER_ROLE, &format!("Leader of {group}"));
         let open = leader.transaction_manager().open_transactions();
         let open: Vec<String> = open.map(|(txn, open)| describe_phase(txn, &open.phase)).collect();
-        view.subline = join_or(&open, "; ", "No open transactions");
+        view.subline = join_or_fallback(&open, "; ", "No open transactions");
         view.add_field("open", "open transactions", open.len(), "stamps");
         view.add_field("last", "last timestamp", base.last, "stamps");
         view.add_field("lease", "lease expiry", leader.lease_expiry(), "leads");
@@ -69,7 +69,7 @@ fn describe_disk(disk: &DurableState, view: &mut ActorView) {
     }
     for (account, versions) in disk.store.versions_by_account().rev().take(MAX_SHOWN_ACCOUNTS) {
         let bookings = versions.last().map_or(&[][..], |version| &version.cell);
-        let name = account.name_without_suffix();
+        let name = account.holder_name_without_number();
         view.add_field(name, name, format_entries(bookings), "books");
     }
 }
@@ -84,9 +84,9 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
 /// commit wait, as offsets from true time.
 fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
-        let (_, wall) = cluster.monotonic_and_wall_time(actor)?;
+        let (_, wall) = cluster.clock_readings(actor)?;
         let now = cluster.settings.truetime_interval(wall);
-        let offset = |time: Time| signed_nanos_between(time, cluster.now);
+        let offset = |time: Time| signed_difference_nanos(time, cluster.now);
         let mark = |time, name: Arc<str>, tone| ClockReading { at: offset(time), name, tone };
         let open =
             replica.as_leader().into_iter().flat_map(|it| it.transaction_manager().open_transactions());
@@ -133,9 +133,13 @@ fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
 }
 
 /// The state of a group's replica that has applied the most records.
-pub(super) fn most_advanced_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16) -> Option<&'a DurableState> {
+pub(super) fn most_caught_up_replica_state<'a>(
+    cluster: &Cluster<'a, Spanner>,
+    group: u16,
+) -> Option<&'a DurableState> {
     let members = cluster.settings.group_layout().members(group);
-    let disks = members.filter_map(|id| cluster.memory_or_disk(id, |it| Some(&it.replica()?.core().disk)));
+    let disks =
+        members.filter_map(|id| cluster.latest_durable_state(id, |it| Some(&it.replica()?.core().disk)));
     disks.max_by_key(|disk| disk.applied)
 }
 
@@ -144,7 +148,7 @@ fn accounts_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.opening);
     let mut shown: SortedMap<Account, ShownAccount> = SortedMap::new();
     let mut leaders = LeaderCache::default();
-    for disk in (0..groups.groups).filter_map(|group| most_advanced_disk(cluster, group)) {
+    for disk in (0..groups.groups).filter_map(|group| most_caught_up_replica_state(cluster, group)) {
         for (account, versions) in disk.store.versions_by_account() {
             let Some(version) = versions.last() else { continue };
             shown.entry(account).or_default().cell = Arc::clone(&version.cell);

@@ -2,7 +2,7 @@
 //! versions and locks.
 
 use super::transaction_manager::TransactionPhase;
-use super::view::most_advanced_disk;
+use super::view::most_caught_up_replica_state;
 use super::{Actor, Fact, Replica, Settings, Spanner};
 use crate::household::history::{ClientTransaction, ShownTransactions};
 use crate::household::{Account, balance};
@@ -16,9 +16,9 @@ const SHOWN_TRANSACTION_COUNT: usize = 3;
 const SHOWN_VERSION_COUNT: usize = 4;
 /// The longest that a transaction may have ended before the newest one began and still be shown on the timeline. Older ones would
 /// stretch the time axis too far.
-const MAX_SHOWN_IDLE_GAP: Span = Span::millis(1_500);
+const MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS: Span = Span::millis(1_500);
 
-type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
+type TimedTraceFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
@@ -30,7 +30,9 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     let mut selection = ShownTransactions::select(past, suspect, SHOWN_TRANSACTION_COUNT);
     if selection.anomaly.is_none() {
         let newest = selection.transactions.last().map_or(Time::ZERO, |it| it.operation.invoked);
-        selection.transactions.retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_SHOWN_IDLE_GAP);
+        selection
+            .transactions
+            .retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS);
     }
     let accounts = selection.household_accounts();
     let mut timeline = timeline_panel(cluster, past, &facts, &selection, &accounts);
@@ -43,32 +45,32 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     let diagnosis = misplaced.map(|(.., text)| text).or(stale).or(stalled);
     add_violation_note(&mut timeline, diagnosis.as_deref(), past);
     let mut newest_first = selection.transactions.iter().rev();
-    let read = newest_first.find_map(|it| Some((it.operation.client, read_timestamp(it, &facts)?)));
+    let read = newest_first.find_map(|it| Some((it.operation.client, snapshot_read_timestamp(it, &facts)?)));
     let until = if is_recent { past.focus_time() } else { past.now() };
     Whiteboard { panels: vec![timeline, versions_panel(cluster, &accounts, until, read, wrong)] }
 }
 
 /// The timestamp at which a read-only transaction read.
-fn read_timestamp(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Option<Time> {
+fn snapshot_read_timestamp(transaction: &ClientTransaction, facts: &TimedTraceFacts<'_>) -> Option<Time> {
     let (reader, start) = (transaction.operation.client, transaction.operation.invoked);
     let during = facts.iter().rev().filter(|(at, ..)| (start..=transaction.completed_at()).contains(at));
-    during.filter(|_| transaction.purchase_name().is_none()).find_map(|(.., fact)| match fact {
+    during.filter(|_| transaction.recorded_transaction_name().is_none()).find_map(|(.., fact)| match fact {
         Fact::Shows { client, at, .. } | Fact::Later { client, at, .. } if *client == reader => Some(*at),
         _ => None,
     })
 }
 
 /// The timing of one transaction's commit at the leader of its coordinator group, for drawing on the timeline.
-struct LeaderCommit {
+struct CommitTiming {
     leader: ActorId,
     timestamp: Time,
     /// When the leader chose the timestamp.
-    chosen_at: Time,
+    timestamp_chosen_at: Time,
     /// When the leader acknowledged the commit.
     acknowledged_at: Option<Time>,
 }
 
-impl LeaderCommit {
+impl CommitTiming {
     /// The label and style of the timeline bar for commit wait, which runs from when the leader chose the commit timestamp until
     /// it acknowledged the commit.
     fn commit_wait_bar(&self, settings: &Settings, past: &TraceSoFar<'_>) -> DiagramItem {
@@ -82,13 +84,20 @@ impl LeaderCommit {
 
 /// The most recent attempt in `facts` to commit `transaction`, or `None` if it is read-only or no leader has chosen a commit
 /// timestamp for it.
-fn last_commit(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Option<LeaderCommit> {
-    let (name, mut commit) = (transaction.purchase_name()?, None);
+fn latest_commit_attempt_timing(
+    transaction: &ClientTransaction,
+    facts: &TimedTraceFacts<'_>,
+) -> Option<CommitTiming> {
+    let (name, mut commit) = (transaction.recorded_transaction_name()?, None);
     for &(time, leader, fact) in facts {
         match (fact, &mut commit) {
             (Fact::Stamps { txn, at }, _) if *txn.what == *name => {
-                commit =
-                    Some(LeaderCommit { leader, timestamp: *at, chosen_at: time, acknowledged_at: None });
+                commit = Some(CommitTiming {
+                    leader,
+                    timestamp: *at,
+                    timestamp_chosen_at: time,
+                    acknowledged_at: None,
+                });
             }
             (Fact::Released { txn, .. }, Some(it)) if *txn.what == *name => it.acknowledged_at = Some(time),
             _ => {}
@@ -111,7 +120,7 @@ fn group_leader<'a>(cluster: &'a Cluster<'_, Spanner>, group: u16) -> Option<(Ac
 fn timeline_panel(
     cluster: &Cluster<'_, Spanner>,
     past: &TraceSoFar<'_>,
-    facts: &RecordedFacts<'_>,
+    facts: &TimedTraceFacts<'_>,
     selection: &ShownTransactions,
     accounts: &[Account],
 ) -> Panel {
@@ -136,16 +145,23 @@ fn timeline_panel(
         let Some((_, lane)) = clients.iter_mut().find(|(other, _)| *other == client) else { continue };
         lane.add_bar(transaction.operation.invoked, end, request_bar(transaction, cluster));
         (from, to) = (from.min(transaction.operation.invoked), to.max(end));
-        if let Some(at) = read_timestamp(transaction, facts) {
+        if let Some(at) = snapshot_read_timestamp(transaction, facts) {
             lane.points.push((at, DiagramItem::new(&format!("read timestamp {at}"), Plain)));
             (from, to) = (from.min(at), to.max(at));
         }
-        let Some(commit) = last_commit(transaction, facts) else { continue };
-        let LeaderCommit { leader, timestamp, chosen_at, acknowledged_at } = commit;
+        let Some(commit) = latest_commit_attempt_timing(transaction, facts) else { continue };
+        let CommitTiming { leader, timestamp, timestamp_chosen_at, acknowledged_at } = commit;
         let group = settings.group_layout().group_of_node(leader);
         let Some((_, lane)) = groups.iter_mut().find(|(other, _)| *other == group) else { continue };
-        lane.add_bar(chosen_at, acknowledged_at.unwrap_or(end), commit.commit_wait_bar(settings, past));
-        let text = format!("“{}” timestamp {timestamp}", transaction.purchase_name().unwrap_or_default());
+        lane.add_bar(
+            timestamp_chosen_at,
+            acknowledged_at.unwrap_or(end),
+            commit.commit_wait_bar(settings, past),
+        );
+        let text = format!(
+            "“{}” timestamp {timestamp}",
+            transaction.recorded_transaction_name().unwrap_or_default()
+        );
         lane.points.push((timestamp, DiagramItem::new(&text, Leader)));
         to = to.max(timestamp);
     }
@@ -165,7 +181,7 @@ fn timeline_panel(
 fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) -> DiagramItem {
     let operation = &transaction.operation;
     let balances = transaction.format_balances_read(cluster.settings.opening);
-    let text = match transaction.purchase_name() {
+    let text = match transaction.recorded_transaction_name() {
         Some(name) => format!("{} (“{name}”)", operation.label),
         None if balances.is_empty() => operation.label.to_string(),
         None => format!("reads {}", balances.join(", ")),
@@ -191,7 +207,7 @@ fn versions_panel(
 ) -> Panel {
     let (settings, groups) = (cluster.settings, cluster.settings.group_layout());
     let of = |account: Account| {
-        let all = most_advanced_disk(cluster, groups.group_storing(account))
+        let all = most_caught_up_replica_state(cluster, groups.group_storing(account))
             .map_or(&[][..], |disk| disk.store.versions(account));
         &all[..all.iter().rposition(|it| it.txn.since <= until + settings.doubt).map_or(0, |last| last + 1)]
     };
@@ -242,14 +258,15 @@ fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> 
 
 /// If the last transaction in `shown` read at a timestamp before the first one's commit timestamp, returns a sentence that gives
 /// both. The sentence starts with a space, so that it can be appended to another.
-fn explain_stale_read(facts: &RecordedFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
+fn explain_stale_read(facts: &TimedTraceFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
     let [writer, .., reader] = shown else { return None };
-    let (written, read) = (last_commit(writer, facts)?.timestamp, read_timestamp(reader, facts)?);
+    let (written, read) =
+        (latest_commit_attempt_timing(writer, facts)?.timestamp, snapshot_read_timestamp(reader, facts)?);
     (written > read).then(|| format!(" The write's timestamp, {written}, is later than the read's, {read}."))
 }
 
 /// A write at `time` whose timestamp is not after that of an earlier read or write: its account, its timestamp and a description.
-fn find_misordered_write(facts: &RecordedFacts<'_>, time: Time) -> Option<(Account, Time, String)> {
+fn find_misordered_write(facts: &TimedTraceFacts<'_>, time: Time) -> Option<(Account, Time, String)> {
     facts.iter().enumerate().filter(|(_, (at, ..))| *at == time).find_map(|(index, (.., fact))| {
         let Fact::Books { account, txn, at, .. } = fact else { return None };
         let earlier = facts[..index].iter().rev().find_map(|(.., fact)| match fact {
@@ -268,7 +285,7 @@ fn find_misordered_write(facts: &RecordedFacts<'_>, time: Time) -> Option<(Accou
 }
 
 /// The last write that two attempts at one transaction both committed: its account, its second timestamp and a description.
-fn find_duplicate_write(facts: &RecordedFacts<'_>) -> Option<(Account, Time, String)> {
+fn find_duplicate_write(facts: &TimedTraceFacts<'_>) -> Option<(Account, Time, String)> {
     const MAX_SEARCHED_WRITES: usize = 30;
     let writes = facts.iter().rev().filter_map(|(.., fact)| match fact {
         Fact::Books { account, txn, at, .. } => Some((*account, txn, *at)),
@@ -284,7 +301,7 @@ fn find_duplicate_write(facts: &RecordedFacts<'_>) -> Option<(Account, Time, Str
 
 /// A sentence about the most recent read by client `reader` that had to wait for a replica's safe time, or `None` if none had to
 /// wait.
-fn describe_stalled_read(facts: &RecordedFacts<'_>, reader: ActorId) -> Option<String> {
+fn describe_stalled_read(facts: &TimedTraceFacts<'_>, reader: ActorId) -> Option<String> {
     facts.iter().rev().find_map(|(_, node, fact)| match fact {
         Fact::Later { client, at, safe } if *client == reader => {
             Some(format!("Reads are stuck: {client} reads at timestamp {at}, but the safe time of replica {node} stays at {safe}."))

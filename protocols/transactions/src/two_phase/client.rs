@@ -3,13 +3,14 @@
 use super::{BankRequest, Fact, Message, Settings, Timer, TwoPhaseCommit};
 use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, Coins};
 use crate::bank::{parse_account, parse_coins};
-use sim::client::split_target_node;
+use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
-const AUDIT_USAGE: &str = "audit takes only a client and an optional coordinator, as in “audit c1 to n1”";
-const TRANSFER_USAGE: &str = "transfer needs two accounts and an amount, as in “transfer c1 rent→food 20” or \
+const AUDIT_COMMAND_USAGE_ERROR: &str =
+    "audit takes only a client and an optional coordinator, as in “audit c1 to n1”";
+const TRANSFER_COMMAND_USAGE_ERROR: &str = "transfer needs two accounts and an amount, as in “transfer c1 rent→food 20” or \
     “transfer c1 rent→food 20 to n1”";
 
 impl Bank for TwoPhaseCommit {
@@ -30,12 +31,12 @@ impl Bank for TwoPhaseCommit {
     /// Parses `rent→food 20` or `rent food 20` for a transfer, or no arguments for an audit, with an optional
     /// `to n1`.
     fn read(verb: &str, words: &[Arc<str>]) -> Result<AddressedRequest<BankRequest>, String> {
-        let (words, node) = split_target_node(words)?;
+        let (words, node) = strip_target_node_argument(words)?;
         let words = words.join(" ").replace('→', " ").replace("->", " ");
         let words: Vec<&str> = words.split_whitespace().collect();
         let ask = match (verb, &words[..]) {
             ("audit", []) => BankRequest::AuditBalances,
-            ("audit", _) => return Err(AUDIT_USAGE.to_owned()),
+            ("audit", _) => return Err(AUDIT_COMMAND_USAGE_ERROR.to_owned()),
             (_, [from, to, amount]) => {
                 let (from, to) = (parse_account(from)?, parse_account(to)?);
                 if from == to {
@@ -43,7 +44,7 @@ impl Bank for TwoPhaseCommit {
                 }
                 BankRequest::Transfer { from, to, amount: parse_coins(amount)? }
             }
-            _ => return Err(TRANSFER_USAGE.to_owned()),
+            _ => return Err(TRANSFER_COMMAND_USAGE_ERROR.to_owned()),
         };
         Ok(AddressedRequest { ask, node })
     }

@@ -10,7 +10,7 @@ use self::TransactionPhase::{Executing, Logging, Telling, Voting};
 use super::transaction::split_by_shard;
 use super::{BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer};
 use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
-use crate::bank::deadline_timer::due_keys;
+use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
 use sim::prelude::*;
@@ -146,9 +146,9 @@ impl Coordinator {
             Event::Message { from, message } => match message {
                 Message::Request { number, life, ask } => self.on_request(from, number, life, ask, context),
                 Message::Worked { id, ticket, balances } => {
-                    self.on_executed(from, id, ticket, &balances, context)
+                    self.on_participant_executed(from, id, ticket, &balances, context)
                 }
-                Message::Refused { id, reason } => self.on_refused(from, id, reason, context),
+                Message::Refused { id, reason } => self.on_execution_refused(from, id, reason, context),
                 Message::Voted { id, vote } => self.on_vote(from, id, vote, context),
                 Message::Ack { id } => self.on_ack(from, id, context),
                 Message::Inquire { id } => self.on_inquiry(from, id, context),
@@ -215,7 +215,13 @@ impl Coordinator {
 
     /// Starts a transaction for request `number` from `client`: assigns its ID and sends each participant the operation to
     /// execute. Nothing is logged, because a transaction that is forgotten in a crash is presumed aborted.
-    fn begin_transaction(&mut self, client: ActorId, number: u64, request: BankRequest, context: &mut Context<'_>) {
+    fn begin_transaction(
+        &mut self,
+        client: ActorId,
+        number: u64,
+        request: BankRequest,
+        context: &mut Context<'_>,
+    ) {
         self.begun_transaction_count += 1;
         let (coordinator, life) = (self.id, self.incarnation());
         let id = TransactionId { coordinator, life, number: self.begun_transaction_count };
@@ -224,7 +230,7 @@ impl Coordinator {
         let text = request.label().into();
         context.report_fact(Fact::Begun { id, client, text, reads: request == BankRequest::AuditBalances });
         context.rule("begin", || {
-            format!("starts transaction {id} and sends its work to {}", join_and(parts.keys()))
+            format!("starts transaction {id} and sends its work to {}", join_as_prose_list(parts.keys()))
         });
         let settled = self.low_water_mark(id);
         for (shard, part) in &parts {
@@ -254,7 +260,7 @@ impl Coordinator {
 
     // --- execution and voting ---
 
-    fn on_executed(
+    fn on_participant_executed(
         &mut self,
         from: ActorId,
         id: TransactionId,
@@ -276,7 +282,7 @@ impl Coordinator {
         let writers: Arc<[_]> = keys_where(&open.shares, |share| share.part.is_write()).into();
         context.report_fact(Fact::Asks { id });
         context.rule("prepare", || {
-            let shards = join_and(open.shares.keys());
+            let shards = join_as_prose_list(open.shares.keys());
             format!("sends PREPARE for transaction {id}, because every participant ({shards}) has executed its part")
         });
         for (shard, share) in &open.shares {
@@ -286,7 +292,7 @@ impl Coordinator {
         self.arm_decision_timer(context);
     }
 
-    fn on_refused(
+    fn on_execution_refused(
         &mut self,
         from: ActorId,
         id: TransactionId,
@@ -346,7 +352,7 @@ impl Coordinator {
         let durable = (!context.settings().potholes.tell_before_logging).then_some(sync);
         context.rule("decide", || {
             let when = if durable.is_some() { "once" } else { "before" };
-            let voters = join_and(writers.iter());
+            let voters = join_as_prose_list(writers.iter());
             format!("commits transaction {id}, because {voters} voted yes, and sends COMMIT {when} its commit record is durable")
         });
         for shard in writers.iter() {
@@ -416,7 +422,10 @@ impl Coordinator {
         context.rule("forget", || match left.is_empty() {
             true => format!("forgets transaction {id}, because {from} sent the last ACK"),
             false => {
-                format!("keeps transaction {id}, because it has no ACK from {} yet", join_and(left.iter()))
+                format!(
+                    "keeps transaction {id}, because it has no ACK from {} yet",
+                    join_as_prose_list(left.iter())
+                )
             }
         });
         if left.is_empty() {
@@ -437,7 +446,7 @@ impl Coordinator {
         for (id, open) in &self.open_transactions {
             let Telling(left) = &open.phase else { continue };
             context.rule("forget", || {
-                format!("resends COMMIT for transaction {id} to {}", join_and(left.iter()))
+                format!("resends COMMIT for transaction {id} to {}", join_as_prose_list(left.iter()))
             });
             context.broadcast(left.iter().copied(), &Message::Outcome { id: *id, commit: true });
         }
@@ -471,7 +480,7 @@ impl Coordinator {
 
     fn on_decision_timeout(&mut self, context: &mut Context<'_>) {
         self.decision_timer.mark_fired();
-        for id in due_keys(self.undecided_deadlines(), context.monotonic_time()) {
+        for id in keys_with_due_deadlines(self.undecided_deadlines(), context.monotonic_time()) {
             self.abort(id, RejectionReason::TimedOut, context);
         }
         self.arm_decision_timer(context);

@@ -3,7 +3,7 @@
 
 use super::message::outcome_name;
 use super::{BalanceChange, TransactionId, Vote};
-use crate::bank::names::expand_shorthand;
+use crate::bank::names::recorded_request_to_display_text;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use sim::prelude::*;
@@ -24,7 +24,7 @@ pub enum AbortCause {
     /// No PREPARE arrived before the idle timeout.
     PrepareTimedOut,
     /// The participant lost its work on the transaction and started it again, but PREPARE referred to the lost execution.
-    ExecutionLost,
+    PrepareForLostWork,
     /// The participant timed out while in doubt (the `abort_in_doubt` bug).
     TimedOutInDoubt,
 }
@@ -40,7 +40,10 @@ pub enum Fact {
     #[says("participant {me} {}", describe_participant_start(*records, *in_doubt))]
     #[role(PARTICIPANT_ROLE)]
     Keeps { records: u64, in_doubt: u64 },
-    #[says("coordinator {me} begins transaction {id} for client {client}, to {}", expand_shorthand(text))]
+    #[says(
+        "coordinator {me} begins transaction {id} for client {client}, to {}",
+        recorded_request_to_display_text(text)
+    )]
     #[values(id, client, text)]
     Begun { id: TransactionId, client: ActorId, text: Arc<str>, reads: bool },
     #[says("coordinator {me} recognises request {number} from client {client} as a retry")]
@@ -109,7 +112,7 @@ pub enum Fact {
     Presumed { id: TransactionId, shard: ActorId },
     /// A participant answered an inquiry from its peer `shard`, with COMMIT if `commit` is true and otherwise ABORT. If `over` is
     /// set, the transaction has finished at every participant and its outcome is no longer stored here.
-    #[says("participant {me} tells participant {shard} that {}", describe_peer_answer(*id, *commit, *over))]
+    #[says("participant {me} tells participant {shard} that {}", describe_outcome_inquiry_response(*id, *commit, *over))]
     #[values(id, shard, outcome_name(*commit))]
     #[matters]
     Helped {
@@ -160,12 +163,12 @@ fn describe_abort_cause(cause: AbortCause) -> String {
         AbortReceivedFrom(by) => format!(" after learning the outcome from {by}"),
         InquiryFromPeer(peer) => format!(" because it has not voted and participant {peer} is in doubt"),
         PrepareTimedOut => " because no PREPARE arrived in time".to_owned(),
-        ExecutionLost => " because it lost the work that it was asked to prepare".to_owned(),
+        PrepareForLostWork => " because it lost the work that it was asked to prepare".to_owned(),
         TimedOutInDoubt => " unilaterally, although it voted yes".to_owned(),
     }
 }
 
-fn describe_peer_answer(id: TransactionId, commit: bool, is_finished: bool) -> String {
+fn describe_outcome_inquiry_response(id: TransactionId, commit: bool, is_finished: bool) -> String {
     match (is_finished, commit) {
         (true, _) => format!("transaction {id} has finished, so any participant still in doubt may abort"),
         (_, true) => format!("transaction {id} committed"),

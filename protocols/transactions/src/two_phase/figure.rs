@@ -1,9 +1,9 @@
 //! The lab's figures: the measured cost of a commit compared with the paper's rules, and the time spent in
 //! doubt.
 
-use super::measure::COMMIT_MESSAGE_KINDS;
+use super::measure::COMMIT_PROTOCOL_MESSAGE_KINDS;
 use sim::Lab;
-use sim::figure::{Axis, CurvePoint, CurveScenario, FigureMethod, ReferenceCurve};
+use sim::figure::{Axis, CurvePoint, CurveScenario, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::trace::EventKind;
 use sim::{ActorId, Span, bars};
@@ -61,7 +61,7 @@ sim::figures! {
         x: Axis::categories("transaction", COMMIT_COST_CASE_LABELS),
         y: Axis::linear("count", ""),
         published: PUBLISHED_COMMIT_COSTS,
-        ours: FigureMethod::Computed { names: COST_CURVE_NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
+        ours: FigureReproductionMethod::Computed { names: COST_CURVE_NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
         tolerance: "equal",
     }
 
@@ -75,7 +75,7 @@ sim::figures! {
         x: Axis::linear("longest time in doubt", "s"),
         y: Axis::linear("runs", ""),
         published: &[],
-        ours: FigureMethod::Distribution {
+        ours: FigureReproductionMethod::Distribution {
             measure: "doubt_longest",
             settings: &[
                 outage_scenario("never away", &[], &[]),
@@ -110,8 +110,9 @@ fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
     };
     let kinds = &trace.story.kinds;
     let messages = |from, to| {
-        let ours =
-            |kind: u16| kinds.get(usize::from(kind)).is_some_and(|it| COMMIT_MESSAGE_KINDS.contains(it));
+        let ours = |kind: u16| {
+            kinds.get(usize::from(kind)).is_some_and(|it| COMMIT_PROTOCOL_MESSAGE_KINDS.contains(it))
+        };
         let between = trace.story.arrows.iter().filter(|arrow| (arrow.from, arrow.to) == (from, to));
         between.filter(|arrow| ours(arrow.kind)).count() as u64
     };

@@ -98,7 +98,7 @@ impl LockTable {
 
     /// Grants a lock without checking for conflicts. Used during recovery, before any other request can
     /// arrive.
-    pub fn grant_unchecked(&mut self, account: Account, request: LockRequest) {
+    pub fn grant_without_conflict_check(&mut self, account: Account, request: LockRequest) {
         self.locks.entry(account).or_default().holders.push(request);
     }
 

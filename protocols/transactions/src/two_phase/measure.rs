@@ -23,11 +23,11 @@ sim::measures! {
     /// 99th percentile of the time from request to response.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// Longest time that a participant was in doubt about one transaction.
-    doubt_longest in "s" = in_doubt.longest_seconds(end);
+    doubt_longest in "s" = in_doubt.longest_interval_seconds(end);
     /// Total time that participants spent in doubt, summed over all transactions.
-    doubt in "s" = in_doubt.total_seconds(end);
+    doubt in "s" = in_doubt.total_interval_seconds(end);
     /// Commit-protocol messages per committed transfer.
-    messages = trace.count_messages(COMMIT_MESSAGE_KINDS) / committed;
+    messages = trace.count_messages(COMMIT_PROTOCOL_MESSAGE_KINDS) / committed;
     /// Forced log writes (fsyncs) per committed transfer.
     forced = trace.count_syncs() / committed;
 }
@@ -46,7 +46,8 @@ fn in_doubt_periods(trace: &Trace) -> IntervalTracker<(ActorId, TransactionId)> 
 }
 
 /// The message kinds that belong to the commit protocol, as opposed to transaction execution.
-pub(super) const COMMIT_MESSAGE_KINDS: &[&str] = &["prepare", "vote", "commit", "abort", "ack", "inquire"];
+pub(super) const COMMIT_PROTOCOL_MESSAGE_KINDS: &[&str] =
+    &["prepare", "vote", "commit", "abort", "ack", "inquire"];
 
 sim::plots! {
     /// The number of transactions that are in doubt at participants, and the number that are waiting for a

@@ -52,7 +52,7 @@ pub enum Message {
     /// addressed to.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::expand_shorthand(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: BankRequest },
     #[says("{}", answer.label())]

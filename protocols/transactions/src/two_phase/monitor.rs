@@ -31,7 +31,7 @@ enum ParticipantState {
 impl ParticipantState {
     /// The verb for a violation message: "aborted" if the participant aborted the transaction, or "lost" if it lost its yes vote
     /// in a crash. Returns `None` in any other state.
-    fn describe_failure(self) -> Option<&'static str> {
+    fn aborted_or_lost_verb(self) -> Option<&'static str> {
         match self {
             Aborted => Some("aborted"),
             VoteLost => Some("lost"),
@@ -62,9 +62,9 @@ struct TrackedTransaction {
     is_committed: bool,
     /// Whether audits must see the transaction from now on, because it is committed or was acknowledged to
     /// the client.
-    is_visible_to_audits: bool,
+    is_counted_in_expected_balances: bool,
     /// Whether the transaction can never commit, for example because its coordinator has aborted it or lost it in a crash.
-    is_abandoned: bool,
+    can_never_commit: bool,
     /// Whether the client received an acknowledgement.
     is_acknowledged: bool,
     participants: SortedMap<ActorId, TrackedParticipant>,
@@ -73,7 +73,7 @@ struct TrackedTransaction {
 /// The newest transaction that a coordinator began for a client. This outlives [`TrackedTransaction`],
 /// because a reply can be delayed.
 #[derive(Clone, Copy, Debug)]
-struct LatestTransaction {
+struct LatestClientTransaction {
     id: TransactionId,
     /// A shard that aborted the transaction or lost it in a crash, and which of the two happened.
     aborted_by: Option<(ActorId, &'static str)>,
@@ -92,11 +92,11 @@ pub struct Monitor {
     in_doubt_checked_at: Time,
     transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
     /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
-    forgotten_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
+    recently_completed_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
-    latest_transaction_by_session: SortedMap<(ActorId, ActorId), LatestTransaction>,
+    latest_transaction_by_session: SortedMap<(ActorId, ActorId), LatestClientTransaction>,
     /// Each account's balance according to the commit decisions alone.
-    decided_balances: Vec<Coins>,
+    expected_balances: Vec<Coins>,
     /// The balance changes of each committed transaction, in commit order.
     committed_balance_deltas: ChunkedVec<SmallVec<[(Account, Coins); 2]>>,
     /// The total balance of each participant's accounts.
@@ -114,7 +114,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
             placement,
             max_time_in_doubt: settings.max_time_in_doubt(),
 
-            decided_balances: vec![placement.opening; usize::from(placement.accounts)],
+            expected_balances: vec![placement.opening; usize::from(placement.accounts)],
 
             total_balance_by_shard: placement.shards().map(|shard| (shard, opened(shard))).collect(),
             ..Self::default()
@@ -140,7 +140,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
                 self.check_conservation(at, report);
             }
             MonitorEvent::Crashed => self.on_crashed(actor, report),
-            MonitorEvent::Started => self.on_started(at, actor, state, report),
+            MonitorEvent::Started => self.on_node_started(at, actor, state, report),
             _ => {}
         }
         if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
@@ -158,15 +158,20 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
 }
 
 /// The maximum number of forgotten transactions that the monitor retains.
-const MAX_FORGOTTEN_TRANSACTIONS: usize = 64;
+const MAX_RETAINED_COMPLETED_TRANSACTIONS: usize = 64;
 
 impl Monitor {
-    fn tracked_mut(&mut self, id: TransactionId) -> Option<&mut TrackedTransaction> {
+    fn tracked_transaction_mut(&mut self, id: TransactionId) -> Option<&mut TrackedTransaction> {
         self.transactions.contains_key(&id).then(|| Arc::make_mut(&mut self.transactions).get_mut(&id))?
     }
 
     /// Handles a client's receipt of “ok” from a coordinator.
-    fn on_acknowledged(&mut self, client: ActorId, coordinator: ActorId, report: &mut MonitorReport) {
+    fn on_commit_acknowledged_to_client(
+        &mut self,
+        client: ActorId,
+        coordinator: ActorId,
+        report: &mut MonitorReport,
+    ) {
         let Some(&latest) = self.latest_transaction_by_session.get(&(client, coordinator)) else { return };
         let id = latest.id;
         if let Some((shard, how)) = latest.aborted_by {
@@ -175,11 +180,11 @@ impl Monitor {
             );
             report.violation(AcknowledgedCommitIsDurable, sentence);
         }
-        self.make_visible_to_audits(id);
-        if let Some(tracked) = self.tracked_mut(id) {
+        self.apply_to_expected_balances(id);
+        if let Some(tracked) = self.tracked_transaction_mut(id) {
             tracked.is_acknowledged = true;
         } else if let Some((_, tracked)) =
-            Arc::make_mut(&mut self.forgotten_transactions).iter_mut().find(|it| it.0 == id)
+            Arc::make_mut(&mut self.recently_completed_transactions).iter_mut().find(|it| it.0 == id)
         {
             tracked.is_acknowledged = true;
         }
@@ -196,10 +201,10 @@ impl Monitor {
             Fact::Helped { id, commit: false, .. } => self.mark_abandoned(*id),
             Fact::Committed { id, .. } => self.on_committed(node, *id, report),
             Fact::Aborted { id, .. } => self.on_aborted(node, *id, report),
-            Fact::Forgot { id } => self.on_transaction_forgotten(*id),
+            Fact::Forgot { id } => self.on_coordinator_forgot_transaction(*id),
             Fact::Read { id, balances } => self.check_audit(*id, balances, report),
             Fact::Client(ClientFact::Answered { answer, node: coordinator, .. }) if &**answer == "ok" => {
-                self.on_acknowledged(node, *coordinator, report);
+                self.on_commit_acknowledged_to_client(node, *coordinator, report);
             }
             _ => {}
         }
@@ -212,39 +217,42 @@ impl Monitor {
             client,
             commit_count_at_begin: self.committed_balance_deltas.len(),
             is_committed: false,
-            is_visible_to_audits: false,
-            is_abandoned: false,
+            is_counted_in_expected_balances: false,
+            can_never_commit: false,
             is_acknowledged: false,
             participants: SortedMap::new(),
         };
         Arc::make_mut(&mut self.transactions).insert(id, tracked);
         self.latest_transaction_by_session
-            .insert((client, id.coordinator), LatestTransaction { id, aborted_by: None });
+            .insert((client, id.coordinator), LatestClientTransaction { id, aborted_by: None });
     }
 
     fn on_prepared(&mut self, at: Time, node: ActorId, id: TransactionId, changes: &Arc<[BalanceChange]>) {
-        let Some(tracked) = self.tracked_mut(id) else { return };
+        let Some(tracked) = self.tracked_transaction_mut(id) else { return };
         tracked
             .participants
             .insert(node, TrackedParticipant { state: Prepared(at), changes: changes.clone() });
     }
 
     fn on_commit_decided(&mut self, id: TransactionId) {
-        if let Some(tracked) = self.tracked_mut(id) {
+        if let Some(tracked) = self.tracked_transaction_mut(id) {
             tracked.is_committed = true;
         }
-        self.make_visible_to_audits(id);
+        self.apply_to_expected_balances(id);
     }
 
-    /// Adds a transaction's changes to `decided_balances`, against which audits are checked. Does nothing if they have already
+    /// Adds a transaction's changes to `expected_balances`, against which audits are checked. Does nothing if they have already
     /// been added.
-    fn make_visible_to_audits(&mut self, id: TransactionId) {
-        let Some(tracked) = self.tracked_mut(id).filter(|it| !it.is_visible_to_audits) else { return };
-        tracked.is_visible_to_audits = true;
+    fn apply_to_expected_balances(&mut self, id: TransactionId) {
+        let Some(tracked) = self.tracked_transaction_mut(id).filter(|it| !it.is_counted_in_expected_balances)
+        else {
+            return;
+        };
+        tracked.is_counted_in_expected_balances = true;
         let changes = tracked.participants.values().flat_map(|part| part.changes.iter());
         let deltas: SmallVec<[_; 2]> = changes.map(|change| (change.account, change.delta())).collect();
         for (account, by) in &deltas {
-            if let Some(balance) = self.decided_balances.get_mut(usize::from(account.0)) {
+            if let Some(balance) = self.expected_balances.get_mut(usize::from(account.0)) {
                 *balance += *by;
             }
         }
@@ -253,12 +261,12 @@ impl Monitor {
 
     fn on_committed(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         self.on_commit_decided(id);
-        let Some(tracked) = self.tracked_mut(id) else { return };
+        let Some(tracked) = self.tracked_transaction_mut(id) else { return };
         if let Some(part) = tracked.participants.get_mut(&node) {
             part.state = Committed;
         }
         let failure =
-            tracked.participants.iter().find_map(|(id, it)| Some((id, it.state.describe_failure()?)));
+            tracked.participants.iter().find_map(|(id, it)| Some((id, it.state.aborted_or_lost_verb()?)));
         let Some((other, how)) = failure else { return };
         let sentence =
             format!("participant {node} committed transaction {id}, but participant {other} {how} it");
@@ -267,12 +275,12 @@ impl Monitor {
 
     fn on_aborted(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         self.resume_tracking_transaction(id);
-        let Some(tracked) = self.tracked_mut(id) else { return };
+        let Some(tracked) = self.tracked_transaction_mut(id) else { return };
         let before = tracked.participants.get(&node);
-        let is_unilateral = before.is_some_and(TrackedParticipant::is_in_doubt) && !tracked.is_abandoned;
+        let is_unilateral = before.is_some_and(TrackedParticipant::is_in_doubt) && !tracked.can_never_commit;
         let changes = before.map_or_else(Arc::default, |part| Arc::clone(&part.changes));
         tracked.participants.insert(node, TrackedParticipant { state: Aborted, changes });
-        self.on_aborted_or_lost(node, id, report);
+        self.check_aborted_or_lost_vote(node, id, report);
         report.violation_if(is_unilateral, YesVoteIsBinding, || {
             format!(
                 "participant {node} voted yes on transaction {id} and then aborted it without a decision \
@@ -284,10 +292,10 @@ impl Monitor {
 
     /// Handles a participant that aborted or lost a transaction. No participant may have committed it, and it
     /// must not have been acknowledged.
-    fn on_aborted_or_lost(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
+    fn check_aborted_or_lost_vote(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         let Some(tracked) = self.transactions.get(&id) else { return };
         let Some(part) = tracked.participants.get(&node) else { return };
-        let Some(how) = part.state.describe_failure() else { return };
+        let Some(how) = part.state.aborted_or_lost_verb() else { return };
         if let Some((other, _)) = tracked.participants.iter().find(|(_, part)| part.state == Committed) {
             let sentence =
                 format!("participant {node} {how} transaction {id}, but participant {other} committed it");
@@ -305,8 +313,8 @@ impl Monitor {
 
     /// Records that the coordinator will never commit the transaction.
     fn mark_abandoned(&mut self, id: TransactionId) {
-        if let Some(tracked) = self.tracked_mut(id) {
-            tracked.is_abandoned = true;
+        if let Some(tracked) = self.tracked_transaction_mut(id) {
+            tracked.can_never_commit = true;
         }
         self.remove_if_finished(id);
     }
@@ -315,28 +323,28 @@ impl Monitor {
     fn remove_if_finished(&mut self, id: TransactionId) {
         let Some(tracked) = self.transactions.get(&id) else { return };
         let in_doubt = tracked.participants.values().any(TrackedParticipant::is_in_doubt);
-        if tracked.is_abandoned && !tracked.is_committed && !tracked.is_acknowledged && !in_doubt {
+        if tracked.can_never_commit && !tracked.is_committed && !tracked.is_acknowledged && !in_doubt {
             Arc::make_mut(&mut self.transactions).remove(&id);
         }
     }
 
-    fn on_transaction_forgotten(&mut self, id: TransactionId) {
+    fn on_coordinator_forgot_transaction(&mut self, id: TransactionId) {
         let over = |it: &TrackedTransaction| it.participants.values().all(|part| part.state == Committed);
         if self.transactions.get(&id).is_some_and(over)
             && let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id)
         {
             push_bounded(
-                Arc::make_mut(&mut self.forgotten_transactions),
+                Arc::make_mut(&mut self.recently_completed_transactions),
                 (id, tracked),
-                MAX_FORGOTTEN_TRANSACTIONS,
+                MAX_RETAINED_COMPLETED_TRANSACTIONS,
             );
         }
     }
 
     /// Resumes tracking a finished transaction that a node has mentioned again.
     fn resume_tracking_transaction(&mut self, id: TransactionId) {
-        if let Some(at) = self.forgotten_transactions.iter().position(|(ended, _)| *ended == id)
-            && let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten_transactions).remove(at)
+        if let Some(at) = self.recently_completed_transactions.iter().position(|(ended, _)| *ended == id)
+            && let Some((_, tracked)) = Arc::make_mut(&mut self.recently_completed_transactions).remove(at)
         {
             Arc::make_mut(&mut self.transactions).insert(id, tracked);
         }
@@ -346,7 +354,7 @@ impl Monitor {
     /// some point since the audit began.
     fn check_audit(&mut self, id: TransactionId, balances: &[(Account, Coins)], report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id) else { return };
-        let mut then = self.decided_balances.clone();
+        let mut then = self.expected_balances.clone();
         let same = |then: &[Coins]| {
             balances.iter().all(|(account, coins)| then.get(usize::from(account.0)) == Some(coins))
         };
@@ -379,8 +387,8 @@ impl Monitor {
         let mut left_in_doubt = false;
         let own = Arc::make_mut(&mut self.transactions).iter_mut().filter(|(id, _)| is_own(id));
         for (_, tracked) in own.filter(|(_, tracked)| !tracked.is_committed) {
-            left_in_doubt |= !tracked.is_abandoned && !tracked.participants.is_empty();
-            tracked.is_abandoned = true;
+            left_in_doubt |= !tracked.can_never_commit && !tracked.participants.is_empty();
+            tracked.can_never_commit = true;
         }
         report.goal_reached_if(left_in_doubt, SometimesCoordinatorCrashUndecided);
         let ids: Vec<_> = self.transactions.keys().copied().filter(is_own).collect();
@@ -388,7 +396,13 @@ impl Monitor {
     }
 
     /// Updates the state of each transaction from the log that a node recovered.
-    fn on_started(&mut self, at: Time, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
+    fn on_node_started(
+        &mut self,
+        at: Time,
+        node: ActorId,
+        state: Option<&Actor>,
+        report: &mut MonitorReport,
+    ) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
         let found = state.and_then(Actor::log_and_durable_count).map_or(0, |(log, _)| log.records().len());
         report.goal_reached_if(found < written, SometimesUnsyncedRecordLoss);
@@ -418,7 +432,7 @@ impl Monitor {
                 before
             };
         }
-        lost.into_iter().for_each(|id| self.on_aborted_or_lost(node, id, report));
+        lost.into_iter().for_each(|id| self.check_aborted_or_lost_vote(node, id, report));
         self.check_balances_and_locks(node, shard, report);
     }
 
@@ -552,7 +566,8 @@ mod tests {
         assert!(after(&mut watch, &all).is_empty());
         watch.total_balance_by_shard.insert(N3, Coins(180));
         assert!(after(&mut watch, &[committed(N3)]).is_empty());
-        watch.tracked_mut(ID).unwrap().participants.get_mut(&N4).unwrap().state = ParticipantState::VoteLost;
+        watch.tracked_transaction_mut(ID).unwrap().participants.get_mut(&N4).unwrap().state =
+            ParticipantState::VoteLost;
         assert_eq!(after(&mut watch, &[(N3, Fact::HeldUp { in_doubt: 0, waiting: 0 })]), ["conservation"]);
     }
 

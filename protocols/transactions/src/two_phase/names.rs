@@ -3,8 +3,8 @@
 use sim::names::Name;
 
 use crate::bank::names::{
-    ACCOUNT_FIELD_NAMES, BANK_DISPLAY_NAMES, RESPONSE_REWORDINGS, TRANSACTION_DISPLAY_NAMES,
-    TRANSFER_LABEL_REWORDINGS, TRANSFER_SENTENCE_TEMPLATE,
+    ACCOUNT_FIELD_NAMES, BANK_DISPLAY_NAMES, BANK_RESPONSE_DISPLAY_TEXTS, TRANSACTION_DISPLAY_NAMES,
+    TRANSFER_LABEL_DISPLAY_TEXTS, TRANSFER_SENTENCE_TEMPLATE,
 };
 use crate::names::{concat_name_tables, total_name_count};
 
@@ -16,8 +16,8 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     TRANSACTION_DISPLAY_NAMES,
     BANK_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    RESPONSE_REWORDINGS,
-    TRANSFER_LABEL_REWORDINGS,
+    BANK_RESPONSE_DISPLAY_TEXTS,
+    TRANSFER_LABEL_DISPLAY_TEXTS,
 ];
 
 const LAB_DISPLAY_NAMES: &[Name] = &[
@@ -26,7 +26,7 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("ask", "Inquiry interval").with_alias("inquiry_interval"),
     Name::setting("idle", "Idle transaction timeout")
         .with_alias("idle_timeout")
-        .with_real_system_setting("PostgreSQL: idle_in_transaction_session_timeout"),
+        .with_real_world_equivalent("PostgreSQL: idle_in_transaction_session_timeout"),
     Name::setting("resend", "COMMIT resend interval").with_alias("resend_interval"),
     Name::switch(
         "cooperative",

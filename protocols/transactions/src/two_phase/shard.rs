@@ -18,7 +18,7 @@ use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
 use super::{BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer};
 use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
-use crate::bank::deadline_timer::due_keys;
+use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
 use sim::prelude::*;
@@ -47,33 +47,37 @@ pub struct ParticipantTransaction {
     pub stage: ParticipantStage,
     /// A random ID for this execution of the operation. PREPARE echoes it, so that the participant can detect that an earlier
     /// execution was lost.
-    execution_id: u64,
+    execution_nonce: u64,
     /// The updates to apply on commit.
     pub changes: Arc<[BalanceChange]>,
     /// The participants that write, as listed in PREPARE.
     writer_shards: ShardIds,
     /// The coordinator's low-water mark: all of its earlier transactions have finished.
-    low_water_mark: TransactionId,
+    coordinator_low_water_mark: TransactionId,
     /// The transaction's position in the order of arrival at this participant. Unless wait-die is used, waiting transactions get
     /// their locks in this order.
-    arrival_index: u64,
+    arrival_sequence_number: u64,
     /// The monotonic time at which to abort the transaction if it has not voted, or to ask for its outcome if it is in doubt.
-    next_deadline: Time,
+    abort_or_inquire_at: Time,
 }
 
 impl ParticipantTransaction {
     /// Creates the state for a transaction that has just arrived and holds no locks yet.
-    fn new(age: WaitDiePriority, part: ParticipantOperation, low_water_mark: TransactionId) -> Self {
+    fn new(
+        age: WaitDiePriority,
+        part: ParticipantOperation,
+        coordinator_low_water_mark: TransactionId,
+    ) -> Self {
         Self {
             age,
             part,
             stage: WaitingForLock,
-            execution_id: 0,
+            execution_nonce: 0,
             changes: Arc::default(),
             writer_shards: Arc::default(),
-            low_water_mark,
-            arrival_index: 0,
-            next_deadline: Time::ZERO,
+            coordinator_low_water_mark,
+            arrival_sequence_number: 0,
+            abort_or_inquire_at: Time::ZERO,
         }
     }
 
@@ -99,7 +103,7 @@ pub struct Shard {
     locks: LockTable,
     arrived_transaction_count: u64,
     /// The `(in doubt, waiting)` counts most recently reported in a [`Fact::HeldUp`].
-    reported_blocked_counts: (u64, u64),
+    last_reported_blocked_transaction_counts: (u64, u64),
     /// When the next inquiry is due.
     inquiry_timer: DeadlineTimer,
     /// When the next idle transaction times out.
@@ -132,16 +136,22 @@ impl Shard {
             transactions: SortedMap::new(),
             locks: LockTable::default(),
             arrived_transaction_count: 0,
-            reported_blocked_counts: (0, 0),
+            last_reported_blocked_transaction_counts: (0, 0),
             inquiry_timer: DeadlineTimer::default(),
             idle_transaction_timer: DeadlineTimer::default(),
         }
     }
 
-    fn recover_prepared_transaction(&mut self, id: TransactionId, prepared: &PreparedTransaction, context: &mut Context<'_>) {
+    fn recover_prepared_transaction(
+        &mut self,
+        id: TransactionId,
+        prepared: &PreparedTransaction,
+        context: &mut Context<'_>,
+    ) {
         let age = prepared.age;
         for change in prepared.changes.iter() {
-            self.locks.grant_unchecked(change.account, LockRequest { age, mode: LockMode::Exclusive });
+            self.locks
+                .grant_without_conflict_check(change.account, LockRequest { age, mode: LockMode::Exclusive });
         }
         let part = ParticipantOperation::Move { take: None, give: None, amount: Coins(0) };
         let mut task =
@@ -189,7 +199,7 @@ impl Shard {
     }
 
     /// How many transactions are in doubt here, and how many wait for a lock.
-    pub fn in_doubt_and_waiting_counts(&self) -> (u64, u64) {
+    pub fn blocked_transaction_counts(&self) -> (u64, u64) {
         let count = |stage| self.transactions.values().filter(|task| task.stage == stage).count() as u64;
         (count(InDoubt), count(WaitingForLock))
     }
@@ -204,7 +214,7 @@ impl Shard {
         match event {
             Event::Message { from, message } => match message {
                 Message::Work { id, age, part, settled } => {
-                    self.on_work(id, ParticipantTransaction::new(age, part, settled), context)
+                    self.on_execute_request(id, ParticipantTransaction::new(age, part, settled), context)
                 }
                 Message::Prepare { id, ticket, writers } => self.on_prepare(id, ticket, writers, context),
                 Message::Outcome { id, commit: true } => self.on_commit(from, id, context),
@@ -233,7 +243,12 @@ impl Shard {
 
     // --- execution ---
 
-    fn on_work(&mut self, id: TransactionId, mut task: ParticipantTransaction, context: &mut Context<'_>) {
+    fn on_execute_request(
+        &mut self,
+        id: TransactionId,
+        mut task: ParticipantTransaction,
+        context: &mut Context<'_>,
+    ) {
         if self.log().is_finished_everywhere(id) || self.log().committed.contains(&id) {
             return context
                 .rule("execute", || format!("ignores a stale message for the finished transaction {id}"));
@@ -243,9 +258,9 @@ impl Shard {
             Some(_) => return,
             None => self.arrived_transaction_count += 1,
         }
-        task.execution_id = context.new_rng().random_u64();
-        task.arrival_index = self.arrived_transaction_count;
-        task.next_deadline = context.monotonic_time() + context.settings().idle;
+        task.execution_nonce = context.new_rng().random_u64();
+        task.arrival_sequence_number = self.arrived_transaction_count;
+        task.abort_or_inquire_at = context.monotonic_time() + context.settings().idle;
         self.transactions.insert(id, task);
         self.try_lock_and_execute(id, context);
     }
@@ -312,7 +327,7 @@ impl Shard {
         let Some(task) = self.transactions.get(&id) else { return };
         let accounts = task.part.accounts(self.id, &self.placement);
         let balances = accounts.into_iter().map(|account| (account, self.balance(account))).collect();
-        context.send(id.coordinator, Message::Worked { id, ticket: task.execution_id, balances });
+        context.send(id.coordinator, Message::Worked { id, ticket: task.execution_nonce, balances });
     }
 
     fn refuse_execution(&mut self, id: TransactionId, reason: RejectionReason, context: &mut Context<'_>) {
@@ -329,7 +344,7 @@ impl Shard {
     fn release_locks(&mut self, id: TransactionId, context: &mut Context<'_>) {
         self.locks.release_all(id);
         let waiting = self.transactions.values().filter(|task| task.stage == WaitingForLock);
-        let mut waiting: Vec<_> = waiting.map(|task| (task.age, task.arrival_index)).collect();
+        let mut waiting: Vec<_> = waiting.map(|task| (task.age, task.arrival_sequence_number)).collect();
         match context.settings().deadlocks {
             DeadlockPolicy::WaitDie => waiting.sort_by_key(|(age, _)| *age),
             DeadlockPolicy::WaitUntilTimeout => waiting.sort_by_key(|(_, arrived)| *arrived),
@@ -343,7 +358,13 @@ impl Shard {
 
     // --- the vote ---
 
-    fn on_prepare(&mut self, id: TransactionId, echoed_execution_nonce: u64, writers: ShardIds, context: &mut Context<'_>) {
+    fn on_prepare(
+        &mut self,
+        id: TransactionId,
+        echoed_execution_nonce: u64,
+        writers: ShardIds,
+        context: &mut Context<'_>,
+    ) {
         let Some(task) = self.transactions.get_mut(&id) else {
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", || format!("votes no because it has no record of transaction {id}"));
@@ -355,7 +376,7 @@ impl Shard {
             InDoubt => context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
             // The vote will be sent when the record is durable.
             Preparing(_) => {}
-            Executed if task.execution_id == echoed_execution_nonce && !task.part.is_write() => {
+            Executed if task.execution_nonce == echoed_execution_nonce && !task.part.is_write() => {
                 context.report_fact(Fact::Voted { id, vote: Vote::ReadOnly });
                 context.rule("vote", || {
                     format!("votes read-only on transaction {id}, because it wrote nothing")
@@ -363,7 +384,7 @@ impl Shard {
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::ReadOnly });
                 self.drop_transaction(id, context);
             }
-            Executed if task.execution_id == echoed_execution_nonce => {
+            Executed if task.execution_nonce == echoed_execution_nonce => {
                 task.writer_shards = writers;
                 self.log_prepare_and_vote(id, context);
             }
@@ -375,7 +396,7 @@ impl Shard {
                     )
                 });
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::No });
-                self.abort_unprepared(id, AbortCause::ExecutionLost, context);
+                self.abort_unprepared(id, AbortCause::PrepareForLostWork, context);
             }
         }
     }
@@ -384,7 +405,13 @@ impl Shard {
     fn log_prepare_and_vote(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         let (writers, changes) = (Arc::clone(&task.writer_shards), Arc::clone(&task.changes));
-        let record = LogRecord::Prepare { id, age: task.age, writers, changes, settled: task.low_water_mark };
+        let record = LogRecord::Prepare {
+            id,
+            age: task.age,
+            writers,
+            changes,
+            settled: task.coordinator_low_water_mark,
+        };
         let yes = Message::Voted { id, vote: Vote::Yes };
         if context.settings().potholes.vote_before_durable {
             context.rule("vote", || {
@@ -407,7 +434,7 @@ impl Shard {
     fn enter_in_doubt(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         task.stage = InDoubt;
-        task.next_deadline = context.monotonic_time() + context.settings().ask;
+        task.abort_or_inquire_at = context.monotonic_time() + context.settings().ask;
         context.report_fact(Fact::Prepared { id, changes: Arc::clone(&task.changes) });
         if context.settings().potholes.unlock_at_vote {
             context.rule("vote", || {
@@ -473,7 +500,7 @@ impl Shard {
     fn inquire_about_outcomes(&mut self, includes_not_yet_due: bool, context: &mut Context<'_>) {
         let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
         let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
-        for id in due_keys(in_doubt, if includes_not_yet_due { Time::MAX } else { now }) {
+        for id in keys_with_due_deadlines(in_doubt, if includes_not_yet_due { Time::MAX } else { now }) {
             if context.settings().potholes.abort_in_doubt {
                 context.rule("inquire", || {
                     format!("has no decision for transaction {id} and aborts it, although it voted yes")
@@ -482,7 +509,7 @@ impl Shard {
                 continue;
             }
             let Some(task) = self.transactions.get_mut(&id) else { continue };
-            task.next_deadline = again;
+            task.abort_or_inquire_at = again;
             context.report_fact(Fact::Inquires { id });
             context.rule("inquire", || format!("voted yes on transaction {id} and has no decision, so it keeps its locks and asks for the outcome"));
             context.send(id.coordinator, Message::Inquire { id });
@@ -524,7 +551,10 @@ impl Shard {
     /// Aborts the transactions for which no PREPARE arrived before the idle timeout.
     fn abort_idle_transactions(&mut self, context: &mut Context<'_>) {
         self.idle_transaction_timer.mark_fired();
-        for id in due_keys(self.deadlines(ParticipantTransaction::can_abort), context.monotonic_time()) {
+        for id in keys_with_due_deadlines(
+            self.deadlines(ParticipantTransaction::can_abort),
+            context.monotonic_time(),
+        ) {
             context
                 .rule("idle", || format!("aborts transaction {id}, which is safe because it has not voted"));
             self.abort_unprepared(id, AbortCause::PrepareTimedOut, context);
@@ -537,7 +567,7 @@ impl Shard {
     /// aborted if it has not voted, or its outcome is requested if it is in doubt.
     fn deadlines(&self, is_included: TransactionPredicate) -> impl Iterator<Item = (TransactionId, Time)> {
         let included = self.transactions.iter().filter(move |(_, task)| is_included(task));
-        included.map(|(id, task)| (*id, task.next_deadline))
+        included.map(|(id, task)| (*id, task.abort_or_inquire_at))
     }
 
     fn rearm_timers_and_report_blocked(&mut self, context: &mut Context<'_>) {
@@ -545,9 +575,9 @@ impl Shard {
         let give_up = self.deadlines(ParticipantTransaction::can_abort).map(|(_, due)| due).min();
         self.inquiry_timer.set(Timer::InquireOutcome, ask, context);
         self.idle_transaction_timer.set(Timer::PrepareTimeout, give_up, context);
-        let held_up = self.in_doubt_and_waiting_counts();
-        if held_up != self.reported_blocked_counts {
-            self.reported_blocked_counts = held_up;
+        let held_up = self.blocked_transaction_counts();
+        if held_up != self.last_reported_blocked_transaction_counts {
+            self.last_reported_blocked_transaction_counts = held_up;
             context.report_fact(Fact::HeldUp { in_doubt: held_up.0, waiting: held_up.1 });
         }
     }
@@ -558,7 +588,7 @@ impl Shard {
     /// Adds an orphaned lock, held by a transaction that has no task.
     pub(super) fn with_orphaned_lock(mut self, account: Account, id: TransactionId) -> Self {
         let age = WaitDiePriority { began: Time::ZERO, id };
-        self.locks.grant_unchecked(account, LockRequest { age, mode: LockMode::Exclusive });
+        self.locks.grant_without_conflict_check(account, LockRequest { age, mode: LockMode::Exclusive });
         self
     }
 }

@@ -33,7 +33,7 @@ impl fmt::Display for TransactionId {
 impl TransactionId {
     /// A number derived from the ID, which selects the colour of the transaction's log records. It is not
     /// unique.
-    pub fn log_colour_index(self) -> u64 {
+    pub fn log_record_colour_index(self) -> u64 {
         let restarts = u64::from(self.life.saturating_sub(1));
         u64::from(self.number) + restarts * 7 + u64::from(self.coordinator.number())
     }

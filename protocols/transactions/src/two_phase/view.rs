@@ -44,15 +44,15 @@ fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
         TransactionPhase::Logging(_) => format!("{id} decided, not durable"),
         TransactionPhase::Telling(_) => format!("{id} committed, not acknowledged by all"),
     });
-    view.add_field("open", "open transactions", join_or(phases, "; ", "none"), "begun");
+    view.add_field("open", "open transactions", join_or_fallback(phases, "; ", "none"), "begun");
     view.add_field("undecided", "undecided transactions", undecided, "decided");
     view.add_field("untold", "unacknowledged commits", untold, "logged");
-    add_log_fields(coordinator.write_ahead_log().log(), view);
+    add_transaction_log_fields(coordinator.write_ahead_log().log(), view);
 }
 
 fn describe_participant(shard: &Shard, view: &mut ActorView) {
     view.introduce(PARTICIPANT_ROLE, "Participant");
-    let (in_doubt, waiting) = shard.in_doubt_and_waiting_counts();
+    let (in_doubt, waiting) = shard.blocked_transaction_counts();
     view.subline = match (in_doubt, waiting) {
         (0, 0) => "No blocked transactions".to_owned(),
         (0, n) => format!("{} waiting for a lock", pluralize(n, "transaction")),
@@ -67,11 +67,11 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
     });
     view.add_field("in_doubt", "transactions in doubt", in_doubt, "held-up");
     view.add_field("waiting", "waiting for a lock", waiting, "held-up");
-    view.add_field("held", "locked accounts", join_or(held, ", ", "none"), "worked");
+    view.add_field("held", "locked accounts", join_or_fallback(held, ", ", "none"), "worked");
     for (account, coins) in shard.balances() {
         view.add_field(account.name(), account.name(), coins, "committed");
     }
-    add_log_fields(shard.log(), view);
+    add_transaction_log_fields(shard.log(), view);
 }
 
 /// Fills in the fields of a node that is down, from its disk.
@@ -83,10 +83,10 @@ fn describe_crashed_node(log: &TransactionLog, view: &mut ActorView) {
     for (account, coins) in log.written_balances() {
         view.add_field(account.name(), account.name(), coins, "committed");
     }
-    add_log_fields(log, view);
+    add_transaction_log_fields(log, view);
 }
 
-fn add_log_fields(log: &TransactionLog, view: &mut ActorView) {
+fn add_transaction_log_fields(log: &TransactionLog, view: &mut ActorView) {
     for (id, prepared) in &log.prepared {
         let changes = format_changes(&prepared.changes);
         view.add_field("prepared", "prepared transaction", format!("{id} ({changes})"), "prepared");
@@ -114,7 +114,7 @@ fn money_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 fn logs_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let logs = node_logs(cluster, Actor::log_and_durable_count);
     log_strip(logs.map(|(node, log, durable_count)| (node, log.records(), durable_count)), |record| {
-        (record.transaction_id().map_or(0, TransactionId::log_colour_index), record.to_string())
+        (record.transaction_id().map_or(0, TransactionId::log_record_colour_index), record.to_string())
     })
 }
 
@@ -134,7 +134,12 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 
 /// An account's table cell: `100`, `100 → 80` while a writer is active, or `100 or 80?` while the writer is
 /// in doubt.
-fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, opening_balance: Coins) -> TableEntry {
+fn account_cell(
+    account: Account,
+    shard: Option<&Shard>,
+    log: &TransactionLog,
+    opening_balance: Coins,
+) -> TableEntry {
     let balance = log.balance(account, opening_balance);
     let Some(shard) = shard else { return crashed_account_cell(account, log, balance) };
     let Some(lock) = shard.locks().get(account) else { return TableEntry::new(balance.to_string()) };
@@ -154,7 +159,8 @@ fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, o
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
-    let names = |claims: &[super::locks::LockRequest]| join_and(claims.iter().map(|claim| claim.age.id));
+    let names =
+        |claims: &[super::locks::LockRequest]| join_as_prose_list(claims.iter().map(|claim| claim.age.id));
     let how = match (in_doubt, lock.holders.first().map(|claim| claim.mode)) {
         (true, _) => " (in doubt)",
         (false, Some(LockMode::Shared)) => " (shared lock)",

@@ -82,7 +82,7 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
             (Fact::Committed { id, .. }, _) => {
                 commits.push((*id, node));
                 let changes = index.map_or(&[][..], |index| votes.swap_remove(index).changes);
-                found = track_lost_update(*id, changes, &mut written).map(|text| (*id, text));
+                found = check_commit_for_lost_update(*id, changes, &mut written).map(|text| (*id, text));
             }
             (Fact::Aborted { id, why }, Some(index)) => {
                 votes.swap_remove(index);
@@ -104,13 +104,13 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
         first =
             first.or(found.map(|(id, description)| Anomaly { id, node, occurred_at: Some(at), description }));
     }
-    aborts.iter().find_map(|&(id, node, why)| find_wrongful_abort(id, node, why, &commits)).or(first)
+    aborts.iter().find_map(|&(id, node, why)| find_unsafe_abort_after_vote(id, node, why, &commits)).or(first)
 }
 
 /// Records the `changes` committed by transaction `id` in `last_changes`, which holds the latest committed change to each
 /// account. Returns a description of a lost update if a change started from a balance other than the one that the previous commit
 /// wrote.
-fn track_lost_update(
+fn check_commit_for_lost_update(
     id: TransactionId,
     changes: &[BalanceChange],
     last_changes: &mut Vec<(TransactionId, BalanceChange)>,
@@ -133,7 +133,7 @@ fn track_lost_update(
 /// Checks an abort of transaction `id` by participant `node` after its yes vote. Returns an anomaly if another node committed the
 /// transaction, or if the participant aborted on its own after a timeout. `commits` lists the `(transaction, node)` pairs that
 /// committed or decided to commit.
-fn find_wrongful_abort(
+fn find_unsafe_abort_after_vote(
     id: TransactionId,
     node: ActorId,
     why: AbortCause,
@@ -192,14 +192,17 @@ fn sequence_panel(
         }
         open |= prepared.is_some();
     }
-    open |= id.is_some_and(|id| !add_node_states(&mut sequence, facts, id, anomaly));
-    Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(open && anomaly.is_none(), arrow_label)))
+    open |= id.is_some_and(|id| !draw_node_states_for_transaction(&mut sequence, facts, id, anomaly));
+    Panel::new(
+        &title,
+        Diagram::Lanes(sequence.into_lane_diagram(open && anomaly.is_none(), label_for_message_kind)),
+    )
 }
 
 /// Adds to `sequence` the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the
 /// coordinator is no longer deciding: it has aborted, made its commit durable, finished an audit or lost the transaction in a
 /// crash.
-fn add_node_states(
+fn draw_node_states_for_transaction(
     sequence: &mut SequenceDiagram<'_>,
     facts: &RecordedFacts<'_>,
     id: TransactionId,
@@ -256,7 +259,7 @@ fn transaction_of_fact(fact: &Fact) -> Option<TransactionId> {
     }
 }
 
-fn arrow_label(kind: &'static str) -> Option<&'static str> {
+fn label_for_message_kind(kind: &'static str) -> Option<&'static str> {
     match kind {
         "prepare" => Some("PREPARE"),
         "commit" => Some("COMMIT"),

@@ -3,23 +3,25 @@
 //! The text is all that [`Fact::Fails`](crate::Fact::Fails) holds, so these hints read the same in the editor, on the timeline
 //! and in the verdict. Each hint follows the error's own wording.
 
-pub(super) const UNIT_VALUE_HINT: &str = "Rhai writes a missing value as (), as in if x == () { … }";
+pub(super) const MISSING_VALUE_SYNTAX_HINT: &str =
+    "Rhai writes a missing value as (), as in if x == () { … }";
 pub(super) const LOGICAL_OPERATOR_HINT: &str = "Rhai writes “and”, “or” and “not” as &&, || and !";
 pub(super) const PASS_KEYWORD_HINT: &str = "Rhai has no “pass”. Leave the braces empty";
 pub(super) const SLICE_HINT: &str =
     "Rhai has no slices. Use items.extract(start) or items.extract(start, length)";
 const BOOLEAN_CONDITION_HINT: &str = "A condition must be true or false, so compare explicitly, as in x != (), n != 0 or \
                          !items.is_empty(). For a default value, write x ?? 0";
-const MAP_KEY_HINT: &str = "A map's keys must be strings, so convert a number first, as in map[`${n}`]";
+const MAP_KEYS_ARE_STRINGS_HINT: &str =
+    "A map's keys must be strings, so convert a number first, as in map[`${n}`]";
 const UNSET_FIELD_HINT: &str = "Set each field in fn start first, as in this.items = [] or this.votes = #{}. An empty map is #{}, not {}";
-const LENGTH_HINT: &str = "Use len(), as in items.len()";
-const MIN_MAX_HINT: &str =
+const USE_LEN_METHOD_HINT: &str = "Use len(), as in items.len()";
+const USE_MIN_MAX_FUNCTIONS_HINT: &str =
     "Use max(a, b) or min(a, b), which take two numbers. Integer division with / drops the remainder";
 
 /// Hints for undefined variables. Each entry is `(space-separated variable names, hint)`.
 #[rustfmt::skip]
 const UNDEFINED_VARIABLE_HINTS: &[(&str, &str)] = &[
-    ("None undefined", UNIT_VALUE_HINT),
+    ("None undefined", MISSING_VALUE_SYNTAX_HINT),
     ("True False", "Write true and false in lower case"),
     ("self", "The node's state is called “this”, as in this.term"),
     ("pass", PASS_KEYWORD_HINT),
@@ -40,8 +42,8 @@ const UNKNOWN_FUNCTION_HINTS: &[(&str, &str)] = &[
     ("append add", "Add an item to an array with items.push(x)"),
     ("extend concat update", "Combine two arrays or two maps with a += b"),
     ("includes has", "Use items.contains(x), or x in items"),
-    ("contains", MAP_KEY_HINT),
-    ("size length", LENGTH_HINT),
+    ("contains", MAP_KEYS_ARE_STRINGS_HINT),
+    ("size length", USE_LEN_METHOD_HINT),
     ("items entries", "Loop with for key in map.keys() { … }, and read map[key]"),
     ("get setdefault", "To read a map's entry with a default, write map[key] ?? 0, where key is a string"),
     ("indexOf index findIndex", "Use items.index_of(x), which returns -1 if x is missing"),
@@ -56,7 +58,7 @@ const UNKNOWN_FUNCTION_HINTS: &[(&str, &str)] = &[
                                    map.remove(\"key\")"),
     ("sorted", "Sort an array in place with items.sort()"),
     ("sum", "Add up an array with items.reduce(|total, x| total + x, 0)"),
-    ("max min floor", MIN_MAX_HINT),
+    ("max min floor", USE_MIN_MAX_FUNCTIONS_HINT),
     ("str String toString join format", "Build a string with backticks, as in `term ${this.term}`"),
     ("int parseInt Number", "Convert a string with parse_int(text). Dividing integers already gives an integer"),
     ("startswith startsWith endswith endsWith", "Use starts_with() or ends_with()"),
@@ -71,19 +73,19 @@ const UNKNOWN_FUNCTION_HINTS: &[(&str, &str)] = &[
 /// Hints for runtime errors other than unknown functions and variables. Each entry is `(start of the error text, end of the error
 /// text, hint)`.
 #[rustfmt::skip]
-const OTHER_ERROR_HINTS: &[(&str, &str, &str)] = &[
+const HINTS_BY_ERROR_PATTERN: &[(&str, &str, &str)] = &[
     ("Data type incorrect: ", "(expecting bool)", BOOLEAN_CONDITION_HINT),
     ("Expecting a boolean expression", "", BOOLEAN_CONDITION_HINT),
     ("“!” is given nothing", "", BOOLEAN_CONDITION_HINT),
-    ("Data type incorrect: i64", "(expecting string)", MAP_KEY_HINT),
+    ("Data type incorrect: i64", "(expecting string)", MAP_KEYS_ARE_STRINGS_HINT),
     ("Data type incorrect: char", "(expecting string)", "A string needs double quotes, even if it has only one character"),
     ("Data type incorrect: range", "(expecting i64)", SLICE_HINT),
     ("Indexer unavailable: () ", "", UNSET_FIELD_HINT),
     ("“", "cannot be set on a value of type ()", UNSET_FIELD_HINT),
     ("a value of type () has no property", "", UNSET_FIELD_HINT),
-    ("a value of type array has no property", "“length”", LENGTH_HINT),
-    ("a value of type array has no property", "“size”", LENGTH_HINT),
-    ("Unknown property 'length'", "'string'", LENGTH_HINT),
+    ("a value of type array has no property", "“length”", USE_LEN_METHOD_HINT),
+    ("a value of type array has no property", "“size”", USE_LEN_METHOD_HINT),
+    ("Unknown property 'length'", "'string'", USE_LEN_METHOD_HINT),
     ("Expecting an iterable value, not a number", "", "To count, write for i in 0..n { … }"),
     ("Non-pure method", "on constant", "Declare a variable with let if its contents change"),
     ("Cannot assign to constant", "", "Declare a variable with let if it changes, or keep it in “this”"),
@@ -103,7 +105,7 @@ pub(super) fn hint_for_error(text: &str) -> Option<&'static str> {
         return look_up_hint(UNDEFINED_VARIABLE_HINTS, variable);
     }
     let other =
-        OTHER_ERROR_HINTS.iter().find(|(start, end, _)| text.starts_with(start) && text.ends_with(end));
+        HINTS_BY_ERROR_PATTERN.iter().find(|(start, end, _)| text.starts_with(start) && text.ends_with(end));
     other.map(|(.., hint)| *hint).or_else(|| {
         let function = name("“", "” is given nothing")?;
         ["push", "contains", "len", "keys", "values"].contains(&function).then_some(UNSET_FIELD_HINT)

@@ -7,7 +7,8 @@ use sim::code::{ProgramError, TokenKind, tokenize};
 
 const MAP_LITERAL_HINT: &str = "a map starts with #{, as in #{ type: \"hello\" }";
 const CLOSURE_HINT: &str = "write an anonymous function as |x| x + 1, or as |a, b| a + b";
-const BLOCK_HINT: &str = "a block always needs braces and has no colon, as in if x > 0 { … } else { … }";
+const BLOCK_NEEDS_BRACES_HINT: &str =
+    "a block always needs braces and has no colon, as in if x > 0 { … } else { … }";
 const FOR_LOOP_HINT: &str =
     "write a loop without parentheses, as for x in items { … }, for i in 0..n { … } or loop { … }";
 const NO_TUPLES_HINT: &str = "Rhai has no tuples or unpacking. Use an array, and assign one variable at a time, as in \
@@ -35,7 +36,7 @@ const SYNTAX_HINT_RULES: &[(&str, &str, &str)] = &[
     ("", "^ async|await", "a handler cannot wait. Send a message, and handle the response in fn message(m)"),
     ("", "^ var NAME", "declare a variable with let, not var"),
     ("", "^ new NAME", "Rhai has no “new”. Write [] for an array or a set, and #{} for a map"),
-    ("", "^ null|nil", super::runtime::UNIT_VALUE_HINT),
+    ("", "^ null|nil", super::runtime::MISSING_VALUE_SYNTAX_HINT),
     ("", "elif … ^", "write “else if”, not “elif”"),
     ("", "^ not in", "write “!in”, not “not in”"),
     ("", "^ and|or", super::runtime::LOGICAL_OPERATOR_HINT),
@@ -70,10 +71,10 @@ const SYNTAX_HINT_RULES: &[(&str, &str, &str)] = &[
     ("", "pass NL ^", super::runtime::PASS_KEYWORD_HINT),
     ("", "^ except", "write try { … } catch (error) { … }"),
     ("", "^ case NAME|NUMBER|STRING", "write the arms of a switch as \"read\" => { … }, and the default as _ => { … }"),
-    ("'{'", "^ :", BLOCK_HINT),
-    ("", "^ : NL", BLOCK_HINT),
-    ("'{'", ")|else ^", BLOCK_HINT),
-    ("'{'", ")|else NL ^", BLOCK_HINT),
+    ("'{'", "^ :", BLOCK_NEEDS_BRACES_HINT),
+    ("", "^ : NL", BLOCK_NEEDS_BRACES_HINT),
+    ("'{'", ")|else ^", BLOCK_NEEDS_BRACES_HINT),
+    ("'{'", ")|else NL ^", BLOCK_NEEDS_BRACES_HINT),
 ];
 
 /// The multi-character symbols that [`SYNTAX_HINT_RULES`] must see as single tokens, longest first.
@@ -97,7 +98,9 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
         return None;
     }
     let (prefix, tail) = source.split_at_checked(error_byte_offset(source, error)?)?;
-    if let Some(error) = blame_unfinished_line(prefix, error).filter(|_| ends_in_floor_division(prefix)) {
+    if let Some(error) =
+        relocate_error_to_unfinished_line(prefix, error).filter(|_| ends_in_floor_division(prefix))
+    {
         let text =
             "“//” starts a comment, so the rest of this line is ignored. To divide integers, write a / b";
         return with_hint(&error, text);
@@ -118,8 +121,8 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
     if let Some((_, _, hint)) = rule {
         return with_hint(error, hint);
     }
-    let unfinished =
-        blame_unfinished_line(prefix, error).filter(|_| error.text.starts_with("Expecting ';'"))?;
+    let unfinished = relocate_error_to_unfinished_line(prefix, error)
+        .filter(|_| error.text.starts_with("Expecting ';'"))?;
     with_hint(&unfinished, "this statement needs a semicolon (;) at its end")
 }
 
@@ -132,7 +135,7 @@ fn error_byte_offset(source: &str, error: &ProgramError) -> Option<usize> {
 }
 
 /// Returns the length of `text` in bytes, excluding trailing comments and white space.
-fn end_of_code(text: &str) -> usize {
+fn len_without_trailing_comments(text: &str) -> usize {
     let code = tokenize(text)
         .filter(|(range, piece)| *piece != TokenKind::Comment && !text[range.clone()].trim().is_empty());
     code.last().map_or(0, |(range, _)| text[..range.end].trim_end().len())
@@ -140,8 +143,8 @@ fn end_of_code(text: &str) -> usize {
 
 /// If the parser expected a token that is missing from the end of an earlier line, returns an error located on that line, with
 /// empty text. `prefix` is the source before the position of `error`.
-fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
-    let line = u32::try_from(prefix[..end_of_code(prefix)].split('\n').count()).ok()?;
+fn relocate_error_to_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
+    let line = u32::try_from(prefix[..len_without_trailing_comments(prefix)].split('\n').count()).ok()?;
     let is_unfinished = line < error.line && error.text.starts_with("Expecting");
     is_unfinished.then(|| ProgramError { line, column: 0, text: String::new() })
 }
@@ -150,7 +153,7 @@ fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramEr
 /// comment.
 fn ends_in_floor_division(prefix: &str) -> bool {
     use TokenKind::{Identifier, Number, Punctuation};
-    let (code, rest) = prefix.split_at(end_of_code(prefix));
+    let (code, rest) = prefix.split_at(len_without_trailing_comments(prefix));
     let comment = rest.lines().next().and_then(|line| line.trim().strip_prefix("//")).unwrap_or_default();
     let words = split_into_tokens(comment);
     let is_prose = words.windows(2).any(|pair| pair.iter().all(|(_, piece)| *piece != Punctuation));

@@ -62,12 +62,12 @@ impl ProcessHistory {
     }
 
     /// Returns the hash of the seed, all inputs so far and `input`, which identifies the step that `input` would add.
-    pub fn hash_after(&self, input: &ProcessInput) -> u64 {
+    pub fn input_history_hash_after(&self, input: &ProcessInput) -> u64 {
         hash_of(&(self.latest().map_or(self.seed, |step| step.input_history_hash), input))
     }
 
     pub fn with_step(&self, input: ProcessInput, output: Arc<ProcessOutput>) -> Self {
-        let input_history_hash = self.hash_after(&input);
+        let input_history_hash = self.input_history_hash_after(&input);
         let step = HistoryStep { input, output, input_history_hash, previous: self.latest.clone() };
         Self { seed: self.seed, step_count: self.step_count + 1, latest: Some(Arc::new(step)) }
     }

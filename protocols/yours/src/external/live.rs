@@ -22,24 +22,27 @@ const CACHE_GENERATION_BYTES: usize = 64 << 20;
 /// one when the newer one is full.
 #[derive(Default)]
 struct OutputCache {
-    new_generation: BTreeMap<u64, Arc<ProcessOutput>>,
-    new_generation_bytes: usize,
-    old_generation: BTreeMap<u64, Arc<ProcessOutput>>,
+    recent_outputs: BTreeMap<u64, Arc<ProcessOutput>>,
+    recent_output_bytes: usize,
+    older_outputs: BTreeMap<u64, Arc<ProcessOutput>>,
 }
 
 impl OutputCache {
     fn get(&self, input_history_hash: u64) -> Option<Arc<ProcessOutput>> {
-        self.new_generation.get(&input_history_hash).or_else(|| self.old_generation.get(&input_history_hash)).cloned()
+        self.recent_outputs
+            .get(&input_history_hash)
+            .or_else(|| self.older_outputs.get(&input_history_hash))
+            .cloned()
     }
 
     /// Caches `output` under `input_history_hash` and returns the cached value. If another thread has already stored an output for `input_history_hash`, that
     /// one is kept and returned, so that all runs agree.
     fn insert(&mut self, input_history_hash: u64, output: ProcessOutput) -> Arc<ProcessOutput> {
-        if self.new_generation_bytes > CACHE_GENERATION_BYTES {
-            (self.old_generation, self.new_generation_bytes) = (std::mem::take(&mut self.new_generation), 0);
+        if self.recent_output_bytes > CACHE_GENERATION_BYTES {
+            (self.older_outputs, self.recent_output_bytes) = (std::mem::take(&mut self.recent_outputs), 0);
         }
-        self.new_generation_bytes += output.size_bytes();
-        Arc::clone(self.new_generation.entry(input_history_hash).or_insert_with(|| Arc::new(output)))
+        self.recent_output_bytes += output.size_bytes();
+        Arc::clone(self.recent_outputs.entry(input_history_hash).or_insert_with(|| Arc::new(output)))
     }
 }
 
@@ -49,7 +52,7 @@ struct IdleProcess {
     input_history_hash: u64,
     /// The history step before the process's latest input. Once it has been dropped, no run can continue with this process, so
     /// the process can be ended.
-    previous_step: Option<Weak<HistoryStep>>,
+    step_before_latest_input: Option<Weak<HistoryStep>>,
     process: Box<dyn Process>,
 }
 
@@ -67,7 +70,7 @@ impl LiveProgram {
 
     /// The output of a process with this history when it is given `input`.
     pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Arc<ProcessOutput> {
-        let input_history_hash = history.hash_after(input);
+        let input_history_hash = history.input_history_hash_after(input);
         if let Some(output) = lock_ignoring_poison(&self.output_cache).get(input_history_hash) {
             return output;
         }
@@ -75,8 +78,12 @@ impl LiveProgram {
             Ok(mut process) => {
                 let output = process.step(input);
                 if output.failure.is_none() {
-                    let previous_step = history.weak_latest_step();
-                    self.return_to_idle_pool(IdleProcess { input_history_hash, previous_step, process });
+                    let step_before_latest_input = history.weak_latest_step();
+                    self.return_to_idle_pool(IdleProcess {
+                        input_history_hash,
+                        step_before_latest_input,
+                        process,
+                    });
                 }
                 output
             }
@@ -118,8 +125,9 @@ impl LiveProgram {
     fn return_to_idle_pool(&self, process: IdleProcess) {
         let mut pool = lock_ignoring_poison(&self.idle_processes);
         let is_freed = |step: &Weak<HistoryStep>| step.strong_count() == 0;
-        let mut evicted =
-            Vec::from_iter(pool.extract_if(.., |it| it.previous_step.as_ref().is_some_and(is_freed)));
+        let mut evicted = Vec::from_iter(
+            pool.extract_if(.., |it| it.step_before_latest_input.as_ref().is_some_and(is_freed)),
+        );
         if pool.len() >= MAX_IDLE_PROCESSES {
             evicted.push(pool.remove(0));
         }
@@ -134,13 +142,13 @@ fn replay_steps(mut process: Box<dyn Process>, steps: Vec<&HistoryStep>) -> Resu
     for step in steps {
         let output = process.step(&step.input);
         if output != *step.output {
-            return Err(describe_difference(step, &output));
+            return Err(describe_replay_divergence(step, &output));
         }
     }
     Ok(process)
 }
 
-fn describe_difference(step: &HistoryStep, replayed: &ProcessOutput) -> String {
+fn describe_replay_divergence(step: &HistoryStep, replayed: &ProcessOutput) -> String {
     let actions = |output: &ProcessOutput| -> Vec<String> {
         let printed = output.stdout_lines.iter().map(|line| format!("printed {line}"));
         let logged = output.log.iter().map(|line| format!("logged “{line}”"));

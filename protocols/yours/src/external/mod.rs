@@ -86,7 +86,7 @@ pub(crate) struct ExternalProgram {
     description: ProgramDescription,
     output_source: OutputSource,
     /// Collects the latest history of every process, while [`replay_incarnations`] replays a run.
-    observed_incarnations: Option<Arc<Mutex<Vec<ProcessIncarnation>>>>,
+    incarnations_collected_in_replay: Option<Arc<Mutex<Vec<ProcessIncarnation>>>>,
 }
 
 impl fmt::Debug for ExternalProgram {
@@ -97,7 +97,7 @@ impl fmt::Debug for ExternalProgram {
 
 impl ExternalProgram {
     fn new(description: &ProgramDescription, output_source: OutputSource) -> Self {
-        Self { description: description.clone(), output_source, observed_incarnations: None }
+        Self { description: description.clone(), output_source, incarnations_collected_in_replay: None }
     }
 
     /// The program that `source` describes, or `None` if it is a Rhai program.
@@ -133,7 +133,7 @@ impl ExternalProgram {
             OutputSource::Unavailable(reason) => return Err(reason),
         };
         let history = history.with_step(input, output);
-        if let Some(observed) = &self.observed_incarnations {
+        if let Some(observed) = &self.incarnations_collected_in_replay {
             let mut observed = lock_ignoring_poison(observed);
             match observed.iter_mut().rev().find(|known| known.history.seed() == history.seed()) {
                 Some(known) => known.history = history.clone(),
@@ -179,8 +179,10 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
     let Some(program) = ExternalProgram::from_source(source) else { return Ok(Vec::new()) };
     let observed = Arc::new(Mutex::new(Vec::new()));
     let observing = ProgramSource::new(source.text());
-    let observer =
-        ExternalProgram { observed_incarnations: Some(Arc::clone(&observed)), ..(*program).clone() };
+    let observer = ExternalProgram {
+        incarnations_collected_in_replay: Some(Arc::clone(&observed)),
+        ..(*program).clone()
+    };
     observing.parse_cached(|_| observer.clone());
     let mut setup = setup.clone();
     setup.parameters.set_code(Some(observing));
@@ -189,7 +191,7 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
     let mut run = crate::LAB.start(setup);
     match run.advance(end, MAX_REPLAYED_EVENTS, &mut TraceRecorder::for_trace(&mut trace)) {
         sim::lab::StopReason::Stuck(reason) => Err(reason.to_string()),
-        sim::lab::StopReason::EventLimit => Err("the run is too long to replay".to_owned()),
+        sim::lab::StopReason::EventLimitReached => Err("the run is too long to replay".to_owned()),
         _ => Ok(std::mem::take(&mut *lock_ignoring_poison(&observed))),
     }
 }

@@ -23,13 +23,13 @@ const ALARM_TIMER: Timer = Timer::Own(0);
 /// How long a program has to answer `init` and `topology`. It is the same as in Maelstrom.
 const SETUP_TIMEOUT: Span = Span::secs(10);
 /// The longest sleep that a program can schedule. Longer sleeps are capped at this, which still outlasts any run.
-const MAX_SLEEP: Span = Span::secs(100_000);
+const MAX_PROGRAM_SLEEP: Span = Span::secs(100_000);
 /// The sender of `init` and `topology`.
 const SETUP_CLIENT_NAME: &str = "c0";
 /// The address to which a program sends `save` and `load` requests. It is also the disk key under which the saved data is stored.
 pub(super) const DISK_SERVICE_NAME: &str = "disk";
 /// The maximum number of a program's `save` requests that may be waiting for the disk to sync.
-const MAX_PENDING_SAVES: usize = 1_000;
+const MAX_UNSYNCED_SAVE_REQUESTS: usize = 1_000;
 /// The wall-clock time at which every run starts: 1 January 2025, in nanoseconds since the Unix epoch.
 const RUN_START_UNIX_NS: u64 = 1_735_689_600_000_000_000;
 /// The CPU cost reported for one step of an external process, as the number of events that a built-in lab handles in about the
@@ -79,13 +79,13 @@ pub(crate) struct ExternalNode {
     /// Whether the program has sent anything, which shows that it has read `init`.
     has_sent_message: bool,
     /// The lines queued for the program's standard input, all of which are delivered during the current event.
-    ready_input_lines: VecDeque<String>,
+    queued_stdin_lines: VecDeque<String>,
     /// Messages from other nodes, held until the program knows its ID.
     deferred_peer_messages: Vec<String>,
     /// Client requests, held until setup is complete.
     deferred_client_requests: Vec<String>,
     /// The disk syncs in progress, oldest first, each with the `save_ok` line to give the program when it completes.
-    pending_save_replies: VecDeque<(SyncId, String)>,
+    replies_awaiting_disk_sync: VecDeque<(SyncId, String)>,
     message_kinds: Vec<&'static str>,
 }
 
@@ -98,14 +98,14 @@ impl ExternalNode {
             pending_setup: None,
             setup_deadline_ns: context.monotonic_time().0.saturating_add(SETUP_TIMEOUT.0),
             has_sent_message: false,
-            ready_input_lines: VecDeque::new(),
+            queued_stdin_lines: VecDeque::new(),
             deferred_peer_messages: Vec::new(),
             deferred_client_requests: Vec::new(),
-            pending_save_replies: VecDeque::new(),
+            replies_awaiting_disk_sync: VecDeque::new(),
             message_kinds: Vec::new(),
         };
         context.rule("start", || "starts its program and sends it “init”".to_owned());
-        let (me, nodes) = (node.name_of(context.me(), context), node.node_names(context));
+        let (me, nodes) = (node.program_visible_id(context.me(), context), node.node_names(context));
         let init = json!({"type": "init", "node_id": me, "node_ids": nodes});
         node.send_setup_request(SetupRequest::Init, init, context);
         node.run_pending_steps(false, context);
@@ -118,8 +118,10 @@ impl ExternalNode {
             Event::Message { from, message } => self.receive(from, &message, context),
             Event::Timer(_) => context.rule("timer", || "wakes its program from a sleep".to_owned()),
             Event::Synced(sync) => {
-                while let Some((_, line)) = self.pending_save_replies.pop_front_if(|(id, _)| id.0 <= sync.0) {
-                    self.ready_input_lines.push_back(line);
+                while let Some((_, line)) =
+                    self.replies_awaiting_disk_sync.pop_front_if(|(id, _)| id.0 <= sync.0)
+                {
+                    self.queued_stdin_lines.push_back(line);
                 }
             }
             Event::DiskFailed { full } => return sim::kit::abort_on_disk_failure(full, context),
@@ -129,7 +131,7 @@ impl ExternalNode {
     }
 
     /// The ID by which the program knows an actor.
-    fn name_of(&self, actor: ActorId, context: &Context<'_>) -> String {
+    fn program_visible_id(&self, actor: ActorId, context: &Context<'_>) -> String {
         if self.program.description.has_zero_based_ids && actor == ActorId::node(context.node_count()) {
             return "n0".to_owned();
         }
@@ -149,22 +151,22 @@ impl ExternalNode {
         };
         let count = if actor.is_node() { context.node_count() } else { settings.total_clients() };
         let exists = (1..=count).contains(&actor.number()) || settings.service_name_of(actor).is_some();
-        (exists && self.name_of(actor, context) == name).then_some(actor)
+        (exists && self.program_visible_id(actor, context) == name).then_some(actor)
     }
 
     fn format_input_line(&self, sender: &str, body: &Json, context: &Context<'_>) -> String {
-        let (sender, me) = (Json::from(sender), self.name_of(context.me(), context));
+        let (sender, me) = (Json::from(sender), self.program_visible_id(context.me(), context));
         format!(r#"{{"id":{},"src":{sender},"dest":"{me}","body":{body}}}"#, self.history.step_count())
     }
 
     fn send_setup_request(&mut self, request: SetupRequest, mut body: Json, context: &Context<'_>) {
         body["msg_id"] = (request as u64).into();
         self.pending_setup = Some(request);
-        self.ready_input_lines.push_back(self.format_input_line(SETUP_CLIENT_NAME, &body, context));
+        self.queued_stdin_lines.push_back(self.format_input_line(SETUP_CLIENT_NAME, &body, context));
     }
 
     fn receive(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
-        let sender = self.name_of(message.forwarded_from.unwrap_or(from), context);
+        let sender = self.program_visible_id(message.forwarded_from.unwrap_or(from), context);
         let line = self.format_input_line(&sender, &Json::Object((*message.body).clone()), context);
         let is_request = context.settings().is_workload_client(from);
         context.rule(if is_request { "request" } else { "message" }, || {
@@ -175,7 +177,7 @@ impl ExternalNode {
         } else if from.is_node() && !self.has_sent_message {
             self.deferred_peer_messages.push(line);
         } else {
-            self.ready_input_lines.push_back(line);
+            self.queued_stdin_lines.push_back(line);
         }
     }
 
@@ -185,7 +187,7 @@ impl ExternalNode {
         context.simulate_processing_time(context.settings().work);
         let mut outcome = if has_alarm_fired { self.run_program_step(None, context) } else { Ok(()) };
         while outcome.is_ok()
-            && let Some(line) = self.ready_input_lines.pop_front()
+            && let Some(line) = self.queued_stdin_lines.pop_front()
         {
             outcome = self.run_program_step(Some(line), context);
         }
@@ -203,8 +205,12 @@ impl ExternalNode {
         }
     }
 
-    fn run_program_step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
-        context.report_cpu_cost(PROCESS_STEP_COST_IN_EVENTS);
+    fn run_program_step(
+        &mut self,
+        stdin_line: Option<String>,
+        context: &mut Context<'_>,
+    ) -> Result<(), NodeHaltReason> {
+        context.report_real_cpu_cost(PROCESS_STEP_COST_IN_EVENTS);
         let now_ns = context.monotonic_time().0;
         let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
         let input = ProcessInput { monotonic_ns: now_ns, wall_ns, stdin_line };
@@ -233,7 +239,7 @@ impl ExternalNode {
         }
         let until_deadline = self.pending_setup.map(|_| self.setup_deadline_ns - now_ns);
         match output.alarm_after_ns.into_iter().chain(until_deadline).min() {
-            Some(ns) => context.set_timer(ALARM_TIMER, Span(ns.clamp(1, MAX_SLEEP.0))),
+            Some(ns) => context.set_timer(ALARM_TIMER, Span(ns.clamp(1, MAX_PROGRAM_SLEEP.0))),
             None => context.cancel_timer(ALARM_TIMER),
         }
         Ok(())
@@ -258,7 +264,7 @@ impl ExternalNode {
             return self.serve_disk_request(body, context);
         }
         self.has_sent_message = true;
-        self.ready_input_lines.extend(self.deferred_peer_messages.drain(..));
+        self.queued_stdin_lines.extend(self.deferred_peer_messages.drain(..));
         if destination == SETUP_CLIENT_NAME {
             return self.handle_setup_reply(&body, context);
         }
@@ -270,10 +276,10 @@ impl ExternalNode {
             let name = truncate_chars(&destination, 40);
             format!("The program sent a message to “{name}”, which does not exist. {advice}")
         })?;
-        let kind = self.message_kind(&body);
+        let kind = self.intern_message_kind(&body);
         // Maelstrom lets a node forward a request under its original sender, who then gets the reply directly.
         let forwarded_from = self.actor_named(&source, context).filter(|sender| *sender != context.me());
-        let message = Message::with_kind(kind, body).mark_as_external(forwarded_from);
+        let message = Message::with_kind(kind, body).mark_sent_by_external_program(forwarded_from);
         if context.settings().is_workload_client(to) {
             budgets.charge_reply(message.heap_bytes().into(), context)?;
         }
@@ -284,7 +290,7 @@ impl ExternalNode {
 
     /// Returns the label for this message's type on the timeline and in commands, such as `AppendEntries`. Returns `None` if the
     /// type is not a short identifier, or if the process already has [`MAX_MESSAGE_KINDS`] other labels.
-    fn message_kind(&mut self, body: &MessageBody) -> Option<&'static str> {
+    fn intern_message_kind(&mut self, body: &MessageBody) -> Option<&'static str> {
         // The type of an RPC may be qualified, as in `Raft.AppendEntries`.
         let word = body.get("type")?.as_str()?.rsplit('.').next()?;
         if let Some(known) = self.message_kinds.iter().find(|known| **known == word) {
@@ -310,26 +316,30 @@ impl ExternalNode {
             return Err(format!("The program answered “{name}” with {reply} instead of “{name}_ok”"));
         }
         if request == SetupRequest::Init && context.settings().workload == WorkloadKind::Broadcast {
-            let body = self.program.description.topology.message_body(&self.node_names(context));
+            let body = self.program.description.topology.topology_message_body(&self.node_names(context));
             self.send_setup_request(SetupRequest::Topology, body, context);
         } else {
-            self.ready_input_lines.extend(self.deferred_client_requests.drain(..));
+            self.queued_stdin_lines.extend(self.deferred_client_requests.drain(..));
         }
         Ok(())
     }
 
-    fn serve_disk_request(&mut self, mut request: MessageBody, context: &mut Context<'_>) -> Result<(), String> {
+    fn serve_disk_request(
+        &mut self,
+        mut request: MessageBody,
+        context: &mut Context<'_>,
+    ) -> Result<(), String> {
         let id = request.remove("msg_id");
         match request.get("type").and_then(Json::as_str) {
             Some("load") => {
                 let stored = context.disk_contents().get_str(DISK_SERVICE_NAME);
                 let data = stored.and_then(|text| serde_json::from_str::<Json>(text).ok());
                 let reply = json!({"type": "load_ok", "in_reply_to": id, "data": data});
-                self.ready_input_lines.push_back(self.format_input_line(DISK_SERVICE_NAME, &reply, context));
+                self.queued_stdin_lines.push_back(self.format_input_line(DISK_SERVICE_NAME, &reply, context));
             }
-            Some("save") if self.pending_save_replies.len() >= MAX_PENDING_SAVES => {
+            Some("save") if self.replies_awaiting_disk_sync.len() >= MAX_UNSYNCED_SAVE_REQUESTS => {
                 return Err(format!(
-                    "More than {MAX_PENDING_SAVES} saves are waiting for the disk. Wait for “save_ok”"
+                    "More than {MAX_UNSYNCED_SAVE_REQUESTS} saves are waiting for the disk. Wait for “save_ok”"
                 ));
             }
             Some("save") => {
@@ -338,7 +348,7 @@ impl ExternalNode {
                 context.write(WriteRecord::replace_with_text(DISK_SERVICE_NAME, &data.to_string()));
                 let reply = json!({"type": "save_ok", "in_reply_to": id});
                 let reply = self.format_input_line(DISK_SERVICE_NAME, &reply, context);
-                self.pending_save_replies.push_back((context.sync(), reply));
+                self.replies_awaiting_disk_sync.push_back((context.sync(), reply));
             }
             _ => return Err("The program sent “disk” a request that is neither “save” nor “load”".to_owned()),
         }

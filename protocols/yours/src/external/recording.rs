@@ -27,10 +27,10 @@ const MAX_UNCOMPRESSED_BYTES: usize = 16 << 20;
 const MAX_RECORDING_LINES: usize = 400_000;
 /// Selects the low 20 bits of each step's input hash, which are all that a recording stores. Full hashes do not compress and
 /// would fill most of it.
-const STORED_HASH_MASK: u64 = 0xf_ffff;
+const RECORDED_INPUT_HASH_MASK: u64 = 0xf_ffff;
 
 pub(super) struct Recording {
-    /// The steps of each process, keyed by its seed. A step is the low bits of its input hash ([`STORED_HASH_MASK`]) and its
+    /// The steps of each process, keyed by its seed. A step is the low bits of its input hash ([`RECORDED_INPUT_HASH_MASK`]) and its
     /// output.
     steps_by_seed: BTreeMap<u64, Vec<(u64, Arc<ProcessOutput>)>>,
 }
@@ -42,7 +42,7 @@ pub(super) fn encode_histories<'a>(histories: impl Iterator<Item = &'a ProcessHi
     for history in histories {
         lines.push(format!("P{}", history.seed()));
         for step in history.steps() {
-            lines.push(format!("S{}", step.input_history_hash & STORED_HASH_MASK));
+            lines.push(format!("S{}", step.input_history_hash & RECORDED_INPUT_HASH_MASK));
             lines.extend(step.output.alarm_after_ns.map(|ns| format!("A{ns}")));
             lines.extend(step.output.stdout_lines.iter().map(|line| format!("O{line}")));
             lines.extend(step.output.log.iter().map(|line| format!("E{line}")));
@@ -94,7 +94,8 @@ impl Recording {
     pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Option<Arc<ProcessOutput>> {
         let steps = self.steps_by_seed.get(&history.seed())?;
         let (hash, output) = steps.get(usize::try_from(history.step_count()).ok()?)?;
-        (*hash == history.hash_after(input) & STORED_HASH_MASK).then(|| Arc::clone(output))
+        (*hash == history.input_history_hash_after(input) & RECORDED_INPUT_HASH_MASK)
+            .then(|| Arc::clone(output))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::arrays::resolve_index;
 use super::binary_operator::BinaryOp;
-use super::error::{EvalResult, script_error, throw_text, truncate_name, type_mismatch};
+use super::error::{EvalResult, rhai_runtime_error, throw_text, truncate_name, type_mismatch_error};
 use super::evaluator::{Evaluator, unbound_this_error};
 use super::rhai_builtins;
 use super::syntax::{ChainAccess, ChainLink, Expr, ExprKind, NameId};
@@ -12,26 +12,27 @@ use smallvec::SmallVec;
 use std::sync::Arc;
 
 /// One link of a chain, such as `.term`, `[i]` or `.push(x)`, with its index or arguments already evaluated.
-struct EvaluatedLink<'a> {
+struct EvaluatedChainLink<'a> {
     link: &'a ChainLink,
     index: Value,
     arguments: Vec<Value>,
 }
 
-impl EvaluatedLink<'_> {
+impl EvaluatedChainLink<'_> {
     /// Returns the map key that this link names, as in `.term` or `["term"]`. Fails if the index is not a string.
     fn map_key(&self) -> EvalResult<&ImmutableString> {
         match (&self.link.access, &self.index) {
             (ChainAccess::Property(key), _) | (_, Value::Str(key)) => Ok(key),
-            (_, other) => type_mismatch("string", other),
+            (_, other) => type_mismatch_error("string", other),
         }
     }
 
     /// Returns the position in `items` that this link's index selects. A negative index counts from the end. Fails if the index
     /// is not an integer or is out of bounds.
     fn array_index(&self, items: &Array) -> EvalResult<usize> {
-        let Value::Int(index) = self.index else { return type_mismatch("i64", &self.index) };
-        let error = || script_error(EvalAltResult::ErrorArrayBounds(items.len(), index, Position::NONE));
+        let Value::Int(index) = self.index else { return type_mismatch_error("i64", &self.index) };
+        let error =
+            || rhai_runtime_error(EvalAltResult::ErrorArrayBounds(items.len(), index, Position::NONE));
         resolve_index(items.len(), index).map_or_else(error, Ok)
     }
 }
@@ -42,7 +43,10 @@ pub(super) type MutationFn<'c, 'a> = &'c mut dyn FnMut(&mut Evaluator<'a>, &mut 
 impl<'a> Evaluator<'a> {
     /// Evaluates the indexes and method arguments in `links` from left to right. As in Rhai, this happens before the value at the
     /// start of the chain is evaluated.
-    fn evaluate_links(&mut self, links: &'a [ChainLink]) -> EvalResult<SmallVec<[EvaluatedLink<'a>; 3]>> {
+    fn evaluate_links(
+        &mut self,
+        links: &'a [ChainLink],
+    ) -> EvalResult<SmallVec<[EvaluatedChainLink<'a>; 3]>> {
         self.meter.charge_steps(links.len() as u64)?;
         let mut steps = SmallVec::new();
         for link in links {
@@ -51,7 +55,7 @@ impl<'a> Evaluator<'a> {
                 ChainAccess::Index(index) => (self.evaluate(index)?, Vec::new()),
                 ChainAccess::Method(_, arguments) => (Value::Unit, self.evaluate_expressions(arguments)?),
             };
-            steps.push(EvaluatedLink { link, index, arguments });
+            steps.push(EvaluatedChainLink { link, index, arguments });
         }
         Ok(steps)
     }
@@ -79,20 +83,20 @@ impl<'a> Evaluator<'a> {
         let mut steps = self.evaluate_links(links)?;
         // Up to the first method call, the chain refers to a part of the root. After it, to a temporary value.
         let mut is_in_root = matches!(root.kind, ExprKind::Variable(_) | ExprKind::This);
-        let mut value = self.evaluate_borrowed(root)?;
+        let mut value = self.evaluate_without_copy_charge(root)?;
         for link_index in 0..steps.len() {
             let link = steps[link_index].link;
             if link.is_null_safe && matches!(value, Value::Unit) {
                 break;
             }
             let ChainAccess::Method(name, _) = link.access else {
-                let read = self.read_link(&value, &steps[link_index]);
-                value = read.map_err(|interrupt| interrupt.or_position(link.position))?;
+                let read = self.read_chain_link(&value, &steps[link_index]);
+                value = read.map_err(|interrupt| interrupt.with_position_if_missing(link.position))?;
                 continue;
             };
             let mut arguments = std::mem::take(&mut steps[link_index].arguments);
             let mutates = self.may_mutate_receiver(&value, name, &arguments);
-            let outcome = if mutates && is_in_root && self.is_assignable(root, Some(name))? {
+            let outcome = if mutates && is_in_root && self.is_modifiable_in_place(root, Some(name))? {
                 // Releasing this handle lets the method change the value in place.
                 drop(value);
                 self.modify_at_path(root, &steps[..link_index], false, &mut |machine, receiver| {
@@ -104,13 +108,13 @@ impl<'a> Evaluator<'a> {
                 }
                 self.call_method(&mut value, name, arguments, link.position)
             };
-            value = outcome.map_err(|interrupt| interrupt.or_position(link.position))?;
+            value = outcome.map_err(|interrupt| interrupt.with_position_if_missing(link.position))?;
             is_in_root = false;
         }
         Ok(value)
     }
 
-    fn read_link(&mut self, value: &Value, step: &EvaluatedLink<'a>) -> EvalResult {
+    fn read_chain_link(&mut self, value: &Value, step: &EvaluatedChainLink<'a>) -> EvalResult {
         match (value, &step.link.access) {
             (Value::Map(map), _) => {
                 let key = step.map_key()?;
@@ -119,11 +123,16 @@ impl<'a> Evaluator<'a> {
             }
             (_, ChainAccess::Property(name)) => self.read_property(value, name),
             (Value::Array(array), _) => Ok(array[step.array_index(array)?].clone()),
-            _ => rhai_builtins::read_index(value, &step.index, self.meter),
+            _ => rhai_builtins::read_element_via_rhai(value, &step.index, self.meter),
         }
     }
 
-    pub(super) fn assign(&mut self, target: &'a Expr, op: Option<&'a BinaryOp>, value: &'a Expr) -> EvalResult {
+    pub(super) fn assign(
+        &mut self,
+        target: &'a Expr,
+        op: Option<&'a BinaryOp>,
+        value: &'a Expr,
+    ) -> EvalResult {
         let mut value = self.evaluate(value)?;
         let (root, links) = match &target.kind {
             ExprKind::AccessChain(root, links) => (&**root, &links[..]),
@@ -138,7 +147,7 @@ impl<'a> Evaluator<'a> {
             }
             Ok(Value::Unit)
         };
-        if self.is_assignable(root, None)? {
+        if self.is_modifiable_in_place(root, None)? {
             return self.modify_at_path(root, &steps, true, change);
         }
         // As in Rhai, assigning to a part of a global constant changes only a temporary copy.
@@ -152,14 +161,22 @@ impl<'a> Evaluator<'a> {
     /// Whether the expression `root` can be modified in place, which is true of `this` and of non-constant local variables.
     /// `called_method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
     /// mutating built-in on one, is an error; any other method gets a copy.
-    pub(super) fn is_assignable(&self, root: &Expr, called_method: Option<NameId>) -> EvalResult<bool> {
+    pub(super) fn is_modifiable_in_place(
+        &self,
+        root: &Expr,
+        called_method: Option<NameId>,
+    ) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
-        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), called_method) {
+        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), called_method)
+        {
             (Some(false), _) => Ok(true),
             (Some(true), None) => self.constant_assignment_error(name),
             (Some(true), Some(called_method)) if self.script.names[called_method.0].is_mutating_builtin => {
                 let called_method = self.script.name_text(called_method).to_owned();
-                script_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(called_method, Position::NONE))
+                rhai_runtime_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(
+                    called_method,
+                    Position::NONE,
+                ))
             }
             _ => Ok(false),
         }
@@ -167,7 +184,7 @@ impl<'a> Evaluator<'a> {
 
     fn constant_assignment_error<T>(&self, name: NameId) -> EvalResult<T> {
         let name = truncate_name(self.script.name_text(name));
-        script_error(EvalAltResult::ErrorAssignmentToConstant(name, Position::NONE))
+        rhai_runtime_error(EvalAltResult::ErrorAssignmentToConstant(name, Position::NONE))
     }
 
     /// Applies `change` to the whole value of `root`, which must be `this` or a mutable variable, and returns the result of
@@ -181,7 +198,7 @@ impl<'a> Evaluator<'a> {
     fn modify_at_path(
         &mut self,
         root: &Expr,
-        path: &[EvaluatedLink<'a>],
+        path: &[EvaluatedChainLink<'a>],
         inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
@@ -191,35 +208,35 @@ impl<'a> Evaluator<'a> {
         };
         let Some((name, index)) = variable else {
             let Some(mut this) = self.this.take() else { return unbound_this_error() };
-            let outcome = self.mutate_and_check_size(&mut this, path, inserts_missing_key, change);
+            let outcome = self.mutate_path_within_limits(&mut this, path, inserts_missing_key, change);
             self.this = Some(this);
             return outcome;
         };
         self.charge_deferred_copy(index)?;
         if let Value::CapturedVariable(cell) = self.variables[index].value {
             let Some(mut value) = self.captured_cells[cell].take() else { return self.data_race_error(name) };
-            let outcome = self.mutate_and_check_size(&mut value, path, inserts_missing_key, change);
+            let outcome = self.mutate_path_within_limits(&mut value, path, inserts_missing_key, change);
             self.captured_cells[cell] = Some(value);
             return outcome;
         }
         let mut value = std::mem::take(&mut self.variables[index].value);
-        let outcome = self.mutate_and_check_size(&mut value, path, inserts_missing_key, change);
+        let outcome = self.mutate_path_within_limits(&mut value, path, inserts_missing_key, change);
         self.variables[index].value = value;
         outcome
     }
 
     /// Applies `change` to the element at `path` inside `root`, then checks `root` against the size and depth limits. The check
     /// runs even after an error, because the program may catch the error and keep the value.
-    fn mutate_and_check_size(
+    fn mutate_path_within_limits(
         &mut self,
         root: &mut Value,
-        path: &[EvaluatedLink<'a>],
+        path: &[EvaluatedChainLink<'a>],
         inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let outcome = self.mutate_path(root, path, inserts_missing_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
-            self.meter.check_size_and_depth(root)?;
+            self.meter.check_value_limits(root)?;
         }
         outcome
     }
@@ -229,7 +246,7 @@ impl<'a> Evaluator<'a> {
     fn mutate_path(
         &mut self,
         value: &mut Value,
-        path: &[EvaluatedLink<'a>],
+        path: &[EvaluatedChainLink<'a>],
         inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
@@ -243,20 +260,23 @@ impl<'a> Evaluator<'a> {
                 let index = match map.find_interned_key_index(key) {
                     Ok(index) => index,
                     Err(index) if inserts_missing_key && rest.is_empty() => {
-                        machine.meter.charge_item_shifts(map.keys().len() - index)?;
+                        machine.meter.charge_item_moves(map.keys().len() - index)?;
                         machine.meter.charge_allocation(2 * SCALAR_SIZE_BYTES)?;
                         Arc::make_mut(map).insert_at(index, key.clone(), Value::Unit);
                         index
                     }
-                    Err(_) => return machine.mutate_path(&mut Value::Unit, rest, inserts_missing_key, change),
+                    Err(_) => {
+                        return machine.mutate_path(&mut Value::Unit, rest, inserts_missing_key, change);
+                    }
                 };
-                Arc::make_mut(map)
-                    .update_value_at(index, |item| machine.mutate_path(item, rest, inserts_missing_key, change))
+                Arc::make_mut(map).update_value_at(index, |item| {
+                    machine.mutate_path(item, rest, inserts_missing_key, change)
+                })
             }
             (_, ChainAccess::Property(name)) if inserts_missing_key && rest.is_empty() => {
                 let (name, type_name) = (truncate_name(name), value.type_name());
                 let text = format!("“{name}” cannot be set on a value of type {type_name}");
-                script_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
+                rhai_runtime_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
@@ -264,17 +284,18 @@ impl<'a> Evaluator<'a> {
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
-                Arc::make_mut(array)
-                    .update_item_at(index, |item| machine.mutate_path(item, rest, inserts_missing_key, change))
+                Arc::make_mut(array).update_item_at(index, |item| {
+                    machine.mutate_path(item, rest, inserts_missing_key, change)
+                })
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
-                let mut part = rhai_builtins::read_index(value, &step.index, machine.meter)?;
+                let mut part = rhai_builtins::read_element_via_rhai(value, &step.index, machine.meter)?;
                 let result = machine.mutate_path(&mut part, rest, inserts_missing_key, change)?;
                 *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }
         });
-        outcome.map_err(|interrupt| interrupt.or_position(step.link.position))
+        outcome.map_err(|interrupt| interrupt.with_position_if_missing(step.link.position))
     }
 }

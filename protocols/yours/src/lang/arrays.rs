@@ -1,6 +1,6 @@
 //! The array built-ins that take no callback.
 
-use super::error::{BuiltinResult, EvalResult, script_error};
+use super::error::{BuiltinResult, EvalResult, rhai_runtime_error};
 use super::evaluator::Evaluator;
 use super::value::{Array, SCALAR_SIZE_BYTES, Value};
 use rhai::{EvalAltResult, Position};
@@ -9,7 +9,7 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 /// When an array is searched, comparing this many items costs one step of the program's computation budget.
-const COMPARISONS_PER_STEP: usize = 4;
+const COMPARISONS_PER_BUDGET_STEP: usize = 4;
 
 /// The effect of a mutating built-in: the range to replace, the new items, and a function that builds its result from the
 /// removed items.
@@ -139,9 +139,9 @@ impl Evaluator<'_> {
                 }
                 None => return Ok(None),
             },
-            _ => return self.query_array(name, items, arguments),
+            _ => return self.call_read_only_array_builtin(name, items, arguments),
         };
-        self.meter.charge_item_shifts(length - range.end)?;
+        self.meter.charge_item_moves(length - range.end)?;
         self.meter.charge_steps((2 + range.len() + new.len()) as u64 / 2)?;
         self.meter.charge_allocation(new.len() as u64 * SCALAR_SIZE_BYTES)?;
         Ok(Some(result(Arc::make_mut(array).splice(range, new))))
@@ -149,7 +149,12 @@ impl Evaluator<'_> {
 
     /// Calls the read-only array built-in `name`, such as `len` or `contains`. Returns `None` if no such built-in accepts these
     /// arguments.
-    fn query_array(&mut self, name: &str, items: &Array, arguments: &[Value]) -> BuiltinResult {
+    fn call_read_only_array_builtin(
+        &mut self,
+        name: &str,
+        items: &Array,
+        arguments: &[Value],
+    ) -> BuiltinResult {
         let length = items.len();
         let offset = |index: &i64| clamp_offset(length, *index);
         let index_value = |index: Option<usize>| index.map_or(Value::Int(-1), Value::from_usize);
@@ -179,7 +184,7 @@ impl Evaluator<'_> {
 
     fn position_of(&mut self, items: &Array, wanted: &Value, start: usize) -> EvalResult<Option<usize>> {
         for index in start..items.len() {
-            if index % COMPARISONS_PER_STEP == 0 {
+            if index % COMPARISONS_PER_BUDGET_STEP == 0 {
                 self.meter.charge_steps(1)?;
             }
             if self.are_equal(&items[index], wanted)? {
@@ -191,7 +196,7 @@ impl Evaluator<'_> {
 
     /// Sorts items of one scalar type.
     fn sort_scalars(&mut self, items: &[Value], descending: bool) -> EvalResult<Vec<Value>> {
-        let unsortable = |why| script_error(EvalAltResult::ErrorFunctionNotFound(why, Position::NONE));
+        let unsortable = |why| rhai_runtime_error(EvalAltResult::ErrorFunctionNotFound(why, Position::NONE));
         let [first, _, ..] = items else { return Ok(items.to_vec()) };
         let bytes: u64 = items.iter().map(|item| item.size().bytes).sum();
         self.meter.charge_steps(bytes / SCALAR_SIZE_BYTES * u64::from(items.len().ilog2()) / 2)?;

@@ -57,13 +57,13 @@ impl BinaryOp {
             OperatorKind::Multiply => a.checked_mul(b).map(Value::Int),
             OperatorKind::Divide => a.checked_div(b).map(Value::Int),
             OperatorKind::Remainder => a.checked_rem(b).map(Value::Int),
-            _ => self.apply_to_ordering(a.cmp(&b)),
+            _ => self.evaluate_comparison(a.cmp(&b)),
         }
     }
 
     /// Returns the boolean result of this operator, given how the left operand compares to the right. Returns `None` if the
     /// operator is not a comparison.
-    pub fn apply_to_ordering(&self, ordering: Ordering) -> Option<Value> {
+    pub fn evaluate_comparison(&self, ordering: Ordering) -> Option<Value> {
         Some(Value::Bool(match self.kind {
             OperatorKind::Equal => ordering.is_eq(),
             OperatorKind::NotEqual => ordering.is_ne(),

@@ -45,7 +45,7 @@ impl Evaluator<'_> {
         };
         let result = match specific {
             Some(result) => Some(result),
-            None => self.call_generic_builtin(name, receiver, &args)?,
+            None => self.call_fallback_builtin(name, receiver, &args)?,
         };
         if let Some(result) = result {
             return if result.is_container() { self.meter.charge_new_value(result) } else { Ok(result) };
@@ -55,7 +55,7 @@ impl Evaluator<'_> {
         outcome.unwrap_or_else(|| call_rhai_builtin(name, Some(receiver), &args[1..], self.meter))
     }
 
-    fn call_generic_builtin(&mut self, name: &str, receiver: &mut Value, args: &[Value]) -> BuiltinResult {
+    fn call_fallback_builtin(&mut self, name: &str, receiver: &mut Value, args: &[Value]) -> BuiltinResult {
         use Value::{Int, Str};
         let result = match (name, &*receiver, args) {
             ("min", Int(a), [Int(b)]) => Int(*a.min(b)),
@@ -79,7 +79,7 @@ impl Evaluator<'_> {
             }
             ("curry", _, _) => self.curry(receiver.clone(), args.to_vec())?,
             ("name" | "is_anonymous", Value::Function(_), []) => self.read_property(receiver, name)?,
-            ("Fn", Str(name), []) => Value::Function(self.function_pointer(name)?),
+            ("Fn", Str(name), []) => Value::Function(self.create_function_pointer(name)?),
             ("pad", Str(text), [Int(length), padding @ (Str(_) | Value::Char(_))]) => {
                 *receiver = self.pad_string(text, *length, padding)?;
                 Value::Unit
@@ -107,7 +107,9 @@ impl Evaluator<'_> {
             (_, _, [right]) if BinaryOp::is_operator_symbol(name) => {
                 self.apply_binary(&BinaryOp::new(name), receiver.clone(), right.clone())?
             }
-            ("call" | "eval" | "Fn", ..) => function_not_found(name, [&*receiver].into_iter().chain(args))?,
+            ("call" | "eval" | "Fn", ..) => {
+                function_not_found_error(name, [&*receiver].into_iter().chain(args))?
+            }
             _ => return Ok(None),
         };
         Ok(Some(result))
@@ -115,9 +117,9 @@ impl Evaluator<'_> {
 
     /// Creates a pointer to the function called `name`. Fails if `name` is not a valid function name; the function need not
     /// exist.
-    pub(super) fn function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FnPointer>> {
+    pub(super) fn create_function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FnPointer>> {
         self.meter.charge_steps(name.len() as u64)?;
-        FnPtr::new(name.clone()).or_else(|error| script_error(*error))?;
+        FnPtr::new(name.clone()).or_else(|error| rhai_runtime_error(*error))?;
         Ok(FnPointer::new(name.clone(), Array::default()))
     }
 
@@ -149,7 +151,7 @@ impl Evaluator<'_> {
             _ if value.is_container() || matches!(value, Value::Unit) || name == "tag" => {
                 let (type_name, name) = (value.type_name(), truncate_name(name));
                 let text = format!("a value of type {type_name} has no property “{name}”");
-                script_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
+                rhai_runtime_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             _ => {
                 let getter = format!("get${}", truncate_name(name));

@@ -1,13 +1,13 @@
 //! The array built-ins that take a callback, such as `map`, `filter` and `sort`.
 
 use super::arrays::{clamp_offset, dedup_consecutive};
-use super::error::{BuiltinResult, EvalResult, function_not_found};
+use super::error::{BuiltinResult, EvalResult, function_not_found_error};
 use super::evaluator::Evaluator;
 use super::value::{Array, FnPointer, Value};
 use std::sync::Arc;
 
 /// The built-ins that also accept a callback's name as a string.
-const NAMED_CALLBACK_BUILTINS: &[&str] =
+const BUILTINS_ACCEPTING_CALLBACK_NAMES: &[&str] =
     &["map", "filter", "index_of", "some", "all", "dedup", "reduce", "reduce_rev", "sort", "drain", "retain"];
 
 pub(super) fn is_bool_true(value: &Value) -> bool {
@@ -68,15 +68,15 @@ impl Evaluator<'_> {
             }
             ("push" | "contains" | "curry", _) => return Ok(None),
             (_, [Value::Function(callback), rest @ ..]) => (Arc::clone(callback), rest),
-            (_, [Value::Str(text), rest @ ..]) if NAMED_CALLBACK_BUILTINS.contains(&name) => {
+            (_, [Value::Str(text), rest @ ..]) if BUILTINS_ACCEPTING_CALLBACK_NAMES.contains(&name) => {
                 // `index_of("x")` searches for the string unless the program has a function of that name.
                 let known = self.script.lookup_name(text);
                 let is_function =
-                    known.is_some_and(|it| !self.script.names[it.0].function_indices.is_empty());
+                    known.is_some_and(|it| !self.script.names[it.0].overload_indices.is_empty());
                 if name == "index_of" && !is_function {
                     return Ok(None);
                 }
-                (self.function_pointer(text)?, rest)
+                (self.create_function_pointer(text)?, rest)
             }
             _ => return Ok(None),
         };
@@ -141,7 +141,7 @@ impl Evaluator<'_> {
                 Value::Unit
             }
             ("order" | "order_by", []) => self.merge_sort(&array.to_contiguous(), callback)?.into(),
-            _ => return function_not_found(name, std::iter::once(&*receiver).chain(arguments)),
+            _ => return function_not_found_error(name, std::iter::once(&*receiver).chain(arguments)),
         };
         Ok(Some(result))
     }

@@ -1,8 +1,8 @@
 //! Decides what a call refers to, and calls the program's own functions.
 
-use super::error::{EvalInterrupt, EvalResult, type_mismatch};
+use super::error::{EvalInterrupt, EvalResult, type_mismatch_error};
 use super::evaluator::{Evaluator, PassingMode};
-use super::meter::limit_exceeded;
+use super::meter::limit_exceeded_error;
 use super::syntax::{Expr, ExprKind, FunctionCall, FunctionDefinition, NameId};
 use super::value::{FnPointer, Value};
 use rhai::Position;
@@ -22,11 +22,11 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_steps(3 + arguments.len() as u64)?;
         if self.call_depth >= MAX_CALL_DEPTH {
             let text = format!("calls nest more than {MAX_CALL_DEPTH} deep: is there endless recursion?");
-            return limit_exceeded(text);
+            return limit_exceeded_error(text);
         }
         let (caller_frame, caller_variables) = (self.frame_start_index, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
-        if passing != PassingMode::WithCallerScope {
+        if passing != PassingMode::ByCopyWithCallerVariables {
             self.frame_start_index = caller_variables;
         }
         self.call_depth += 1;
@@ -54,8 +54,11 @@ impl<'a> Evaluator<'a> {
     pub(super) fn evaluate_call(&mut self, call: &'a FunctionCall, position: Position) -> EvalResult {
         let (name, text) = (call.name, self.script.name_text(call.name));
         let definition = self.script.find_function(name, call.arguments.len(), None);
-        let passing =
-            if call.shares_caller_scope { PassingMode::WithCallerScope } else { PassingMode::ByCopy };
+        let passing = if call.shares_caller_scope {
+            PassingMode::ByCopyWithCallerVariables
+        } else {
+            PassingMode::ByCopy
+        };
         let Some((first, rest)) = call.arguments.split_first() else {
             self.call_position = position;
             return match definition {
@@ -66,18 +69,18 @@ impl<'a> Evaluator<'a> {
         match text {
             "curry" => return self.evaluate_curry(first, rest),
             "is_shared" if rest.is_empty() => {
-                self.evaluate_borrowed(first)?;
+                self.evaluate_without_copy_charge(first)?;
                 return Ok(Value::Bool(self.captured_variable_cell(first).is_some()));
             }
             _ => {}
         }
-        let are_arguments_pure = call.first_arg_pure && call.other_args_pure;
+        let are_arguments_pure = call.is_first_arg_pure && call.are_remaining_args_pure;
         if let Some(function) = definition.filter(|_| !call.shares_caller_scope && are_arguments_pure) {
             let mut arguments = Vec::with_capacity(call.arguments.len());
             for argument in &call.arguments {
                 let borrows = self.can_pass_by_borrow(argument);
                 arguments.push(if borrows {
-                    self.evaluate_borrowed(argument)?
+                    self.evaluate_without_copy_charge(argument)?
                 } else {
                     self.evaluate(argument)?
                 });
@@ -90,11 +93,16 @@ impl<'a> Evaluator<'a> {
         let only_reads = definition.is_none() && !mutates;
         let early = match is_variable {
             true => None,
-            false if only_reads && call.other_args_pure => Some(self.evaluate_borrowed(first)?),
+            false if only_reads && call.are_remaining_args_pure => {
+                Some(self.evaluate_without_copy_charge(first)?)
+            }
             false => Some(self.evaluate(first)?),
         };
         let mut arguments = self.evaluate_expressions(rest)?;
-        if definition.is_none() && mutates && is_variable && self.is_assignable(first, None).unwrap_or(false)
+        if definition.is_none()
+            && mutates
+            && is_variable
+            && self.is_modifiable_in_place(first, None).unwrap_or(false)
         {
             return self.modify_variable(first, &mut |machine, receiver| {
                 machine.call_position = position;
@@ -103,7 +111,7 @@ impl<'a> Evaluator<'a> {
         }
         let mut receiver = match early {
             Some(value) => value,
-            None if only_reads => self.evaluate_borrowed(first)?,
+            None if only_reads => self.evaluate_without_copy_charge(first)?,
             None => self.evaluate(first)?,
         };
         self.call_position = position;
@@ -138,7 +146,7 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn curry(&mut self, function: Value, arguments: Vec<Value>) -> EvalResult {
-        let Value::Function(mut function) = function else { return type_mismatch("Fn", &function) };
+        let Value::Function(mut function) = function else { return type_mismatch_error("Fn", &function) };
         self.meter.charge_steps(4)?;
         let bound = &mut Arc::make_mut(&mut function).bound_arguments;
         arguments.into_iter().for_each(|argument| bound.push(argument));
@@ -171,7 +179,7 @@ impl<'a> Evaluator<'a> {
     /// and for a mutating built-in.
     pub(super) fn uses_this(&self, function: &FnPointer) -> bool {
         let name = self.script.lookup_name(&function.name);
-        match name.map(|name| &self.script.names[name.0].function_indices) {
+        match name.map(|name| &self.script.names[name.0].overload_indices) {
             Some(functions) if !functions.is_empty() => {
                 functions.iter().any(|index| self.script.functions[*index].uses_this)
             }
@@ -191,7 +199,7 @@ impl<'a> Evaluator<'a> {
         let text = self.script.name_text(name);
         if text == "call" && !matches!(receiver, Value::Function(_)) {
             let function = if arguments.is_empty() { receiver.clone() } else { arguments.remove(0) };
-            let Value::Function(function) = function else { return type_mismatch("Fn", &function) };
+            let Value::Function(function) = function else { return type_mismatch_error("Fn", &function) };
             return self.call_function_pointer(&function, Some(receiver), arguments);
         }
         if let Some(function) = self.method_stored_in_map(receiver, name) {

@@ -46,7 +46,7 @@ impl std::ops::Index<usize> for Array {
     fn index(&self, index: usize) -> &Value {
         match self.chunks().get(index / ITEMS_PER_CHUNK) {
             Some(chunk) => &chunk[index % ITEMS_PER_CHUNK],
-            None => &self.tail[index - self.prefix_len()],
+            None => &self.tail[index - self.shared_prefix_len()],
         }
     }
 }
@@ -56,7 +56,7 @@ impl Array {
         self.shared_prefix.as_deref().map_or(&[], Vec::as_slice)
     }
 
-    fn prefix_len(&self) -> usize {
+    fn shared_prefix_len(&self) -> usize {
         self.chunks().len() * ITEMS_PER_CHUNK
     }
 
@@ -66,7 +66,7 @@ impl Array {
     }
 
     pub fn len(&self) -> usize {
-        self.prefix_len() + self.tail.len()
+        self.shared_prefix_len() + self.tail.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -111,7 +111,7 @@ impl Array {
             *prefix = Arc::new(prefix[..first_chunk].to_vec());
             self.tail = tail;
         }
-        let offset = self.prefix_len();
+        let offset = self.shared_prefix_len();
         new.iter().for_each(|item| self.contents_size.add(item.size()));
         let old: Vec<Value> = self.tail.splice(range.start - offset..range.end - offset, new).collect();
         old.iter().for_each(|item| self.contents_size.remove(item.size()));
@@ -122,7 +122,7 @@ impl Array {
     /// Applies `change` to the item at `index`, updates the array's total size, and returns the result of `change`. Panics if
     /// `index` is out of bounds.
     pub fn update_item_at<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
-        let offset = self.prefix_len();
+        let offset = self.shared_prefix_len();
         let item = match &mut self.shared_prefix {
             Some(prefix) if index < offset => {
                 &mut Arc::make_mut(&mut Arc::make_mut(prefix)[index / ITEMS_PER_CHUNK])
@@ -130,17 +130,20 @@ impl Array {
             }
             _ => &mut self.tail[index - offset],
         };
-        self.contents_size.update_item(item, change)
+        self.contents_size.mutate_item_tracking_size(item, change)
     }
 
     /// The indexes at which this array may differ from `other`. Chunks that the two share are skipped.
-    pub(super) fn unshared_indices<'a>(&'a self, other: &'a Array) -> impl Iterator<Item = usize> + 'a {
+    pub(super) fn possibly_differing_indices<'a>(
+        &'a self,
+        other: &'a Array,
+    ) -> impl Iterator<Item = usize> + 'a {
         let (ours, theirs) = (self.chunks(), other.chunks());
         let candidates = if std::ptr::eq(ours, theirs) { 0 } else { ours.len() };
         (0..candidates)
             .filter(move |at| theirs.get(*at).is_none_or(|chunk| !Arc::ptr_eq(chunk, &ours[*at])))
             .flat_map(|at| at * ITEMS_PER_CHUNK..(at + 1) * ITEMS_PER_CHUNK)
-            .chain(self.prefix_len()..self.len())
+            .chain(self.shared_prefix_len()..self.len())
     }
 }
 
@@ -155,7 +158,7 @@ mod tests {
 
     #[test]
     fn an_array_and_its_earlier_copies_behave_like_vectors() {
-        let mut draw = KeyedRng::new(1, RandomPurpose::ActorHandler, 0, 0, 0);
+        let mut draw = KeyedRng::new(1, RandomPurpose::ProtocolChoice, 0, 0, 0);
         let (mut array, mut model, mut copies) = (Array::default(), Vec::new(), Vec::new());
         for number in 0..3_000 {
             let index = draw.random_below(model.len() as u64 + 1) as usize;
@@ -193,7 +196,7 @@ mod tests {
         for _ in 0..100 {
             let mut longer = array.clone();
             longer.push(Value::Unit);
-            assert!(longer.unshared_indices(&array).count() <= 2 * ITEMS_PER_CHUNK);
+            assert!(longer.possibly_differing_indices(&array).count() <= 2 * ITEMS_PER_CHUNK);
             array = longer;
         }
     }

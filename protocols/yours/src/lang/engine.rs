@@ -7,11 +7,11 @@ use std::sync::{Arc, LazyLock};
 /// The longest string or blob, in bytes.
 pub(super) const MAX_STRING_BYTES: usize = 64 * 1024;
 /// The deepest nesting of expressions that the parser accepts.
-const MAX_EXPRESSION_DEPTH: usize = 48;
+const MAX_PARSED_EXPRESSION_DEPTH: usize = 48;
 const MAX_FUNCTIONS: usize = 200;
 
 /// Rhai functions that wrap indexing and iteration, which Rhai offers only as syntax and not as callable built-ins.
-const RHAI_HELPER_SCRIPT: &str = "
+const RHAI_SYNTAX_WRAPPERS: &str = "
     fn index(value, index) { value[index] }
     fn with_index(value, index, part) { value[index] = part; value }
     fn first_items(source, count) {
@@ -25,24 +25,24 @@ const RHAI_HELPER_SCRIPT: &str = "
 pub(super) struct RhaiEngines {
     /// Parses programs and calls built-ins.
     engine: Engine,
-    /// Runs [`RHAI_HELPER_SCRIPT`]. It has no size limits, because checking them would make `first_items` quadratic.
-    pub unlimited_engine: Engine,
-    pub helper_ast: AST,
+    /// Runs [`RHAI_SYNTAX_WRAPPERS`]. It has no size limits, because checking them would make `first_items` quadratic.
+    pub engine_without_size_limits: Engine,
+    pub syntax_wrappers_ast: AST,
 }
 
 pub(super) static RHAI_ENGINES: LazyLock<RhaiEngines> = LazyLock::new(|| {
     // A raw engine has no string interner, whose lock would make the threads of a sweep sleep.
     let package = StandardPackage::new().as_shared_module();
-    let (mut engine, mut unlimited_engine) = (Engine::new_raw(), Engine::new_raw());
+    let (mut engine, mut engine_without_size_limits) = (Engine::new_raw(), Engine::new_raw());
     engine.register_global_module(Arc::clone(&package));
-    unlimited_engine.register_global_module(package);
-    engine.set_max_expr_depths(MAX_EXPRESSION_DEPTH, MAX_EXPRESSION_DEPTH);
+    engine_without_size_limits.register_global_module(package);
+    engine.set_max_expr_depths(MAX_PARSED_EXPRESSION_DEPTH, MAX_PARSED_EXPRESSION_DEPTH);
     engine.set_max_functions(MAX_FUNCTIONS);
     engine.set_max_string_size(MAX_STRING_BYTES);
     engine.set_max_array_size(MAX_STRING_BYTES);
     engine.disable_symbol("eval");
-    let helper_ast = engine.compile(RHAI_HELPER_SCRIPT).unwrap_or_default();
-    RhaiEngines { engine, unlimited_engine, helper_ast }
+    let syntax_wrappers_ast = engine.compile(RHAI_SYNTAX_WRAPPERS).unwrap_or_default();
+    RhaiEngines { engine, engine_without_size_limits, syntax_wrappers_ast }
 });
 
 /// The engine that parses programs and calls built-ins.

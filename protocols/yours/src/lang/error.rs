@@ -30,7 +30,7 @@ pub fn truncate_name(name: &str) -> String {
 }
 
 /// Fails with one of Rhai's runtime errors.
-pub fn script_error<T>(error: EvalAltResult) -> EvalResult<T> {
+pub fn rhai_runtime_error<T>(error: EvalAltResult) -> EvalResult<T> {
     Err(Box::new(EvalInterrupt::Error(error)))
 }
 
@@ -40,21 +40,24 @@ pub fn throw_text<T>(text: &str) -> EvalResult<T> {
 }
 
 /// Fails because `found` is not of the expected type.
-pub fn type_mismatch<T>(expected: &str, found: &Value) -> EvalResult<T> {
+pub fn type_mismatch_error<T>(expected: &str, found: &Value) -> EvalResult<T> {
     let (expected, found) = (expected.to_owned(), found.type_name().to_owned());
-    script_error(EvalAltResult::ErrorMismatchDataType(expected, found, Position::NONE))
+    rhai_runtime_error(EvalAltResult::ErrorMismatchDataType(expected, found, Position::NONE))
 }
 
 /// Fails because no function of this name takes these arguments.
-pub fn function_not_found<'a, T>(name: &str, args: impl IntoIterator<Item = &'a Value>) -> EvalResult<T> {
+pub fn function_not_found_error<'a, T>(
+    name: &str,
+    args: impl IntoIterator<Item = &'a Value>,
+) -> EvalResult<T> {
     let types: Vec<&str> = args.into_iter().take(8).map(Value::type_name).collect();
     let signature = format!("{} ({})", truncate_name(name), types.join(", "));
-    script_error(EvalAltResult::ErrorFunctionNotFound(signature, Position::NONE))
+    rhai_runtime_error(EvalAltResult::ErrorFunctionNotFound(signature, Position::NONE))
 }
 
 impl EvalInterrupt {
     /// Sets the error's source position, unless it already has one.
-    pub fn or_position(mut self: Box<Self>, position: Position) -> Box<Self> {
+    pub fn with_position_if_missing(mut self: Box<Self>, position: Position) -> Box<Self> {
         match &mut *self {
             Self::Thrown(_, known) | Self::LimitExceeded(_, known) if known.is_none() => *known = position,
             EvalInterrupt::Error(error) if error.position().is_none() => {
@@ -74,7 +77,7 @@ impl EvalInterrupt {
     }
 
     /// The value that `catch (e)` binds.
-    pub(super) fn to_catch_value(&self) -> Value {
+    pub(super) fn to_caught_error_value(&self) -> Value {
         match self {
             EvalInterrupt::Thrown(value, _) => value.clone(),
             EvalInterrupt::Error(error) => {

@@ -1,7 +1,9 @@
 //! Evaluates statements and expressions, and holds the variables.
 
-use super::error::{EvalInterrupt, EvalResult, script_error, throw_text, truncate_name, type_mismatch};
-use super::meter::{ResourceMeter, limit_exceeded};
+use super::error::{
+    EvalInterrupt, EvalResult, rhai_runtime_error, throw_text, truncate_name, type_mismatch_error,
+};
+use super::meter::{ResourceMeter, limit_exceeded_error};
 use super::syntax::{Expr, ExprKind, ForLoop, LoopExpr, NameId, Script, SwitchExpr};
 use super::value::{Array, FnPointer, Map, SCALAR_SIZE_BYTES, Value};
 use super::{format, rhai_builtins};
@@ -12,7 +14,7 @@ use std::sync::Arc;
 /// The maximum number of variables in one function.
 const MAX_VARIABLES_PER_FUNCTION: usize = 200;
 /// The maximum nesting of expressions across all active calls. This bounds the host's stack.
-const MAX_EXPRESSION_NESTING: u32 = 300;
+const MAX_EVALUATION_DEPTH: u32 = 300;
 
 /// The functions through which a program acts on its node.
 pub trait Host {
@@ -35,7 +37,7 @@ pub(super) enum PassingMode {
     /// By value, but a copy is charged for only if the function changes it. Reading a long log through a helper is then cheap.
     ByBorrow,
     /// Arguments are passed by value, and the function can also access the caller's variables. Rhai writes such a call as `f!()`.
-    WithCallerScope,
+    ByCopyWithCallerVariables,
 }
 
 pub(super) struct Variable {
@@ -115,7 +117,7 @@ impl<'a> Evaluator<'a> {
     }
 
     #[inline]
-    fn record_line(&mut self, expression: &Expr) {
+    fn record_executed_line(&mut self, expression: &Expr) {
         if let Some(lines) = &mut self.executed_lines
             && let Some(line) = expression.position.line()
         {
@@ -144,26 +146,28 @@ impl<'a> Evaluator<'a> {
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
         match self.call_script_fn(handler, Some(state), arguments, PassingMode::ByCopy) {
             Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Exit) => Err(interrupt),
-            _ => self.meter.check_size_and_depth(state),
+            _ => self.meter.check_value_limits(state),
         }
     }
 
-    /// Evaluates an expression to a value that the caller may keep. Unlike `evaluate_borrowed`, it charges for a copy if the
+    /// Evaluates an expression to a value that the caller may keep. Unlike `evaluate_without_copy_charge`, it charges for a copy if the
     /// value is read from a variable or from `this`.
     #[inline]
     pub(super) fn evaluate(&mut self, expression: &'a Expr) -> EvalResult {
-        let value = self.evaluate_borrowed(expression)?;
+        let value = self.evaluate_without_copy_charge(expression)?;
         if matches!(expression.kind, ExprKind::Variable(_) | ExprKind::This | ExprKind::AccessChain(..)) {
-            self.meter.charge_copy(&value).map_err(|interrupt| interrupt.or_position(expression.position))?;
+            self.meter
+                .charge_copy(&value)
+                .map_err(|interrupt| interrupt.with_position_if_missing(expression.position))?;
         }
         Ok(value)
     }
 
     /// Evaluates an expression without charging for a copy. The caller must drop the value before any variable changes.
-    pub(super) fn evaluate_borrowed(&mut self, expression: &'a Expr) -> EvalResult {
+    pub(super) fn evaluate_without_copy_charge(&mut self, expression: &'a Expr) -> EvalResult {
         // Most expressions are leaves, which can skip the general dispatch.
         let leaf = match &expression.kind {
-            _ if self.nesting_depth + 1 >= MAX_EXPRESSION_NESTING => None,
+            _ if self.nesting_depth + 1 >= MAX_EVALUATION_DEPTH => None,
             ExprKind::Constant(value) => Some((value.clone(), 0)),
             ExprKind::This => self.this.clone().map(|this| (this, 0)),
             ExprKind::AccessChain(root, links) => self.try_read_property_chain(root, links),
@@ -171,18 +175,18 @@ impl<'a> Evaluator<'a> {
         };
         match leaf {
             Some((value, steps)) => self.meter.charge_steps(1 + steps).map(|()| value),
-            None => self.with_deeper_nesting(|evaluator| evaluator.dispatch_expression(expression)),
+            None => self.with_deeper_nesting(|evaluator| evaluator.evaluate_by_kind(expression)),
         }
-        .map_err(|interrupt| interrupt.or_position(expression.position))
+        .map_err(|interrupt| interrupt.with_position_if_missing(expression.position))
     }
 
-    /// Runs `inner` one nesting level deeper and charges one step. Fails if that would exceed [`MAX_EXPRESSION_NESTING`].
+    /// Runs `inner` one nesting level deeper and charges one step. Fails if that would exceed [`MAX_EVALUATION_DEPTH`].
     #[inline]
     pub(super) fn with_deeper_nesting(&mut self, inner: impl FnOnce(&mut Self) -> EvalResult) -> EvalResult {
         self.meter.charge_steps(1)?;
-        if self.nesting_depth >= MAX_EXPRESSION_NESTING {
-            let text = format!("calls and expressions nest more than {MAX_EXPRESSION_NESTING} deep");
-            return limit_exceeded(text);
+        if self.nesting_depth >= MAX_EVALUATION_DEPTH {
+            let text = format!("calls and expressions nest more than {MAX_EVALUATION_DEPTH} deep");
+            return limit_exceeded_error(text);
         }
         self.nesting_depth += 1;
         let outcome = inner(self);
@@ -191,7 +195,7 @@ impl<'a> Evaluator<'a> {
     }
 
     #[inline(never)]
-    fn dispatch_expression(&mut self, expression: &'a Expr) -> EvalResult {
+    fn evaluate_by_kind(&mut self, expression: &'a Expr) -> EvalResult {
         match &expression.kind {
             ExprKind::Constant(value) => Ok(value.clone()),
             ExprKind::Variable(name) => self.read_variable(*name),
@@ -250,20 +254,25 @@ impl<'a> Evaluator<'a> {
                 self.captured_cells[*cell].clone().map_or_else(|| self.data_race_error(name), Ok)
             }
             Some(variable) => Ok(variable.value.clone()),
-            None if info.function_indices.is_empty() => {
-                script_error(EvalAltResult::ErrorVariableNotFound(truncate_name(&info.text), Position::NONE))
-            }
+            None if info.overload_indices.is_empty() => rhai_runtime_error(
+                EvalAltResult::ErrorVariableNotFound(truncate_name(&info.text), Position::NONE),
+            ),
             None => Ok(Value::Function(FnPointer::new(info.text.clone(), Array::default()))),
         }
     }
 
     pub(super) fn data_race_error<T>(&self, name: NameId) -> EvalResult<T> {
-        script_error(EvalAltResult::ErrorDataRace(truncate_name(self.script.name_text(name)), Position::NONE))
+        rhai_runtime_error(EvalAltResult::ErrorDataRace(
+            truncate_name(self.script.name_text(name)),
+            Position::NONE,
+        ))
     }
 
     pub(super) fn push_variable(&mut self, name: NameId, value: Value, is_constant: bool) -> EvalResult<()> {
         if self.variables.len() - self.frame_start_index >= MAX_VARIABLES_PER_FUNCTION {
-            return limit_exceeded(format!("a function has at most {MAX_VARIABLES_PER_FUNCTION} variables"));
+            return limit_exceeded_error(format!(
+                "a function has at most {MAX_VARIABLES_PER_FUNCTION} variables"
+            ));
         }
         self.variables.push(Variable { name, value, is_constant, is_copy_deferred: false });
         Ok(())
@@ -315,7 +324,7 @@ impl<'a> Evaluator<'a> {
     fn interpolate(&mut self, parts: &'a [Expr]) -> EvalResult {
         let mut text = String::new();
         for part in parts {
-            let value = self.evaluate_borrowed(part)?;
+            let value = self.evaluate_without_copy_charge(part)?;
             format::write_display(&value, &mut text, self.meter)?;
         }
         self.meter.charge_new_value(text.as_str().into())
@@ -340,12 +349,12 @@ impl<'a> Evaluator<'a> {
     fn charge_container_literal(&mut self, mut value: Value, item_count: usize) -> EvalResult {
         self.meter.charge_steps(4)?;
         self.meter.charge_allocation((4 + item_count as u64) * SCALAR_SIZE_BYTES)?;
-        self.meter.check_size_and_depth(&mut value)?;
+        self.meter.check_value_limits(&mut value)?;
         Ok(value)
     }
 
     pub(super) fn evaluate_expressions(&mut self, expressions: &'a [Expr]) -> EvalResult<Vec<Value>> {
-        self.meter.charge_item_shifts(expressions.len())?;
+        self.meter.charge_item_moves(expressions.len())?;
         let mut values = Vec::with_capacity(expressions.len());
         for expression in expressions {
             values.push(self.evaluate(expression)?);
@@ -354,10 +363,11 @@ impl<'a> Evaluator<'a> {
     }
 
     fn evaluate_condition(&mut self, expression: &'a Expr) -> EvalResult<bool> {
-        self.record_line(expression);
-        match self.evaluate_borrowed(expression)? {
+        self.record_executed_line(expression);
+        match self.evaluate_without_copy_charge(expression)? {
             Value::Bool(flag) => Ok(flag),
-            other => type_mismatch("bool", &other).map_err(|error| error.or_position(expression.position)),
+            other => type_mismatch_error("bool", &other)
+                .map_err(|error| error.with_position_if_missing(expression.position)),
         }
     }
 
@@ -386,10 +396,10 @@ impl<'a> Evaluator<'a> {
     pub(super) fn run_statements(&mut self, statements: &'a [Expr]) -> EvalResult {
         let Some((last, others)) = statements.split_last() else { return Ok(Value::Unit) };
         for statement in others {
-            self.record_line(statement);
-            self.evaluate_borrowed(statement)?;
+            self.record_executed_line(statement);
+            self.evaluate_without_copy_charge(statement)?;
         }
-        self.record_line(last);
+        self.record_executed_line(last);
         self.evaluate(last)
     }
 
@@ -421,13 +431,13 @@ impl<'a> Evaluator<'a> {
         for arm in arms.iter().copied().chain(ranges.map(rhai::RangeCase::index)) {
             let (guard, result) = &switch.arms[arm];
             if self.evaluate_condition(guard)? {
-                self.record_line(result);
+                self.record_executed_line(result);
                 return self.evaluate(result);
             }
         }
         let Some(arm) = switch.default_arm else { return Ok(Value::Unit) };
         let (_, default) = &switch.arms[arm];
-        self.record_line(default);
+        self.record_executed_line(default);
         self.evaluate(default)
     }
 
@@ -458,7 +468,7 @@ impl<'a> Evaluator<'a> {
     fn run_for_loop(&mut self, for_loop: &'a ForLoop) -> EvalResult {
         let source = self.evaluate(&for_loop.iterable)?;
         let mut items = rhai_builtins::ForLoopItems::from_value(source)
-            .map_err(|interrupt| interrupt.or_position(for_loop.iterable.position))?;
+            .map_err(|interrupt| interrupt.with_position_if_missing(for_loop.iterable.position))?;
         self.with_new_scope(|evaluator| {
             let first = evaluator.variables.len();
             for name in std::iter::once(for_loop.item_variable).chain(for_loop.counter_variable) {
@@ -491,7 +501,7 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_steps(100)?;
         let handled = self.with_new_scope(|evaluator| {
             if let Some(name) = variable {
-                let caught = evaluator.meter.charge_new_value(error.to_catch_value())?;
+                let caught = evaluator.meter.charge_new_value(error.to_caught_error_value())?;
                 evaluator.push_variable(name, caught, false)?;
             }
             evaluator.run_statements(handler)
@@ -505,5 +515,5 @@ impl<'a> Evaluator<'a> {
 }
 
 pub(super) fn unbound_this_error<T>() -> EvalResult<T> {
-    script_error(EvalAltResult::ErrorUnboundThis(Position::NONE))
+    rhai_runtime_error(EvalAltResult::ErrorUnboundThis(Position::NONE))
 }

@@ -1,7 +1,7 @@
 //! Converts values to and from text, in Rhai's notation.
 
 use super::error::{EvalInterrupt, EvalResult, message_without_position, throw_text};
-use super::meter::{EventLimits, ResourceMeter, check_string_length};
+use super::meter::{PerEventLimits, ResourceMeter, check_string_length};
 use super::rhai_builtins;
 use super::value::{Map, Value};
 use serde_json::Value as Json;
@@ -78,7 +78,7 @@ fn write_via_rhai(
 /// Formats a value like Rhai's `to_string`, truncated to a length that an error message can quote.
 pub fn abbreviated_text(value: &Value) -> String {
     let mut text = String::new();
-    let limits = EventLimits { max_steps: 2_000, max_allocated_bytes: 1 << 20, max_value_bytes: 1 << 20 };
+    let limits = PerEventLimits { max_steps: 2_000, max_allocated_bytes: 1 << 20, max_value_bytes: 1 << 20 };
     let is_written = write_display(value, &mut text, &mut ResourceMeter::new(limits)).is_ok();
     let is_whole = is_written && text.chars().count() <= MAX_THROWN_VALUE_CHARS;
     if is_whole { text } else { text.chars().take(MAX_THROWN_VALUE_CHARS - 1).chain(['…']).collect() }
@@ -100,17 +100,19 @@ impl EvalInterrupt {
 pub(super) fn parse_json(text: &str) -> EvalResult {
     match serde_json::from_str::<Json>(text) {
         Ok(json) if !json.is_object() => throw_text("parse_json needs a JSON object"),
-        Ok(json) if has_non_integer(&json) => throw_text("parse_json: only integers are supported"),
+        Ok(json) if contains_non_integer_number(&json) => {
+            throw_text("parse_json: only integers are supported")
+        }
         Ok(json) => Ok(Value::from_json(&json)),
         Err(error) => throw_text(&format!("parse_json: {error}")),
     }
 }
 
-fn has_non_integer(json: &Json) -> bool {
+fn contains_non_integer_number(json: &Json) -> bool {
     match json {
         Json::Number(number) => !number.is_i64(),
-        Json::Array(items) => items.iter().any(has_non_integer),
-        Json::Object(entries) => entries.values().any(has_non_integer),
+        Json::Array(items) => items.iter().any(contains_non_integer_number),
+        Json::Object(entries) => entries.values().any(contains_non_integer_number),
         _ => false,
     }
 }
@@ -135,7 +137,7 @@ impl Value {
             items.iter().map(|item| item.with_chars_as_strings(meter)).collect()
         };
         Ok(match self {
-            _ if self.size().char_value_count == 0 => self.clone(),
+            _ if self.size().char_typed_value_count == 0 => self.clone(),
             Value::Char(letter) => letter.to_string().as_str().into(),
             Value::Array(array) => convert(&array.to_contiguous())?.into(),
             Value::Map(map) => map.keys().iter().cloned().zip(convert(map.values())?).collect::<Map>().into(),

@@ -49,7 +49,7 @@ impl Evaluator<'_> {
             }
             ("remove", [Value::Str(key)]) => match map.find_index(key) {
                 Ok(index) => {
-                    self.meter.charge_item_shifts(length - index)?;
+                    self.meter.charge_item_moves(length - index)?;
                     Arc::make_mut(map).remove_at(index)
                 }
                 Err(_) => Value::Unit,
@@ -86,7 +86,7 @@ impl Evaluator<'_> {
             Ok(index) if overwrites => Arc::make_mut(map).update_value_at(index, |old| *old = value.clone()),
             Ok(_) => {}
             Err(index) => {
-                self.meter.charge_item_shifts(map.keys().len() - index)?;
+                self.meter.charge_item_moves(map.keys().len() - index)?;
                 self.meter.charge_allocation(2 * SCALAR_SIZE_BYTES)?;
                 Arc::make_mut(map).insert_at(index, key.clone(), value.clone());
             }

@@ -10,15 +10,15 @@ use super::value::Value;
 use rhai::Position;
 
 /// Allocating or copying this many bytes counts as one step.
-const COPIED_BYTES_PER_STEP: u64 = 256;
+const COPIED_BYTES_PER_BUDGET_STEP: u64 = 256;
 /// Moving this many items within an array or a map counts as one step.
-const ITEM_MOVES_PER_STEP: usize = 16;
+const ITEM_MOVES_PER_BUDGET_STEP: usize = 16;
 /// The deepest nesting of arrays and maps. Dropping, sending and comparing a value recurse this deep.
 const MAX_VALUE_DEPTH: u32 = 100;
 
 /// The limits on interpreter steps and memory while a program handles one event, such as a message or a timer.
 #[derive(Clone, Copy, Debug)]
-pub struct EventLimits {
+pub struct PerEventLimits {
     pub max_steps: u64,
     /// The maximum total number of bytes that may be allocated or copied while handling one event.
     pub max_allocated_bytes: u64,
@@ -28,14 +28,14 @@ pub struct EventLimits {
 
 #[derive(Clone, Debug)]
 pub struct ResourceMeter {
-    limits: EventLimits,
+    limits: PerEventLimits,
     steps_used: u64,
     bytes_allocated: u64,
 }
 
 /// Fails because a limit was exceeded.
 #[cold]
-pub fn limit_exceeded<T>(text: String) -> EvalResult<T> {
+pub fn limit_exceeded_error<T>(text: String) -> EvalResult<T> {
     Err(Box::new(EvalInterrupt::LimitExceeded(text, Position::NONE)))
 }
 
@@ -48,17 +48,17 @@ pub fn format_bytes(bytes: u64) -> String {
 pub fn check_string_length(bytes: usize) -> EvalResult<()> {
     if bytes > MAX_STRING_BYTES {
         let limit = format_bytes(MAX_STRING_BYTES as u64);
-        return limit_exceeded(format!("too large: a string holds at most {limit}"));
+        return limit_exceeded_error(format!("too large: a string holds at most {limit}"));
     }
     Ok(())
 }
 
 impl ResourceMeter {
-    pub fn new(limits: EventLimits) -> Self {
+    pub fn new(limits: PerEventLimits) -> Self {
         Self { limits, steps_used: 0, bytes_allocated: 0 }
     }
 
-    pub fn limits(&self) -> &EventLimits {
+    pub fn limits(&self) -> &PerEventLimits {
         &self.limits
     }
 
@@ -75,17 +75,17 @@ impl ResourceMeter {
 
     #[cold]
     fn out_of_steps_error(&self) -> EvalResult<()> {
-        let mostly_copies = self.bytes_allocated / COPIED_BYTES_PER_STEP > self.steps_used / 2;
+        let mostly_copies = self.bytes_allocated / COPIED_BYTES_PER_BUDGET_STEP > self.steps_used / 2;
         let hint = match mostly_copies {
             true => "does a loop copy a large array or map?",
             false => "is there an infinite loop?",
         };
-        limit_exceeded(format!("more than {} steps for one event: {hint}", self.limits.max_steps))
+        limit_exceeded_error(format!("more than {} steps for one event: {hint}", self.limits.max_steps))
     }
 
     /// Charges the steps for moving `item_count` items within an array or a map, as an insertion or a removal does.
-    pub fn charge_item_shifts(&mut self, item_count: usize) -> EvalResult<()> {
-        self.charge_steps((item_count / ITEM_MOVES_PER_STEP) as u64)
+    pub fn charge_item_moves(&mut self, item_count: usize) -> EvalResult<()> {
+        self.charge_steps((item_count / ITEM_MOVES_PER_BUDGET_STEP) as u64)
     }
 
     /// Charges for searching or comparing a string.
@@ -98,9 +98,9 @@ impl ResourceMeter {
         if self.bytes_allocated > self.limits.max_allocated_bytes {
             let limit = format_bytes(self.limits.max_allocated_bytes);
             let text = format!("too much memory: one event may allocate or copy at most {limit}");
-            return limit_exceeded(text);
+            return limit_exceeded_error(text);
         }
-        self.charge_steps(bytes / COPIED_BYTES_PER_STEP)
+        self.charge_steps(bytes / COPIED_BYTES_PER_BUDGET_STEP)
     }
 
     /// Charges for a copy of a value. Strings are immutable, so copying one is free.
@@ -113,7 +113,7 @@ impl ResourceMeter {
     pub fn check_value_bytes(&self, bytes: u64) -> EvalResult<()> {
         if bytes > self.limits.max_value_bytes {
             let limit = format_bytes(self.limits.max_value_bytes);
-            return limit_exceeded(format!(
+            return limit_exceeded_error(format!(
                 "too large: a value, including the node's whole state, holds at most {limit} at this point in the run"
             ));
         }
@@ -121,7 +121,7 @@ impl ResourceMeter {
     }
 
     /// Checks the size and the depth of a value that was just made or changed.
-    pub fn check_size_and_depth(&mut self, value: &mut Value) -> EvalResult<()> {
+    pub fn check_value_limits(&mut self, value: &mut Value) -> EvalResult<()> {
         let size = value.size();
         self.check_value_bytes(size.bytes)?;
         if size.depth > MAX_VALUE_DEPTH {
@@ -130,7 +130,7 @@ impl ResourceMeter {
             value.recompute_depth();
             if value.size().depth > MAX_VALUE_DEPTH {
                 let text = format!("too large: arrays and maps nest at most {MAX_VALUE_DEPTH} deep");
-                return limit_exceeded(text);
+                return limit_exceeded_error(text);
             }
         }
         Ok(())
@@ -138,7 +138,7 @@ impl ResourceMeter {
 
     /// Checks a newly created value against the size and depth limits, charges for its allocation, and returns it.
     pub fn charge_new_value(&mut self, mut value: Value) -> EvalResult {
-        self.check_size_and_depth(&mut value)?;
+        self.check_value_limits(&mut value)?;
         self.charge_allocation(value.size().bytes)?;
         Ok(value)
     }

@@ -30,7 +30,7 @@ mod value;
 pub use error::{EvalInterrupt, EvalResult, throw_text};
 pub use evaluator::{Evaluator, Globals, Host};
 pub use format::abbreviated_text;
-pub use meter::{EventLimits, ResourceMeter, format_bytes, limit_exceeded};
+pub use meter::{PerEventLimits, ResourceMeter, format_bytes, limit_exceeded_error};
 pub use rhai_builtins::{from_dynamic, to_dynamic};
 pub use syntax::Script;
 pub use value::{Map, Value};

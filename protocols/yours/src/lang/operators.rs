@@ -2,7 +2,7 @@
 
 use super::binary_operator::BinaryOp;
 use super::binary_operator::OperatorKind::{Add, Comparison, Equal, NotEqual};
-use super::error::{EvalResult, function_not_found};
+use super::error::{EvalResult, function_not_found_error};
 use super::evaluator::Evaluator;
 use super::syntax::Expr;
 use super::value::Value;
@@ -10,7 +10,7 @@ use super::{format, rhai_builtins};
 
 impl<'a> Evaluator<'a> {
     pub(super) fn evaluate_unary(&mut self, symbol: &str, operand: &'a Expr) -> EvalResult {
-        match (symbol, self.evaluate_borrowed(operand)?) {
+        match (symbol, self.evaluate_without_copy_charge(operand)?) {
             ("!", Value::Bool(flag)) => Ok(Value::Bool(!flag)),
             ("-", Value::Int(number)) if number != i64::MIN => Ok(Value::Int(-number)),
             (_, mut value) => rhai_builtins::call_rhai_builtin(symbol, Some(&mut value), &[], self.meter),
@@ -18,11 +18,11 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn evaluate_binary(&mut self, op: &BinaryOp, left: &'a Expr, right: &'a Expr) -> EvalResult {
-        let left = self.evaluate_borrowed(left)?;
+        let left = self.evaluate_without_copy_charge(left)?;
         if left.is_container() && !right.is_pure() {
             self.meter.charge_copy(&left)?;
         }
-        let right = self.evaluate_borrowed(right)?;
+        let right = self.evaluate_without_copy_charge(right)?;
         self.apply_binary(op, left, right)
     }
 
@@ -31,7 +31,7 @@ impl<'a> Evaluator<'a> {
             (Value::Int(a), Value::Int(b)) => operator.apply_to_integers(*a, *b),
             (Value::Str(a), Value::Str(b)) => {
                 self.meter.charge_string_scan(a)?;
-                operator.apply_to_ordering(a.cmp(b))
+                operator.evaluate_comparison(a.cmp(b))
             }
             _ => None,
         };
@@ -56,7 +56,7 @@ impl<'a> Evaluator<'a> {
                 self.meter.charge_copy(&left)?;
                 self.meter.charge_copy(&right)?;
                 self.compound_assign(operator, &mut left, right)?;
-                self.meter.check_size_and_depth(&mut left)?;
+                self.meter.check_value_limits(&mut left)?;
                 Ok(left)
             }
             _ => rhai_builtins::call_rhai_builtin(&operator.symbol, Some(&mut left), &[right], self.meter),
@@ -95,7 +95,7 @@ impl<'a> Evaluator<'a> {
                 return Ok(text.chars().eq([*letter]));
             }
             (Value::Array(a), Value::Array(b)) if a.len() == b.len() => {
-                return self.are_all_equal(a.iter().zip(b.iter()));
+                return self.are_pairwise_equal(a.iter().zip(b.iter()));
             }
             (Value::Map(a), Value::Map(b)) if a.keys().len() == b.keys().len() => {
                 for (a, b) in a.keys().iter().zip(b.keys()) {
@@ -107,7 +107,7 @@ impl<'a> Evaluator<'a> {
                 }
                 (a.values(), b.values())
             }
-            (Value::Function(_), Value::Function(_)) => return function_not_found("==", [left, right]),
+            (Value::Function(_), Value::Function(_)) => return function_not_found_error("==", [left, right]),
             (Value::Opaque(_), Value::Opaque(_)) if left.type_name() == right.type_name() => {
                 let (mut left, right) = (left.clone(), std::slice::from_ref(right));
                 let result = rhai_builtins::call_rhai_builtin("==", Some(&mut left), right, self.meter)?;
@@ -115,10 +115,13 @@ impl<'a> Evaluator<'a> {
             }
             _ => return Ok(false),
         };
-        self.are_all_equal(a.iter().zip(b))
+        self.are_pairwise_equal(a.iter().zip(b))
     }
 
-    fn are_all_equal<'v>(&mut self, pairs: impl Iterator<Item = (&'v Value, &'v Value)>) -> EvalResult<bool> {
+    fn are_pairwise_equal<'v>(
+        &mut self,
+        pairs: impl Iterator<Item = (&'v Value, &'v Value)>,
+    ) -> EvalResult<bool> {
         for (a, b) in pairs {
             self.meter.charge_steps(1)?;
             if !self.are_equal(a, b)? {

@@ -1,10 +1,12 @@
 //! Calls Rhai's own built-ins for numbers, characters, strings, blobs and ranges.
 //!
 //! They never receive an array, a map or a function, so their work is proportional to the strings and blobs that they are
-//! given. The exceptions are checked in [`reject_runaway_rhai_call`] before the call.
+//! given. The exceptions are checked in [`reject_unbounded_rhai_call`] before the call.
 
 use super::engine::{RHAI_ENGINES, RhaiEngines, rhai_engine};
-use super::error::{EvalInterrupt, EvalResult, function_not_found, script_error, type_mismatch};
+use super::error::{
+    EvalInterrupt, EvalResult, function_not_found_error, rhai_runtime_error, type_mismatch_error,
+};
 use super::function_names::is_mutating_builtin;
 use super::meter::{ResourceMeter, check_string_length};
 use super::value::{Array, FnPointer, Map, OpaqueRhaiValue, Value};
@@ -16,7 +18,7 @@ use std::sync::Arc;
 /// The interpreter steps charged for each call into the Rhai engine, in addition to the cost of its arguments and result.
 const STEPS_PER_RHAI_CALL: u64 = 20;
 /// Rhai handles this many bytes of a string or a blob in about the time of one step.
-const RHAI_BYTES_PER_STEP: u64 = 8;
+const RHAI_BYTES_PER_BUDGET_STEP: u64 = 8;
 /// The maximum number of arguments that any Rhai built-in takes, not counting the first one (the receiver).
 const MAX_BUILTIN_ARGUMENTS: usize = 4;
 
@@ -81,7 +83,7 @@ fn charge_rhai_call<'a>(
     meter: &mut ResourceMeter,
 ) -> EvalResult<()> {
     let bytes: u64 = values.into_iter().map(|value| value.size().bytes).sum();
-    meter.charge_steps(STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_STEP)
+    meter.charge_steps(STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_BUDGET_STEP)
 }
 
 /// Converts the result of a call into Rhai to this interpreter's value or error type, and charges `meter` for the returned value.
@@ -90,7 +92,7 @@ fn convert_rhai_result(result: Result<Dynamic, Box<EvalAltResult>>, meter: &mut 
         Ok(value) => {
             let value = from_dynamic(&value);
             check_string_length(value.as_str().map_or(0, str::len))?;
-            meter.charge_steps(value.size().bytes / RHAI_BYTES_PER_STEP)?;
+            meter.charge_steps(value.size().bytes / RHAI_BYTES_PER_BUDGET_STEP)?;
             return meter.charge_new_value(value);
         }
         Err(error) => error,
@@ -105,19 +107,19 @@ fn convert_rhai_result(result: Result<Dynamic, Box<EvalAltResult>>, meter: &mut 
         EvalAltResult::ErrorRuntime(value, _) => {
             Err(Box::new(EvalInterrupt::Thrown(from_dynamic(&value), Position::NONE)))
         }
-        error => script_error(error),
+        error => rhai_runtime_error(error),
     }
 }
 
 /// Rejects the calls that could take unbounded time or memory inside Rhai.
-fn reject_runaway_rhai_call(name: &str, receiver: Option<&Value>, arguments: &[Value]) -> EvalResult<()> {
+fn reject_unbounded_rhai_call(name: &str, receiver: Option<&Value>, arguments: &[Value]) -> EvalResult<()> {
     let text_of = |value: &Value| match value {
         Value::Char(letter) => Some(letter.to_string()),
         other => other.as_str().map(str::to_owned),
     };
     match (name, receiver, arguments) {
         // The host replaces `sleep(i64)`, and Rhai's would block the whole program.
-        ("sleep", ..) => function_not_found(name, receiver.into_iter().chain(arguments)),
+        ("sleep", ..) => function_not_found_error(name, receiver.into_iter().chain(arguments)),
         ("replace", Some(Value::Str(text)), [from, to]) => match (text_of(from), text_of(to)) {
             (Some(from), Some(to)) => {
                 let growth = text.matches(&from).count().saturating_mul(to.len().saturating_sub(from.len()));
@@ -143,11 +145,11 @@ pub(super) fn call_rhai_builtin(
 ) -> EvalResult {
     let all = || receiver.as_deref().into_iter().chain(arguments);
     if arguments.len() > MAX_BUILTIN_ARGUMENTS || all().any(Value::is_container) {
-        return function_not_found(name, all());
+        return function_not_found_error(name, all());
     }
     charge_rhai_call(all(), meter)?;
     meter.charge_steps(name.len() as u64)?;
-    reject_runaway_rhai_call(name, receiver.as_deref(), arguments)?;
+    reject_unbounded_rhai_call(name, receiver.as_deref(), arguments)?;
     let mut values: Vec<Dynamic> = all().map(to_dynamic).collect();
     let state = rhai_engine().new_global_runtime_state();
     let context = NativeCallContext::from((rhai_engine(), name, None, &state, Position::NONE));
@@ -167,13 +169,19 @@ pub(super) fn call_rhai_builtin(
     Ok(result)
 }
 
-fn call_helper_script(name: &str, arguments: &[&Value], meter: &mut ResourceMeter) -> EvalResult {
+fn call_syntax_wrapper(name: &str, arguments: &[&Value], meter: &mut ResourceMeter) -> EvalResult {
     meter.charge_steps(3 * STEPS_PER_RHAI_CALL)?;
     charge_rhai_call(arguments.iter().copied(), meter)?;
     let values: Vec<Dynamic> = arguments.iter().map(|value| to_dynamic(value)).collect();
-    let RhaiEngines { unlimited_engine, helper_ast, .. } = &*RHAI_ENGINES;
+    let RhaiEngines { engine_without_size_limits, syntax_wrappers_ast, .. } = &*RHAI_ENGINES;
     let options = CallFnOptions::new().eval_ast(false);
-    let result = unlimited_engine.call_fn_with_options(options, &mut Scope::new(), helper_ast, name, values);
+    let result = engine_without_size_limits.call_fn_with_options(
+        options,
+        &mut Scope::new(),
+        syntax_wrappers_ast,
+        name,
+        values,
+    );
     convert_rhai_result(result, meter)
 }
 
@@ -181,15 +189,15 @@ fn check_indexable(value: &Value, index: &Value) -> EvalResult<()> {
     // Rhai would read `x["tag"]` as a property.
     if value.is_container() || index.is_container() || index.as_str().is_some() {
         let types = format!("{} [{}]", value.type_name(), index.type_name());
-        return script_error(EvalAltResult::ErrorIndexingType(types, Position::NONE));
+        return rhai_runtime_error(EvalAltResult::ErrorIndexingType(types, Position::NONE));
     }
     Ok(())
 }
 
 /// Evaluates `value[index]`, where `value` is a string, a blob or an integer (which is indexed by bit).
-pub(super) fn read_index(value: &Value, index: &Value, meter: &mut ResourceMeter) -> EvalResult {
+pub(super) fn read_element_via_rhai(value: &Value, index: &Value, meter: &mut ResourceMeter) -> EvalResult {
     check_indexable(value, index)?;
-    call_helper_script("index", &[value, index], meter)
+    call_syntax_wrapper("index", &[value, index], meter)
 }
 
 /// Returns a copy of a string, a number or a blob with `value[index] = part` applied.
@@ -201,14 +209,16 @@ pub(super) fn with_element_replaced(
 ) -> EvalResult {
     check_indexable(value, index)?;
     match (value, index) {
-        _ if !new_element.is_container() => call_helper_script("with_index", &[value, index, new_element], meter),
+        _ if !new_element.is_container() => {
+            call_syntax_wrapper("with_index", &[value, index, new_element], meter)
+        }
         // A range of a string takes the text of any value.
         (Value::Str(_), Value::Opaque(_)) => {
             let mut text = String::new();
             super::format::write_display(new_element, &mut text, meter)?;
-            call_helper_script("with_index", &[value, index, &text.as_str().into()], meter)
+            call_syntax_wrapper("with_index", &[value, index, &text.as_str().into()], meter)
         }
-        _ => type_mismatch("a character, a number or a boolean", new_element),
+        _ => type_mismatch_error("a character, a number or a boolean", new_element),
     }
 }
 
@@ -231,7 +241,9 @@ impl ForLoopItems {
     pub fn from_value(source: Value) -> EvalResult<Self> {
         match &source {
             Value::Array(array) => return Ok(ForLoopItems::Array(Arc::clone(array), 0)),
-            Value::Map(_) | Value::Function(_) => script_error(EvalAltResult::ErrorFor(Position::NONE))?,
+            Value::Map(_) | Value::Function(_) => {
+                rhai_runtime_error(EvalAltResult::ErrorFor(Position::NONE))?
+            }
             Value::Opaque(value) => {
                 if let Some(range) = value.read_lock::<Range<i64>>() {
                     return Ok(ForLoopItems::ExclusiveRange(range.clone()));
@@ -254,7 +266,7 @@ impl ForLoopItems {
                 if *next_index == *requested_count {
                     *requested_count = (*requested_count * 2).max(32);
                     let count = Value::from_usize(*requested_count);
-                    if let Value::Array(batch) = call_helper_script("first_items", &[source, &count], meter)?
+                    if let Value::Array(batch) = call_syntax_wrapper("first_items", &[source, &count], meter)?
                     {
                         meter.charge_steps(8 * batch.len() as u64)?;
                         *fetched_items = batch;

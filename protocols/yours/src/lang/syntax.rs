@@ -18,7 +18,7 @@ pub struct NameId(pub(super) usize);
 pub(super) struct InternedName {
     pub text: ImmutableString,
     /// The program's functions of this name, as indexes into [`Script::functions`].
-    pub function_indices: Vec<usize>,
+    pub overload_indices: Vec<usize>,
     /// Whether a built-in of this name can change its first argument.
     pub is_mutating_builtin: bool,
 }
@@ -107,9 +107,9 @@ pub(super) struct FunctionCall {
     /// Whether the call is written `f!()`, which lets the function access the caller's variables.
     pub shares_caller_scope: bool,
     /// Whether evaluating the first argument cannot change a variable.
-    pub first_arg_pure: bool,
+    pub is_first_arg_pure: bool,
     /// True if evaluating the arguments after the first is known not to change any variable.
-    pub other_args_pure: bool,
+    pub are_remaining_args_pure: bool,
 }
 
 pub(super) struct SwitchExpr {
@@ -206,7 +206,7 @@ impl Script {
         receiver: Option<&Value>,
     ) -> Option<&FunctionDefinition> {
         let candidates = || {
-            let all = self.names[name.0].function_indices.iter().map(|index| &self.functions[*index]);
+            let all = self.names[name.0].overload_indices.iter().map(|index| &self.functions[*index]);
             all.filter(|function| function.parameters.len() == arity)
         };
         let fits = |function: &&FunctionDefinition| {
@@ -231,14 +231,14 @@ impl AstLowering {
             let name = NameId(self.script.names.len());
             let is_mutating_builtin = function_names::is_mutating_builtin(text);
             let interned =
-                InternedName { text: text.into(), function_indices: Vec::new(), is_mutating_builtin };
+                InternedName { text: text.into(), overload_indices: Vec::new(), is_mutating_builtin };
             self.script.names.push(interned);
             self.script.name_by_text.insert(text.into(), name);
             name
         })
     }
 
-    fn stable_function_name(&self, name: &ImmutableString) -> ImmutableString {
+    fn build_independent_function_name(&self, name: &ImmutableString) -> ImmutableString {
         self.stable_closure_names.get(name).unwrap_or(name).clone()
     }
 
@@ -254,9 +254,9 @@ impl AstLowering {
             }
             true
         });
-        let name = self.intern_name(&self.stable_function_name(&definition.name));
+        let name = self.intern_name(&self.build_independent_function_name(&definition.name));
         let parameters = definition.params.iter().map(|parameter| self.intern_name(parameter)).collect();
-        self.script.names[name.0].function_indices.push(self.script.functions.len());
+        self.script.names[name.0].overload_indices.push(self.script.functions.len());
         self.script.functions.push(FunctionDefinition {
             name,
             parameters,
@@ -361,7 +361,7 @@ impl AstLowering {
             E::DynamicConstant(value, _) => {
                 let mut value = rhai_builtins::from_dynamic(value);
                 if let Value::Function(function) = &mut value {
-                    Arc::make_mut(function).name = self.stable_function_name(&function.name);
+                    Arc::make_mut(function).name = self.build_independent_function_name(&function.name);
                 }
                 ExprKind::Constant(value)
             }
@@ -411,11 +411,16 @@ impl AstLowering {
             ),
             arguments => {
                 let arguments = self.lower_exprs(arguments);
-                let first_arg_pure = arguments.first().is_none_or(Expr::is_pure);
-                let other_args_pure = arguments.iter().skip(1).all(Expr::is_pure);
+                let is_first_arg_pure = arguments.first().is_none_or(Expr::is_pure);
+                let are_remaining_args_pure = arguments.iter().skip(1).all(Expr::is_pure);
                 let (name, shares_caller_scope) = (self.intern_name(&call.name), call.capture_parent_scope);
-                let call =
-                    FunctionCall { name, arguments, shares_caller_scope, first_arg_pure, other_args_pure };
+                let call = FunctionCall {
+                    name,
+                    arguments,
+                    shares_caller_scope,
+                    is_first_arg_pure,
+                    are_remaining_args_pure,
+                };
                 ExprKind::Call(Box::new(call))
             }
         }

@@ -9,9 +9,9 @@ use std::sync::Arc;
 pub const SCALAR_SIZE_BYTES: u64 = 32;
 const ARRAY_OVERHEAD_BYTES: u64 = 64;
 const MAP_OVERHEAD_BYTES: u64 = 128;
-/// The size in bytes up to which [`Value::share_structure_with`] keeps a changed value as it is, instead of making it share parts
+/// The size in bytes up to which [`Value::deduplicate_against`] keeps a changed value as it is, instead of making it share parts
 /// with its earlier version.
-const SHARING_THRESHOLD_BYTES: u64 = 2_048;
+const DEDUPLICATION_THRESHOLD_BYTES: u64 = 2_048;
 
 /// A dynamically typed value in the learner's program.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +43,7 @@ pub struct ValueSize {
     pub unserializable_count: u64,
     /// The number of [`Value::Char`] values in the value, not counting the text of strings. They become strings when stored or
     /// sent.
-    pub char_value_count: u64,
+    pub char_typed_value_count: u64,
 }
 
 impl ValueSize {
@@ -54,7 +54,11 @@ impl ValueSize {
     }
 
     /// Applies `change` to one of the items counted in this total, and updates the total.
-    pub(super) fn update_item<T>(&mut self, item: &mut Value, change: impl FnOnce(&mut Value) -> T) -> T {
+    pub(super) fn mutate_item_tracking_size<T>(
+        &mut self,
+        item: &mut Value,
+        change: impl FnOnce(&mut Value) -> T,
+    ) -> T {
         self.remove(item.size());
         let result = change(item);
         self.add(item.size());
@@ -64,14 +68,14 @@ impl ValueSize {
     pub(super) fn add(&mut self, item_size: ValueSize) {
         self.bytes += item_size.bytes;
         self.unserializable_count += item_size.unserializable_count;
-        self.char_value_count += item_size.char_value_count;
+        self.char_typed_value_count += item_size.char_typed_value_count;
         self.depth = self.depth.max(item_size.depth);
     }
 
     pub(super) fn remove(&mut self, item_size: ValueSize) {
         self.bytes -= item_size.bytes;
         self.unserializable_count -= item_size.unserializable_count;
-        self.char_value_count -= item_size.char_value_count;
+        self.char_typed_value_count -= item_size.char_typed_value_count;
     }
 
     /// Given the total size of a container's items, returns the size of the container: `overhead` bytes larger and one level
@@ -90,7 +94,7 @@ impl Value {
         };
         match self {
             Value::Str(text) => flat(text.len(), 0),
-            Value::Char(_) => ValueSize { char_value_count: 1, ..flat(0, 0) },
+            Value::Char(_) => ValueSize { char_typed_value_count: 1, ..flat(0, 0) },
             Value::Array(array) => array.contents_size().with_overhead(ARRAY_OVERHEAD_BYTES),
             Value::Map(map) => map.contents_size.with_overhead(MAP_OVERHEAD_BYTES + map.total_key_bytes),
             Value::Function(function) => {
@@ -125,12 +129,12 @@ impl Value {
     /// Deduplicates this value against `older`, an earlier version of it. Returns a copy of `self` that shares its unchanged
     /// parts with `older`, and the bytes that the copy needs in addition to `older`, or `None` if the two are equal. The byte
     /// count does not depend on what the two already shared.
-    pub fn share_structure_with(&self, older: &Value) -> Option<(Value, u64)> {
+    pub fn deduplicate_against(&self, older: &Value) -> Option<(Value, u64)> {
         let (mut added, mut replaced) = (0, Vec::new());
         let mut rebase_item = |index: usize, item: &Value, older: Option<&Value>| {
             let (rebased, bytes) = match older {
                 Some(older) if item.is_identical(older) => return,
-                Some(older) => item.share_structure_with(older).unwrap_or_else(|| (older.clone(), 0)),
+                Some(older) => item.deduplicate_against(older).unwrap_or_else(|| (older.clone(), 0)),
                 None => (item.clone(), item.size().bytes),
             };
             added += bytes;
@@ -140,7 +144,8 @@ impl Value {
             _ if self.is_identical(older) => return None,
             (Value::Str(new), Value::Str(old)) if new == old => return None,
             (Value::Array(new), Value::Array(old)) => {
-                new.unshared_indices(old).for_each(|index| rebase_item(index, &new[index], old.get(index)));
+                new.possibly_differing_indices(old)
+                    .for_each(|index| rebase_item(index, &new[index], old.get(index)));
                 (new.len(), new.len() == old.len(), 0)
             }
             (Value::Map(new), Value::Map(old)) => {
@@ -156,7 +161,7 @@ impl Value {
             return None;
         }
         let mut rebased = self.clone();
-        if self.size().bytes <= SHARING_THRESHOLD_BYTES {
+        if self.size().bytes <= DEDUPLICATION_THRESHOLD_BYTES {
             return Some((rebased, self.size().bytes));
         }
         for (index, item) in replaced {
@@ -375,6 +380,6 @@ impl Map {
     /// Applies `change` to the value at `index`, updates the map's cached size, and returns the result of `change`. Panics if
     /// `index` is out of bounds.
     pub fn update_value_at<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
-        self.contents_size.update_item(&mut self.values[index], change)
+        self.contents_size.mutate_item_tracking_size(&mut self.values[index], change)
     }
 }

@@ -126,7 +126,7 @@ impl Browser {
                 how: error.to_string(),
             })?;
         // This guard kills the child if any of the following steps fails.
-        let mut starting = StartingBrowser { chromium_process: Some(chromium_process), profile_dir };
+        let mut starting = BrowserStartupGuard { chromium_process: Some(chromium_process), profile_dir };
         let address = starting.wait_for_devtools_address()?;
         let wire = DevToolsConnection::connect(&address)?;
         let (chromium_process, profile_dir) = starting.into_process_and_profile_dir()?;
@@ -177,23 +177,23 @@ impl Drop for Browser {
         while Instant::now() < deadline && !matches!(self.chromium_process.try_wait(), Ok(Some(_))) {
             thread::sleep(Duration::from_millis(20));
         }
-        kill_and_remove_profile(&mut self.chromium_process, &self.profile_dir);
+        clean_up_chromium_process(&mut self.chromium_process, &self.profile_dir);
     }
 }
 
-fn kill_and_remove_profile(chromium_process: &mut Child, profile_dir: &Path) {
+fn clean_up_chromium_process(chromium_process: &mut Child, profile_dir: &Path) {
     let _ = chromium_process.kill();
     let _ = chromium_process.wait();
     let _ = fs::remove_dir_all(profile_dir);
 }
 
 /// A Chromium that has not yet reported its DevTools address. Dropping it kills the process.
-struct StartingBrowser {
+struct BrowserStartupGuard {
     chromium_process: Option<Child>,
     profile_dir: PathBuf,
 }
 
-impl StartingBrowser {
+impl BrowserStartupGuard {
     /// Waits for Chromium to write its DevTools port and path into its profile folder, and returns them as `127.0.0.1:port/path`.
     fn wait_for_devtools_address(&mut self) -> Result<String> {
         let file = self.profile_dir.join("DevToolsActivePort");
@@ -231,10 +231,10 @@ impl StartingBrowser {
     }
 }
 
-impl Drop for StartingBrowser {
+impl Drop for BrowserStartupGuard {
     fn drop(&mut self) {
         if let Some(child) = &mut self.chromium_process {
-            kill_and_remove_profile(child, &self.profile_dir);
+            clean_up_chromium_process(child, &self.profile_dir);
         }
     }
 }

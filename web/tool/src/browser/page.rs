@@ -18,11 +18,11 @@ use super::devtools::{DevToolsConnection, DevToolsEvent};
 use crate::error::{Error, Result};
 
 /// The timeout for something that the page should do promptly.
-pub const ACTION_TIMEOUT: Duration = Duration::from_secs(20);
+pub const UI_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The timeout for loading and first drawing the app, allowing for a busy CPU.
 pub const LOAD_TIMEOUT: Duration = Duration::from_secs(90);
 /// The interval for polling the page.
-const POLL_INTERVAL: Duration = Duration::from_millis(40);
+const PAGE_POLL_INTERVAL: Duration = Duration::from_millis(40);
 
 /// A rectangle in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -104,7 +104,7 @@ impl Page {
             "Emulation.setTouchEmulationEnabled",
             json!({ "enabled": screen.has_touch_screen }),
         )?;
-        page.set_dark_theme(screen.prefers_dark)?;
+        page.emulate_dark_mode_preference(screen.prefers_dark)?;
         page.call_devtools(
             "Browser.grantPermissions",
             json!({ "browserContextId": page.context_id, "permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"] }),
@@ -127,7 +127,7 @@ impl Page {
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
-    pub fn set_dark_theme(&self, prefers_dark: bool) -> Result<()> {
+    pub fn emulate_dark_mode_preference(&self, prefers_dark: bool) -> Result<()> {
         let value = if prefers_dark { "dark" } else { "light" };
         let features = json!([{ "name": "prefers-color-scheme", "value": value }]);
         self.call_devtools("Emulation.setEmulatedMedia", json!({ "features": features })).map(drop)
@@ -261,7 +261,7 @@ impl Page {
     ///
     /// # Errors
     /// Fails on a timeout, or with the error that the page shows instead.
-    pub fn wait_until_started(&self) -> Result<()> {
+    pub fn wait_until_app_started(&self) -> Result<()> {
         let over = "[...document.querySelectorAll('section.over')].find((s) => !s.hidden)";
         let deadline = Instant::now() + LOAD_TIMEOUT;
         loop {
@@ -288,7 +288,7 @@ impl Page {
                     LOAD_TIMEOUT.as_secs()
                 )));
             }
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(PAGE_POLL_INTERVAL);
         }
     }
 
@@ -327,7 +327,7 @@ impl Page {
                     "waited {seconds} s for {description}; {expression} is {seen}"
                 )));
             }
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(PAGE_POLL_INTERVAL);
         }
     }
 
@@ -348,7 +348,7 @@ impl Page {
     #[track_caller]
     pub fn wait_until_app_state_satisfies(&self, expression: &str) -> Result<Value> {
         let whole = format!("((s) => ({expression}))(JSON.parse(window.potholes.state()))");
-        self.wait_until(&whole, ACTION_TIMEOUT, &format!("the window's state at {}", Location::caller()))
+        self.wait_until(&whole, UI_RESPONSE_TIMEOUT, &format!("the window's state at {}", Location::caller()))
     }
 
     /// Waits for an element with this accessible name and returns its rectangle.
@@ -356,16 +356,16 @@ impl Page {
     /// # Errors
     /// Fails on a timeout. The message lists the names that are on screen.
     pub fn find_element(&self, name: &str) -> Result<Rect> {
-        self.find_element_within(name, ACTION_TIMEOUT)
+        self.find_element_with_timeout(name, UI_RESPONSE_TIMEOUT)
     }
 
     /// Like [`Page::find_element`] with a custom timeout, for elements that appear only after the run has played for a while.
     ///
     /// # Errors
     /// Fails like [`Page::find_element`].
-    pub fn find_element_within(&self, name: &str, timeout: Duration) -> Result<Rect> {
+    pub fn find_element_with_timeout(&self, name: &str, timeout: Duration) -> Result<Rect> {
         let bounds =
-            self.wait_until(&script_to_locate_element(name), timeout, &format!("an element named {name:?}"));
+            self.wait_until(&js_to_locate_element(name), timeout, &format!("an element named {name:?}"));
         match bounds {
             Ok(bounds) => parse_rect(&bounds)
                 .ok_or_else(|| Error::BrowserTestFailed(format!("{name:?} is at {bounds}"))),
@@ -402,7 +402,7 @@ impl Page {
     /// # Errors
     /// Fails if the page does not respond.
     pub fn is_element_shown(&self, name: &str) -> Result<bool> {
-        Ok(!self.eval_js(&script_to_locate_element(name))?.is_null())
+        Ok(!self.eval_js(&js_to_locate_element(name))?.is_null())
     }
 
     /// Clicks the centre of the element with this name, or taps it on a touch screen.
@@ -429,7 +429,7 @@ impl Page {
     pub fn click(&self, x: f64, y: f64, button: MouseButton) -> Result<()> {
         self.move_mouse_to(x, y)?;
         self.dispatch_mouse_event("mousePressed", x, y, button.name(), 1)?;
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(PAGE_POLL_INTERVAL);
         self.dispatch_mouse_event("mouseReleased", x, y, button.name(), 1)?;
         self.wait_two_frames()
     }
@@ -442,17 +442,17 @@ impl Page {
         let (Some(&first), Some(&last)) = (points.first(), points.last()) else { return Ok(()) };
         if self.has_touch_screen {
             self.dispatch_touch_event("touchStart", &[first])?;
-            for point in interpolate_path(points) {
+            for point in interpolate_drag_path(points) {
                 self.dispatch_touch_event("touchMove", &[point])?;
-                thread::sleep(POLL_INTERVAL / 2);
+                thread::sleep(PAGE_POLL_INTERVAL / 2);
             }
             self.dispatch_touch_event("touchEnd", &[])?;
         } else {
             self.move_mouse_to(first.0, first.1)?;
             self.dispatch_mouse_event("mousePressed", first.0, first.1, "left", 1)?;
-            for (x, y) in interpolate_path(points) {
+            for (x, y) in interpolate_drag_path(points) {
                 self.dispatch_mouse_event("mouseMoved", x, y, "left", 0)?;
-                thread::sleep(POLL_INTERVAL / 2);
+                thread::sleep(PAGE_POLL_INTERVAL / 2);
             }
             self.dispatch_mouse_event("mouseReleased", last.0, last.1, "left", 1)?;
         }
@@ -465,7 +465,7 @@ impl Page {
     /// Fails if the browser rejects the command.
     pub fn tap(&self, x: f64, y: f64) -> Result<()> {
         self.dispatch_touch_event("touchStart", &[(x, y)])?;
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(PAGE_POLL_INTERVAL);
         self.dispatch_touch_event("touchEnd", &[])?;
         self.wait_two_frames()
     }
@@ -483,7 +483,7 @@ impl Page {
                 / 2.0;
             let kind = if step == 0 { "touchStart" } else { "touchMove" };
             self.dispatch_touch_event(kind, &[(x - half, y), (x + half, y)])?;
-            thread::sleep(POLL_INTERVAL / 2);
+            thread::sleep(PAGE_POLL_INTERVAL / 2);
         }
         self.dispatch_touch_event("touchEnd", &[])?;
         self.wait_two_frames()
@@ -508,7 +508,7 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn press_key(&self, key: &str, modifiers: u32) -> Result<()> {
-        let (code, number) = dom_and_windows_key_codes(key);
+        let (code, number) = key_codes_for_key_name(key);
         let text = (key.chars().count() == 1 && modifiers & CTRL_MODIFIER == 0).then_some(key);
         let mut down = json!({
             "type": if text.is_some() { "keyDown" } else { "rawKeyDown" },
@@ -549,7 +549,7 @@ impl Page {
     /// Fails if the connection is lost.
     pub fn errors(&self) -> Result<Vec<String>> {
         let events = self.connection.borrow_mut().take_events(&self.session_id)?;
-        self.collected_page_errors.borrow_mut().extend(events.iter().filter_map(error_message));
+        self.collected_page_errors.borrow_mut().extend(events.iter().filter_map(error_reported_by_event));
         Ok(self.collected_page_errors.borrow().clone())
     }
 
@@ -574,14 +574,20 @@ impl Page {
         .map(drop)
     }
 
-    fn dispatch_mouse_event(&self, event_type: &str, x: f64, y: f64, button: &str, click_count: u32) -> Result<()> {
+    fn dispatch_mouse_event(
+        &self,
+        event_type: &str,
+        x: f64,
+        y: f64,
+        button: &str,
+        click_count: u32,
+    ) -> Result<()> {
         let held = match (event_type, button) {
             ("mouseReleased", _) | (_, "none") => 0,
             (_, "right") => 2,
             _ => 1,
         };
-        let parameters =
-            json!({ "type": event_type, "x": x, "y": y, "button": button, "buttons": held, "clickCount": click_count });
+        let parameters = json!({ "type": event_type, "x": x, "y": y, "button": button, "buttons": held, "clickCount": click_count });
         self.call_devtools("Input.dispatchMouseEvent", parameters).map(drop)
     }
 
@@ -601,7 +607,7 @@ impl Drop for Page {
     }
 }
 
-fn script_to_locate_element(accessible_name: &str) -> String {
+fn js_to_locate_element(accessible_name: &str) -> String {
     format!("window.potholes.locate({})", json!(accessible_name))
 }
 
@@ -611,7 +617,7 @@ fn parse_rect(bounds: &Value) -> Option<Rect> {
 }
 
 /// Interpolates between the points, so that a drag moves in small steps.
-fn interpolate_path(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
+fn interpolate_drag_path(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
     const PATH_INTERPOLATION_STEPS: u32 = 8;
     let mut way = Vec::new();
     for pair in points.windows(2) {
@@ -626,7 +632,7 @@ fn interpolate_path(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
 
 /// Returns the DOM `KeyboardEvent.code` and the Windows virtual key code for a key name, such as `("KeyK", 75)` for `k`. Returns
 /// `("", 0)` for an unknown key.
-fn dom_and_windows_key_codes(key: &str) -> (String, u32) {
+fn key_codes_for_key_name(key: &str) -> (String, u32) {
     let fixed = |code: &str, number: u32| (code.to_owned(), number);
     let mut letters = key.chars();
     match (key, letters.next(), letters.next()) {
@@ -657,7 +663,7 @@ fn exception_text(exception: &Value) -> String {
 }
 
 /// The error message in a DevTools event, if it reports an error.
-fn error_message(event: &DevToolsEvent) -> Option<String> {
+fn error_reported_by_event(event: &DevToolsEvent) -> Option<String> {
     let about = &event.parameters;
     match event.method.as_str() {
         "Runtime.exceptionThrown" => Some(exception_text(&about["exceptionDetails"])),
@@ -682,17 +688,17 @@ mod tests {
 
     #[test]
     fn a_line_is_drawn_in_steps_and_ends_where_it_should() {
-        let way = interpolate_path(&[(0.0, 0.0), (80.0, 40.0)]);
+        let way = interpolate_drag_path(&[(0.0, 0.0), (80.0, 40.0)]);
         assert_eq!(way.len(), 8);
         assert_eq!((way[0], way[7]), ((10.0, 5.0), (80.0, 40.0)));
     }
 
     #[test]
     fn keys_have_their_places() {
-        assert_eq!(dom_and_windows_key_codes("k"), ("KeyK".to_owned(), 75));
-        assert_eq!(dom_and_windows_key_codes("7"), ("Digit7".to_owned(), 55));
-        assert_eq!(dom_and_windows_key_codes("ArrowLeft"), ("ArrowLeft".to_owned(), 37));
-        assert_eq!(dom_and_windows_key_codes(" "), ("Space".to_owned(), 32));
+        assert_eq!(key_codes_for_key_name("k"), ("KeyK".to_owned(), 75));
+        assert_eq!(key_codes_for_key_name("7"), ("Digit7".to_owned(), 55));
+        assert_eq!(key_codes_for_key_name("ArrowLeft"), ("ArrowLeft".to_owned(), 37));
+        assert_eq!(key_codes_for_key_name(" "), ("Space".to_owned(), 32));
     }
 
     #[test]
@@ -705,17 +711,20 @@ mod tests {
         let thrown =
             json!({ "exceptionDetails": { "exception": { "description": "RuntimeError: unreachable" } } });
         assert_eq!(
-            error_message(&event("Runtime.exceptionThrown", thrown)).unwrap(),
+            error_reported_by_event(&event("Runtime.exceptionThrown", thrown)).unwrap(),
             "RuntimeError: unreachable"
         );
         let log =
             |level: &str| json!({ "type": level, "args": [{ "value": "panicked" }, { "value": "at" }] });
-        assert_eq!(error_message(&event("Runtime.consoleAPICalled", log("error"))).unwrap(), "panicked at");
-        assert_eq!(error_message(&event("Runtime.consoleAPICalled", log("info"))), None);
+        assert_eq!(
+            error_reported_by_event(&event("Runtime.consoleAPICalled", log("error"))).unwrap(),
+            "panicked at"
+        );
+        assert_eq!(error_reported_by_event(&event("Runtime.consoleAPICalled", log("info"))), None);
         let entry =
             json!({ "entry": { "level": "error", "text": "Failed to load", "url": "http://localhost/x" } });
         assert_eq!(
-            error_message(&event("Log.entryAdded", entry)).unwrap(),
+            error_reported_by_event(&event("Log.entryAdded", entry)).unwrap(),
             "Failed to load http://localhost/x"
         );
     }

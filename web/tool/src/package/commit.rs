@@ -6,7 +6,7 @@ use std::process::Command;
 /// The hash, author and time of the Git commit that is being packaged.
 pub struct GitCommit {
     /// The short hash and the date, with a note if the working tree has changes.
-    pub hash_and_date: String,
+    pub revision_label: String,
     /// The author, such as `Ada <ada@example.org>`.
     pub author: String,
     /// The commit time, in seconds since 1970.
@@ -25,8 +25,8 @@ impl GitCommit {
         let unix_time = lines.next()?.parse().ok()?;
         let author = lines.next()?.to_owned();
         let changed = !run_git(root, &["status", "--porcelain", "--untracked-files=no"])?.is_empty();
-        let hash_and_date = format!("{hash}, {day}{}", if changed { ", with changes" } else { "" });
-        Some(Self { hash_and_date, author, unix_time })
+        let revision_label = format!("{hash}, {day}{}", if changed { ", with changes" } else { "" });
+        Some(Self { revision_label, author, unix_time })
     }
 }
 

@@ -47,7 +47,7 @@ pub fn add_changelog(
 /// time of every entry.
 pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_time: u64) -> Result<Vec<u8>> {
     let mut about = FileTree::default();
-    about.add("control", control_file(tree, program, maintainer).into_bytes());
+    about.add("control", format_debian_control_file(tree, program, maintainer).into_bytes());
     let sums = tree.files().map(|(path, file)| format!("{}  {path}\n", to_hex(&Md5::digest(&file.bytes))));
     about.add("md5sums", sums.collect::<String>().into_bytes());
     let parts = [
@@ -67,7 +67,7 @@ pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_t
         .map_err(|error| Error::InvalidInvocation(format!("cannot create the Debian package: {error}")))
 }
 
-fn control_file(tree: &FileTree, program: &Executable, maintainer: &str) -> String {
+fn format_debian_control_file(tree: &FileTree, program: &Executable, maintainer: &str) -> String {
     let bytes: usize = tree.files().map(|(_, file)| file.bytes.len()).sum();
     format!(
         "Package: potholes\nVersion: {PACKAGE_VERSION}\nArchitecture: {}\nMaintainer: {maintainer}\nInstalled-Size: {}\n\
@@ -75,7 +75,7 @@ fn control_file(tree: &FileTree, program: &Executable, maintainer: &str) -> Stri
          Description: {PACKAGE_DESCRIPTION}\n",
         program.architecture.debian_name,
         bytes.div_ceil(1024),
-        program.min_glibc_minor,
+        program.min_glibc_minor_version,
     )
 }
 
@@ -117,7 +117,7 @@ mod tests {
             entry.read_to_end(&mut bytes).unwrap();
         }
         assert_eq!(names, ["debian-binary", "control.tar.gz", "data.tar.gz"]);
-        let control = control_file(&tree, &program(), "Ada <ada@example.org>");
+        let control = format_debian_control_file(&tree, &program(), "Ada <ada@example.org>");
         for line in ["Architecture: amd64", "Installed-Size: 3", "Depends: libc6 (>= 2.34), libgcc-s1"] {
             assert!(control.lines().any(|found| found == line), "{line}: {control}");
         }

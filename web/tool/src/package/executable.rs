@@ -26,7 +26,7 @@ pub struct Executable {
     pub bytes: Vec<u8>,
     pub architecture: CpuArchitecture,
     /// The minimum glibc minor version: 34 means 2.34.
-    pub min_glibc_minor: u32,
+    pub min_glibc_minor_version: u32,
 }
 
 impl Executable {
@@ -43,7 +43,7 @@ impl Executable {
             "potholes",
         ]);
         if let Some(commit) = commit {
-            cargo.env("POTHOLES_BUILT_FROM", &commit.hash_and_date);
+            cargo.env("POTHOLES_BUILT_FROM", &commit.revision_label);
         }
         let failed = |how: String| Error::SubprocessFailed { program: "the compiler".to_owned(), how };
         let status = cargo.status().map_err(|error| failed(error.to_string()))?;
@@ -58,19 +58,19 @@ impl Executable {
     pub fn read(path: &Path) -> Result<Self> {
         let path = path.canonicalize().map_err(Error::for_file_operation("finding", path))?;
         let bytes = fs::read(&path).map_err(Error::for_file_operation("reading", &path))?;
-        let (Some(architecture), Some(min_glibc_minor)) =
-            (elf_architecture(&bytes), required_glibc_minor(&bytes))
+        let (Some(architecture), Some(min_glibc_minor_version)) =
+            (elf_architecture(&bytes), required_glibc_minor_version(&bytes))
         else {
             let what =
                 "only executables for Linux with the GNU C library, on x86-64 or 64-bit Arm, can be packaged";
             return Err(Error::InvalidInvocation(format!("{}: {what}", path.display())));
         };
-        Ok(Self { path, bytes, architecture, min_glibc_minor })
+        Ok(Self { path, bytes, architecture, min_glibc_minor_version })
     }
 
     /// Returns the completion script for `shell`.
     pub fn completion_script(&self, shell: &str) -> Result<Vec<u8>> {
-        self.run_for_stdout(&["completions", shell].map(OsString::from))
+        self.run_capturing_stdout(&["completions", shell].map(OsString::from))
     }
 
     /// Returns the name and contents of each manual page, using `scratch_dir` for temporary files.
@@ -79,14 +79,14 @@ impl Executable {
         if folder.exists() {
             fs::remove_dir_all(&folder).map_err(Error::for_file_operation("emptying", &folder))?;
         }
-        self.run_for_stdout(&["manual".into(), folder.clone().into_os_string()])?;
+        self.run_capturing_stdout(&["manual".into(), folder.clone().into_os_string()])?;
         let entries = fs::read_dir(&folder).map_err(Error::for_file_operation("reading", &folder))?;
         let read = |path: PathBuf| fs::read(&path).map_err(Error::for_file_operation("reading", &path));
         let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         entries.flatten().map(|entry| Ok((name(&entry.path()), read(entry.path())?))).collect()
     }
 
-    fn run_for_stdout(&self, args: &[OsString]) -> Result<Vec<u8>> {
+    fn run_capturing_stdout(&self, args: &[OsString]) -> Result<Vec<u8>> {
         let failed = |how: String| Error::SubprocessFailed { program: self.path.display().to_string(), how };
         let output = Command::new(&self.path).args(args).stderr(Stdio::inherit()).output();
         let output = output.map_err(|error| failed(error.to_string()))?;
@@ -107,7 +107,7 @@ fn elf_architecture(program: &[u8]) -> Option<CpuArchitecture> {
 }
 
 /// The highest glibc minor version among the executable's symbol versions, such as `GLIBC_2.34`.
-fn required_glibc_minor(program: &[u8]) -> Option<u32> {
+fn required_glibc_minor_version(program: &[u8]) -> Option<u32> {
     const GLIBC_VERSION_PREFIX: &[u8] = b"GLIBC_2.";
     let names = program
         .windows(GLIBC_VERSION_PREFIX.len())
@@ -133,7 +133,7 @@ pub mod tests {
         Executable {
             path: PathBuf::new(),
             architecture: elf_architecture(&bytes).unwrap(),
-            min_glibc_minor: required_glibc_minor(&bytes).unwrap(),
+            min_glibc_minor_version: required_glibc_minor_version(&bytes).unwrap(),
             bytes,
         }
     }
@@ -141,7 +141,7 @@ pub mod tests {
     #[test]
     fn a_program_says_what_it_needs() {
         let program = program();
-        assert_eq!((program.architecture.debian_name, program.min_glibc_minor), ("amd64", 34));
+        assert_eq!((program.architecture.debian_name, program.min_glibc_minor_version), ("amd64", 34));
         assert_eq!(elf_architecture(b"\xcf\xfa\xed\xfe of a Mac"), None);
     }
 }

@@ -81,10 +81,10 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     };
     let seconds = commit::package_timestamp(commit.as_ref());
     let name = format!("potholes-{PACKAGE_VERSION}-linux-{}", program.architecture.name);
-    let mut installed = tree::debian_tree(&parts)?;
+    let mut installed = tree::collect_debian_package_files(&parts)?;
     debian::add_changelog(
         &mut installed,
-        commit.as_ref().map(|it| it.hash_and_date.as_str()),
+        commit.as_ref().map(|it| it.revision_label.as_str()),
         &maintainer,
         seconds,
     )?;
@@ -95,7 +95,11 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         ),
         (
             format!("{name}.tar.gz"),
-            archive::pack_tar_gz(&tree::portable_archive_tree(&parts)?, &format!("{name}/"), seconds)?,
+            archive::pack_tar_gz(
+                &tree::collect_portable_archive_files(&parts)?,
+                &format!("{name}/"),
+                seconds,
+            )?,
         ),
     ];
     let folder = arguments.output.clone().unwrap_or_else(|| workspace.root.join("target/packages"));

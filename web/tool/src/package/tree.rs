@@ -58,12 +58,12 @@ pub struct PackageInputs<'a> {
 }
 
 /// The files of the Debian package, under `usr`.
-pub fn debian_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
+pub fn collect_debian_package_files(inputs: &PackageInputs<'_>) -> Result<FileTree> {
     common_package_files(inputs, "share/zsh/vendor-completions").map(|tree| tree.with_path_prefix("usr"))
 }
 
 /// Returns the files for the portable archive, which runs from whatever folder it is unpacked in.
-pub fn portable_archive_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
+pub fn collect_portable_archive_files(inputs: &PackageInputs<'_>) -> Result<FileTree> {
     let mut tree = common_package_files(inputs, "share/zsh/site-functions")?;
     tree.add("README", include_bytes!("README").to_vec());
     Ok(tree)

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::window::{current_leader, open_paused_lab, pause_playback};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, Page, Rect, SHIFT_MODIFIER};
+use crate::browser::page::{CTRL_MODIFIER, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
 pub const SCENARIOS: [BrowserTestScenario; 10] = [
@@ -22,7 +22,7 @@ pub const SCENARIOS: [BrowserTestScenario; 10] = [
         name: "knowledge",
         description: "one node's knowledge is shown instead of everything, and everything again",
         chromium_flags: &[],
-        run: shows_node_knowledge,
+        run: limits_view_to_one_node,
     },
     BrowserTestScenario {
         name: "what-if",
@@ -70,22 +70,22 @@ pub const SCENARIOS: [BrowserTestScenario; 10] = [
         name: "lecture",
         description: "a run is presented by keys, embedded without panels, given as an assignment and solved; the gallery plays",
         chromium_flags: &[],
-        run: presentation_embedding_and_assignments_work,
+        run: teaching_modes_work,
     },
 ];
 
 /// The timeout for slow analyses in the app, such as searching for a failure or simulating a few hundred runs.
-const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
+const SLOW_ANALYSIS_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A JavaScript expression for the accessible names of everything on screen.
-const ACCESSIBLE_NAMES_SCRIPT: &str =
+const JS_TO_LIST_ACCESSIBLE_NAMES: &str =
     "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent)";
 
 /// Waits for an element whose accessible name contains `substring`, and returns its full name. The DOM elements that mirror the
 /// canvas for screen readers can lag behind, so this also checks that the element is still on the canvas.
 fn wait_for_accessible_name_containing(page: &Page, substring: &str, timeout: Duration) -> Result<Value> {
     let one = format!(
-        "{ACCESSIBLE_NAMES_SCRIPT}.find((name) => name.includes({}) && window.potholes.locate(name))",
+        "{JS_TO_LIST_ACCESSIBLE_NAMES}.find((name) => name.includes({}) && window.potholes.locate(name))",
         json!(substring)
     );
     page.wait_until(&one, timeout, &format!("something that says {substring:?}"))
@@ -93,8 +93,8 @@ fn wait_for_accessible_name_containing(page: &Page, substring: &str, timeout: Du
 
 /// Waits until no element's name contains `substring`.
 fn wait_until_accessible_name_gone(page: &Page, substring: &str) -> Result<()> {
-    let none = format!("!{ACCESSIBLE_NAMES_SCRIPT}.some((name) => name.includes({}))", json!(substring));
-    page.wait_until(&none, ACTION_TIMEOUT, &format!("nothing to say {substring:?}")).map(drop)
+    let none = format!("!{JS_TO_LIST_ACCESSIBLE_NAMES}.some((name) => name.includes({}))", json!(substring));
+    page.wait_until(&none, UI_RESPONSE_TIMEOUT, &format!("nothing to say {substring:?}")).map(drop)
 }
 
 /// The current simulated time, in nanoseconds.
@@ -117,25 +117,25 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     let leader = current_leader(&page)?;
     page.click_on(&format!("Node {leader}"))?;
     page.find_element(&format!("Why is {leader} the leader?"))?;
-    wait_for_accessible_name_containing(&page, "becomes the leader", ACTION_TIMEOUT)?;
+    wait_for_accessible_name_containing(&page, "becomes the leader", UI_RESPONSE_TIMEOUT)?;
     env.save_screenshot(&page, "node")?;
     let before = simulated_time_ns(&page)?;
-    let step = wait_for_accessible_name_containing(&page, " s after ", ACTION_TIMEOUT)?;
+    let step = wait_for_accessible_name_containing(&page, " s after ", UI_RESPONSE_TIMEOUT)?;
     page.click_on(step.as_str().unwrap_or_default())?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
     page.find_element("Why did this happen?")?;
-    wait_for_accessible_name_containing(&page, "happened before this event", ACTION_TIMEOUT)?;
+    wait_for_accessible_name_containing(&page, "happened before this event", UI_RESPONSE_TIMEOUT)?;
     env.save_screenshot(&page, "causes")?;
     page.press_key("Escape", 0)?;
     wait_until_accessible_name_gone(&page, "happened before this event")?;
     page.press_key("End", 0)?;
     page.wait_until_app_state_satisfies("!s.past")?;
-    let message = wait_for_accessible_name_containing(&page, "Message ", ACTION_TIMEOUT)?;
+    let message = wait_for_accessible_name_containing(&page, "Message ", UI_RESPONSE_TIMEOUT)?;
     page.click_on(message.as_str().unwrap_or_default())?;
     page.find_element("Why was this message sent?").map(drop)
 }
 
-fn shows_node_knowledge(env: &TestEnvironment<'_>) -> Result<()> {
+fn limits_view_to_one_node(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n3")?;
     page.press_key("x", 0)?;
@@ -169,7 +169,7 @@ fn branches_and_compares_runs(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("2 branches")?;
     page.find_element("Branches of this run")?;
     page.click_on("Compare")?;
-    wait_for_accessible_name_containing(&page, "n2 crashes", ACTION_TIMEOUT)?;
+    wait_for_accessible_name_containing(&page, "n2 crashes", UI_RESPONSE_TIMEOUT)?;
     env.save_screenshot(&page, "compared")?;
     page.click_on("Go to the first difference")?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns >= {parted}")).map(drop)
@@ -181,7 +181,7 @@ fn compares_labs_side_by_side(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Find a lab")?;
     page.type_text("pbft")?;
     page.click_on("PBFT")?;
-    page.find_element_within("PBFT (right)", SEARCH_TIMEOUT)?;
+    page.find_element_with_timeout("PBFT (right)", SLOW_ANALYSIS_TIMEOUT)?;
     page.find_element("Raft (left)")?;
     page.click_on("Node n2")?;
     page.press_key("c", 0)?;
@@ -206,7 +206,7 @@ fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     page.click_on("Break it for me")?;
     // The button appears once the failure has been found and shrunk.
-    page.find_element_within("Replay the failure", SEARCH_TIMEOUT)?;
+    page.find_element_with_timeout("Replay the failure", SLOW_ANALYSIS_TIMEOUT)?;
     page.wait_until_app_state_satisfies("s.verdict.holds === false && s.verdict.sentence")?;
     env.save_screenshot(&page, "found")?;
     // The lamp is named after the anomaly that the search found, and may leave out the value after the colon.
@@ -223,9 +223,10 @@ fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {
     }
     page.click_on(button)?;
     // The replays run between frames, and the Stop button disappears when they are done.
-    let all =
-        format!("{ACCESSIBLE_NAMES_SCRIPT}.includes('Close') && !{ACCESSIBLE_NAMES_SCRIPT}.includes('Stop')");
-    page.wait_until(&all, SEARCH_TIMEOUT, "all futures tried").map(drop)
+    let all = format!(
+        "{JS_TO_LIST_ACCESSIBLE_NAMES}.includes('Close') && !{JS_TO_LIST_ACCESSIBLE_NAMES}.includes('Stop')"
+    );
+    page.wait_until(&all, SLOW_ANALYSIS_TIMEOUT, "all futures tried").map(drop)
 }
 
 /// A script that records the text of every download in `window.saved`.
@@ -243,12 +244,12 @@ fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {
     page.eval_js(JS_TO_CAPTURE_DOWNLOADS)?;
     for (format, sign) in [("SVG", "<svg"), ("Mermaid", "sequenceDiagram"), ("Perfetto", "traceEvents")] {
         page.press_key("s", CTRL_MODIFIER)?;
-        let row = wait_for_accessible_name_containing(&page, format, ACTION_TIMEOUT)?;
+        let row = wait_for_accessible_name_containing(&page, format, UI_RESPONSE_TIMEOUT)?;
         page.click_on(row.as_str().unwrap_or_default())?;
         page.click_on("Save")?;
         page.wait_until(
             &format!("window.saved.some((text) => text.includes({}))", json!(sign)),
-            ACTION_TIMEOUT,
+            UI_RESPONSE_TIMEOUT,
             &format!("a file with {sign}"),
         )?;
     }
@@ -270,7 +271,7 @@ fn shows_and_reproduces_charts(env: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("g", 0)?;
     page.find_element("Randomised election timeouts")?;
     page.click_on("Reproduce with 30 runs per curve")?;
-    wait_for_accessible_name_containing(&page, "based on 30 runs each", SEARCH_TIMEOUT).map(drop)
+    wait_for_accessible_name_containing(&page, "based on 30 runs each", SLOW_ANALYSIS_TIMEOUT).map(drop)
 }
 
 fn command_list_can_be_edited(env: &TestEnvironment<'_>) -> Result<()> {
@@ -289,9 +290,9 @@ fn command_list_can_be_edited(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.broken.some((b) => b.includes('n2') && b.includes(' | '))")?;
     env.save_screenshot(&page, "written")?;
     let out = format!(
-        "{ACCESSIBLE_NAMES_SCRIPT}.find((name) => name.startsWith('Delete') && name.includes('crash n1'))"
+        "{JS_TO_LIST_ACCESSIBLE_NAMES}.find((name) => name.startsWith('Delete') && name.includes('crash n1'))"
     );
-    let out = page.wait_until(&out, ACTION_TIMEOUT, "the crash in the list")?;
+    let out = page.wait_until(&out, UI_RESPONSE_TIMEOUT, "the crash in the list")?;
     page.click_on(out.as_str().unwrap_or_default())?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'up'").map(drop)
 }
@@ -300,7 +301,7 @@ fn explains_consistency_models(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.press_key("m", 0)?;
     // Pick a model that appears only on the map. The run's own guarantee is also in the top bar.
-    let cell = wait_for_accessible_name_containing(&page, "Read your writes, ", ACTION_TIMEOUT)?;
+    let cell = wait_for_accessible_name_containing(&page, "Read your writes, ", UI_RESPONSE_TIMEOUT)?;
     page.click_on(cell.as_str().unwrap_or_default())?;
     page.find_element("Why?")?;
     env.save_screenshot(&page, "explained")?;
@@ -308,7 +309,7 @@ fn explains_consistency_models(env: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Cluster").map(drop)
 }
 
-fn presentation_embedding_and_assignments_work(env: &TestEnvironment<'_>) -> Result<()> {
+fn teaching_modes_work(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     page.press_key("P", SHIFT_MODIFIER)?;
@@ -336,7 +337,7 @@ fn presentation_embedding_and_assignments_work(env: &TestEnvironment<'_>) -> Res
     env.save_screenshot(&page, "assigned")?;
     page.click_on("Copy assignment link")?;
     let given =
-        page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
+        page.wait_until("navigator.clipboard.readText()", UI_RESPONSE_TIMEOUT, "a link on the clipboard")?;
     let given = given.as_str().unwrap_or_default();
     let hash = given.strip_prefix(&format!("{}#", env.app_url()));
     ensure(hash.is_some_and(|hash| hash.contains("&")), || format!("the clipboard has {given:?}"))?;
@@ -350,7 +351,7 @@ fn presentation_embedding_and_assignments_work(env: &TestEnvironment<'_>) -> Res
     env.save_screenshot(&pupil, "solved")?;
 
     run_palette_command(&pupil, "Gallery of failures")?;
-    let failure = wait_for_accessible_name_containing(&pupil, "Play ", ACTION_TIMEOUT)?;
+    let failure = wait_for_accessible_name_containing(&pupil, "Play ", UI_RESPONSE_TIMEOUT)?;
     env.save_screenshot(&pupil, "gallery")?;
     pupil.click_on(failure.as_str().unwrap_or_default())?;
     pupil.wait_until_app_state_satisfies("s.playing").map(drop)

@@ -14,18 +14,19 @@ pub const SCENARIOS: [BrowserTestScenario; 1] = [BrowserTestScenario {
     name: "article",
     description: "the manual's example shows a run in an article, which waits at each stop with its words",
     chromium_flags: &[],
-    run: embedded_run_pauses_at_stops,
+    run: embedded_run_honours_pause_points,
 }];
 
-const LESSONS_README: &str = include_str!("../../../../lessons/README.md");
+const LESSONS_README_MARKDOWN: &str = include_str!("../../../../lessons/README.md");
 /// The placeholder base URL in the embedding example in `lessons/README.md`. The test replaces it with its own server's.
 const EXAMPLE_BASE_URL: &str = "https://example.org/potholes/";
 /// The timeout for the embedded app to load in its iframe and play to one of the article's stops (`&stop=` in the link).
-const PLAYBACK_TIMEOUT: Duration = Duration::from_secs(60);
+const PLAY_TO_PAUSE_POINT_TIMEOUT: Duration = Duration::from_secs(60);
 
-fn embedded_run_pauses_at_stops(env: &TestEnvironment<'_>) -> Result<()> {
+fn embedded_run_honours_pause_points(env: &TestEnvironment<'_>) -> Result<()> {
     let missing = |what: &str| Error::BrowserTestFailed(format!("the manual has no {what}"));
-    let example = LESSONS_README.split_once("```html\n").and_then(|(_, rest)| rest.split_once("```"));
+    let example =
+        LESSONS_README_MARKDOWN.split_once("```html\n").and_then(|(_, rest)| rest.split_once("```"));
     let html = example.ok_or_else(|| missing("page"))?.0.to_owned();
     ensure(html.lines().count() <= 12 && html.contains(EXAMPLE_BASE_URL), || {
         format!("the example is {html}")
@@ -54,7 +55,7 @@ fn embedded_run_pauses_at_stops(env: &TestEnvironment<'_>) -> Result<()> {
     ))?;
     let at = |name: &str| format!("frames[0].potholes?.locate({})", json!(name));
     for (number, words) in words.iter().enumerate() {
-        let next = page.wait_until(&at("Next"), PLAYBACK_TIMEOUT, "the way to the next stop")?;
+        let next = page.wait_until(&at("Next"), PLAY_TO_PAUSE_POINT_TIMEOUT, "the way to the next stop")?;
         let frame =
             page.eval_js("(({ x, y }) => [x, y])(document.querySelector('iframe').getBoundingClientRect())")?;
         let along = |side: &str, length: &str, from: usize| {
@@ -62,7 +63,7 @@ fn embedded_run_pauses_at_stops(env: &TestEnvironment<'_>) -> Result<()> {
             value(&next[side]) + value(&next[length]) / 2.0 + value(&frame[from])
         };
         page.click(along("x", "w", 0), along("y", "h", 1), crate::browser::page::MouseButton::Left)?;
-        page.wait_until(&at(words), PLAYBACK_TIMEOUT, words)?;
+        page.wait_until(&at(words), PLAY_TO_PAUSE_POINT_TIMEOUT, words)?;
         env.save_screenshot(&page, &format!("{}", number + 1))?;
     }
     Ok(())

@@ -12,7 +12,7 @@ use server::{GeneratedResponse, PageRequest, Server, StaticFiles, SubmissionRequ
 
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, Page};
+use crate::browser::page::{Page, UI_RESPONSE_TIMEOUT};
 use crate::error::{Error, Result};
 use crate::workspace;
 
@@ -41,13 +41,13 @@ fn submits_assignment_without_https(env: &TestEnvironment<'_>) -> Result<()> {
     let url = format!("http://class.test:{}/", env.retain_server_until_teardown(server).port());
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!("{url}#assignment=homework.md"))?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.find_element("Stop #2 & nobody else")?;
     page.click_on("Start")?;
     let named = "location.hash.includes('assignment=2')";
-    page.wait_until(named, ACTION_TIMEOUT, "the address to bring the assignment with it")?;
+    page.wait_until(named, UI_RESPONSE_TIMEOUT, "the address to bring the assignment with it")?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.find_element("To do")?;
     page.find_element("Stop #2 & nobody else")?;
     solve_assignment(&page, "Ada")?;
@@ -60,7 +60,7 @@ fn submits_assignment_without_https(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(sent["name"] == json!("Ada") && link.starts_with('2'), || format!("handed in: {sent}"))?;
     page.click_on("Copy submission link")?;
     let shown = "document.getElementById('copy').hidden ? null : document.getElementById('copy-text').value";
-    let shown = page.wait_until(shown, ACTION_TIMEOUT, "the link to copy by hand")?;
+    let shown = page.wait_until(shown, UI_RESPONSE_TIMEOUT, "the link to copy by hand")?;
     ensure(shown == json!(format!("{url}#{link}")), || format!("to copy by hand: {shown}"))?;
     env.save_screenshot(&page, "by-hand")
 }
@@ -77,15 +77,19 @@ fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
 }
 
 fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
-    let program = desktop_executable(env.workspace_root())?;
+    let program = find_or_build_desktop_executable(env.workspace_root())?;
     let folder = env::temp_dir().join(format!("potholes-class-{}", process::id()));
-    let outcome = check_collection_and_grading(env, &program, &folder);
+    let outcome = check_collected_submissions_are_graded(env, &program, &folder);
     // Clean up whatever the result was.
     drop(fs::remove_dir_all(&folder));
     outcome
 }
 
-fn check_collection_and_grading(env: &TestEnvironment<'_>, program: &Path, folder: &Path) -> Result<()> {
+fn check_collected_submissions_are_graded(
+    env: &TestEnvironment<'_>,
+    program: &Path,
+    folder: &Path,
+) -> Result<()> {
     let (homework, collected) = (folder.join("homework.md"), folder.join("handed-in"));
     fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
     fs::write(&homework, SAMPLE_ASSIGNMENT_MARKDOWN)
@@ -94,7 +98,7 @@ fn check_collection_and_grading(env: &TestEnvironment<'_>, program: &Path, folde
     let mut command = Command::new(program);
     command.arg("serve").arg("--folder").arg(env.dist_dir()).arg("--collect").arg(&collected);
     command.arg("--open").arg(&homework).args(["--host", "127.0.0.1", "--port", "0"]);
-    let mut serving = ServerProcess(command.stdout(Stdio::piped()).spawn().map_err(failed)?);
+    let mut serving = KillOnDropServerProcess(command.stdout(Stdio::piped()).spawn().map_err(failed)?);
     // Keep the pipe open until the end, because the server exits when its output is closed.
     let mut said = serving.0.stdout.take().map(BufReader::new);
     let mut url = String::new();
@@ -104,7 +108,7 @@ fn check_collection_and_grading(env: &TestEnvironment<'_>, program: &Path, folde
     for name in ["Ada", "Ben"] {
         let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.navigate_to(&url)?;
-        page.wait_until_started()?;
+        page.wait_until_app_started()?;
         page.click_on("Start")?;
         solve_assignment(&page, name)?;
         page.click_on("Send to your teacher")?;
@@ -122,9 +126,9 @@ fn check_collection_and_grading(env: &TestEnvironment<'_>, program: &Path, folde
 }
 
 /// A server process that is killed when this is dropped.
-struct ServerProcess(Child);
+struct KillOnDropServerProcess(Child);
 
-impl Drop for ServerProcess {
+impl Drop for KillOnDropServerProcess {
     fn drop(&mut self) {
         drop(self.0.kill());
         drop(self.0.wait());
@@ -132,7 +136,7 @@ impl Drop for ServerProcess {
 }
 
 /// The path of the desktop executable. Builds it unless the tests have already done so.
-fn desktop_executable(root: &Path) -> Result<PathBuf> {
+fn find_or_build_desktop_executable(root: &Path) -> Result<PathBuf> {
     let program = root.join("target/debug").join(format!("potholes{}", env::consts::EXE_SUFFIX));
     if !program.is_file() {
         let built = workspace::cargo_command()

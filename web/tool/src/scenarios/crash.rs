@@ -5,7 +5,7 @@ use serde_json::json;
 use super::window::open_paused_lab;
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, Page};
+use crate::browser::page::{Page, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
 pub const SCENARIOS: [BrowserTestScenario; 2] = [
@@ -19,12 +19,12 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
         name: "without-it",
         description: "after a panic the window begins without the run, keeps the progress, and gives the run back when asked",
         chromium_flags: &[],
-        run: restarts_without_crashed_run,
+        run: restarts_fresh_after_app_panic,
     },
 ];
 
 // Importing the same URL again returns the module that the page has already loaded.
-const TRIGGER_PANIC_SCRIPT: &str = "(() => { const script = performance.getEntriesByType('resource').map((e) => e.name)\
+const JS_TO_TRIGGER_PANIC: &str = "(() => { const script = performance.getEntriesByType('resource').map((e) => e.name)\
                      .find((n) => n.includes('/potholes.js?v=')); \
                      return import(script).then((m) => { try { m.break_on_purpose('on purpose') } catch {} return true }) })()";
 
@@ -36,19 +36,19 @@ fn click_crash_screen_link(page: &Page, id: &str) -> Result<()> {
     ))?;
     let (x, y) = (at[0].as_f64().unwrap_or_default(), at[1].as_f64().unwrap_or_default());
     page.click_and_await_reload(x, y)?;
-    page.wait_until_started()
+    page.wait_until_app_started()
 }
 
-fn restarts_without_crashed_run(env: &TestEnvironment<'_>) -> Result<()> {
+fn restarts_fresh_after_app_panic(env: &TestEnvironment<'_>) -> Result<()> {
     const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
-    page.eval_js(TRIGGER_PANIC_SCRIPT)?;
+    page.eval_js(JS_TO_TRIGGER_PANIC)?;
     page.wait_until(
         "!document.getElementById('crashed').hidden",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the page to tell of the crash",
     )?;
     page.discard_errors()?;
@@ -59,7 +59,7 @@ fn restarts_without_crashed_run(env: &TestEnvironment<'_>) -> Result<()> {
     // Once the run has been painted, the crash counter is cleared.
     page.wait_until(
         "localStorage.getItem('potholes-stops') === null",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the count of stops to go",
     )?;
     page.discard_errors()
@@ -67,10 +67,10 @@ fn restarts_without_crashed_run(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn panic_shows_crash_screen(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    page.eval_js(TRIGGER_PANIC_SCRIPT)?;
+    page.eval_js(JS_TO_TRIGGER_PANIC)?;
     let words = page.wait_until(
         "!document.getElementById('crashed').hidden && document.getElementById('crashed').innerText",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the page to tell of the crash",
     )?;
     ensure(words.as_str().is_some_and(|words| words.contains("on purpose")), || format!("it says {words}"))?;

@@ -10,9 +10,9 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use server::{GeneratedResponse, PageRequest, Server, StaticFiles, Website};
 
-use super::{BrowserTestScenario, ErrorCheckedPage, TestEnvironment, ensure};
+use super::{BrowserTestScenario, ErrorMonitoredPage, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, LOAD_TIMEOUT, Page};
+use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, Page, UI_RESPONSE_TIMEOUT};
 use crate::dist::{LAB_SOURCE_FILE_PREFIX, LAZY_LOADED_TEXTS_FILE};
 use crate::error::{Error, Result};
 
@@ -49,9 +49,9 @@ pub const SCENARIOS: [BrowserTestScenario; 5] = [
     },
 ];
 
-const LESSON_LINK: &str = "lesson=leader-nobody-hears.2";
-const JS_IS_AT_LINKED_STEP: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
-const LESSON_TITLE: &str = "Raft: a partitioned leader";
+const SAMPLE_LESSON_URL_FRAGMENT: &str = "lesson=leader-nobody-hears.2";
+const JS_IS_SAMPLE_STEP_OPEN: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
+const SAMPLE_LESSON_TITLE: &str = "Raft: a partitioned leader";
 
 /// How a [`FaultyStaticHost`] responds to a request for the file whose download is being tested.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,7 +60,7 @@ enum TextDownloadBehaviour {
     NotFound,
     /// Sends a web page instead, as a captive portal does.
     CaptivePortal,
-    ServeFile,
+    ServeNormally,
 }
 
 /// A static web server for the app that can stall or fail the download of one file, by default the lesson texts. It serves an
@@ -106,24 +106,27 @@ impl FaultyStaticHost {
         };
         let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
             .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-        Ok(FaultyStaticHost { server: env.retain_server_until_teardown(server), download_behaviour: behaviour })
+        Ok(FaultyStaticHost {
+            server: env.retain_server_until_teardown(server),
+            download_behaviour: behaviour,
+        })
     }
 
     fn set_behaviour(&self, behaviour: TextDownloadBehaviour) {
         *self.download_behaviour.lock().unwrap_or_else(PoisonError::into_inner) = behaviour;
     }
 
-    fn open_app(&self, env: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorCheckedPage> {
+    fn open_app(&self, env: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorMonitoredPage> {
         let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.navigate_to(&format!("{}#{url_fragment}", self.server.url()))?;
-        page.wait_until_started()?;
+        page.wait_until_app_started()?;
         Ok(page)
     }
 }
 
 impl Drop for FaultyStaticHost {
     fn drop(&mut self) {
-        self.set_behaviour(TextDownloadBehaviour::ServeFile);
+        self.set_behaviour(TextDownloadBehaviour::ServeNormally);
     }
 }
 
@@ -132,9 +135,9 @@ fn follow_link(page: &Page, link: &str) -> Result<()> {
 }
 
 /// Waits until the name or description of something on the screen contains `text`.
-fn wait_for_text(page: &Page, text: &str) -> Result<()> {
+fn wait_for_text_on_screen(page: &Page, text: &str) -> Result<()> {
     let found = format!("document.getElementById('mirror').innerHTML.includes({})", json!(text));
-    page.wait_until(&found, ACTION_TIMEOUT, &format!("the text {text:?}")).map(drop)
+    page.wait_until(&found, UI_RESPONSE_TIMEOUT, &format!("the text {text:?}")).map(drop)
 }
 
 fn starts_before_lesson_text_downloads(env: &TestEnvironment<'_>) -> Result<()> {
@@ -150,13 +153,13 @@ fn starts_before_lesson_text_downloads(env: &TestEnvironment<'_>) -> Result<()> 
     let learner = host.open_app(env, "")?;
     learner.click_on("Isolate the leader")?;
     learner.find_element("When is a write safe?")?;
-    follow_link(&learner, LESSON_LINK)?;
+    follow_link(&learner, SAMPLE_LESSON_URL_FRAGMENT)?;
     learner.find_element("Loading the lesson…")?;
     learner.wait_until_app_state_satisfies("s.lesson?.name === 'lost-write'")?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeFile);
-    learner.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
-    wait_for_text(&searcher, LESSON_TITLE)
+    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
+    learner.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
+    wait_for_text_on_screen(&searcher, SAMPLE_LESSON_TITLE)
 }
 
 fn retries_failed_text_download(env: &TestEnvironment<'_>) -> Result<()> {
@@ -168,25 +171,25 @@ fn retries_failed_text_download(env: &TestEnvironment<'_>) -> Result<()> {
 
     host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
     let learner = host.open_app(env, "")?;
-    follow_link(&learner, LESSON_LINK)?;
+    follow_link(&learner, SAMPLE_LESSON_URL_FRAGMENT)?;
     learner.find_element("Could not download the lesson. Check your connection.")?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeFile);
+    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
     learner.click_on("Try again")?;
-    learner.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
+    learner.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
     browser.click_on("Try again")?;
-    browser.find_element(LESSON_TITLE)?;
+    browser.find_element(SAMPLE_LESSON_TITLE)?;
     browser.discard_errors()
 }
 
 fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     let saved = |page: &Page| -> Result<Value> { page.eval_js("localStorage.getItem('potholes')") };
-    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::ServeFile)?;
-    let page = host.open_app(env, LESSON_LINK)?;
+    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::ServeNormally)?;
+    let page = host.open_app(env, SAMPLE_LESSON_URL_FRAGMENT)?;
     let lesson = page.app_state()?["lesson"].clone();
     ensure(lesson["step"] == json!(1), || format!("the app started with the lesson {lesson}"))?;
     let is_saved = "JSON.parse(localStorage.getItem('potholes')).lesson?.[1] === 1";
-    page.wait_until(is_saved, ACTION_TIMEOUT, "the lesson to be saved")?;
+    page.wait_until(is_saved, UI_RESPONSE_TIMEOUT, "the lesson to be saved")?;
 
     host.set_behaviour(TextDownloadBehaviour::NotFound);
     page.navigate_to(&format!("{}index.html", host.server.url()))?;
@@ -195,7 +198,7 @@ fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
         LOAD_TIMEOUT,
         "the error page",
     )?;
-    page.wait_until(is_saved, ACTION_TIMEOUT, "the lesson to stay saved")?;
+    page.wait_until(is_saved, UI_RESPONSE_TIMEOUT, "the lesson to stay saved")?;
     let before = saved(&page)?;
     page.reload()?;
     page.wait_until(
@@ -205,15 +208,15 @@ fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     ensure(saved(&page)? == before, || "a failed start changed the saved state".to_owned())?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeFile);
+    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
     let (x, y) = serde_json::from_value(page.eval_js(
         "((box) => [box.x + box.width / 2, box.y + box.height / 2])\
          (document.getElementById('not-loaded-again').getBoundingClientRect())",
     )?)
     .map_err(|error| Error::BrowserTestFailed(format!("cannot find “Try again”: {error}")))?;
     page.click_and_await_reload(x, y)?;
-    page.wait_until_started()?;
-    page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
+    page.wait_until_app_started()?;
+    page.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
     page.discard_errors()
 }
 
@@ -222,17 +225,17 @@ fn text_is_available_offline(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until("navigator.serviceWorker.ready.then(() => true)", LOAD_TIMEOUT, "the page to be cached")?;
     // The browser's own cache would hide a file that the service worker lacks.
     let cached = format!("caches.match('{LAZY_LOADED_TEXTS_FILE}', {{ ignoreSearch: true }}).then(Boolean)");
-    page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the text")?;
+    page.wait_until(&cached, UI_RESPONSE_TIMEOUT, "the service worker to cache the text")?;
     env.go_offline();
-    page.navigate_to(&format!("{}index.html#{LESSON_LINK}", env.app_url()))?;
-    page.wait_until_started()?;
-    page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
+    page.navigate_to(&format!("{}index.html#{SAMPLE_LESSON_URL_FRAGMENT}", env.app_url()))?;
+    page.wait_until_app_started()?;
+    page.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.type_text("fencing token")?;
-    wait_for_text(&page, "Two clients hold the same lock")?;
+    wait_for_text_on_screen(&page, "Two clients hold the same lock")?;
     let term = glossary::find_term("fencing token")
         .ok_or_else(|| Error::BrowserTestFailed("no such term".to_owned()))?;
-    wait_for_text(&page, &term.definition().chars().take(30).collect::<String>())?;
+    wait_for_text_on_screen(&page, &term.definition().chars().take(30).collect::<String>())?;
     page.discard_errors()
 }
 
@@ -249,9 +252,9 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Loading the source code…")?;
     host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
     page.find_element("Could not download the source code. Check your connection.")?;
-    host.set_behaviour(TextDownloadBehaviour::ServeFile);
+    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
     page.click_on("Try again")?;
-    wait_for_text(&page, EXPECTED_SOURCE_TEXT)?;
+    wait_for_text_on_screen(&page, EXPECTED_SOURCE_TEXT)?;
     env.save_screenshot(&page, "code")?;
 
     let page = env.open_app(EmulatedScreen::DESKTOP, &link)?;
@@ -263,11 +266,11 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     let is_early = page.eval_js(&cached)? == json!(true) || page.eval_js(&requested)? == json!(true);
     ensure(!is_early, || "the source code was downloaded before anyone asked for it".to_owned())?;
     page.click_on("Show the code")?;
-    page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the source code")?;
+    page.wait_until(&cached, UI_RESPONSE_TIMEOUT, "the service worker to cache the source code")?;
     env.go_offline();
     page.navigate_to(&format!("{}index.html#{link}", env.app_url()))?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.click_on("Show the code")?;
-    wait_for_text(&page, EXPECTED_SOURCE_TEXT)?;
+    wait_for_text_on_screen(&page, EXPECTED_SOURCE_TEXT)?;
     page.discard_errors()
 }

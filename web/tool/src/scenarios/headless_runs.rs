@@ -79,6 +79,6 @@ fn validates_run_requests(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     ensure(nowhere == json!([Value::Null, Value::Null, Value::Null]), || format!("nothing is at {nowhere}"))?;
     // The invalid requests must not have affected the app.
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.app_state().map(drop)
 }

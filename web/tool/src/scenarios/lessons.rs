@@ -58,14 +58,14 @@ fn complete_lesson_step(
     for action in actions {
         match action {
             LearnerAction::ChooseAnswer(answer) => {
-                page.find_element_within(answer, LESSON_STEP_TIMEOUT)?;
+                page.find_element_with_timeout(answer, LESSON_STEP_TIMEOUT)?;
                 page.click_on(answer)?;
                 if page.is_element_shown("Confirm my prediction")? {
                     page.click_on("Confirm my prediction")?;
                 }
             }
             LearnerAction::PressButton(button) => {
-                page.find_element_within(button, LESSON_STEP_TIMEOUT)?;
+                page.find_element_with_timeout(button, LESSON_STEP_TIMEOUT)?;
                 page.click_on(button)?;
             }
             LearnerAction::PressKey(key) => page.press_key(key, 0)?,
@@ -76,7 +76,7 @@ fn complete_lesson_step(
             }
         }
     }
-    page.find_element_within(if is_last { "Takeaway" } else { "Continue" }, LESSON_STEP_TIMEOUT)?;
+    page.find_element_with_timeout(if is_last { "Takeaway" } else { "Continue" }, LESSON_STEP_TIMEOUT)?;
     env.save_screenshot(page, &format!("step-{}", step_index + 1))?;
     if is_last { Ok(()) } else { page.click_on("Continue") }
 }

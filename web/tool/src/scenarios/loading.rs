@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::ACTION_TIMEOUT;
+use crate::browser::page::UI_RESPONSE_TIMEOUT;
 use crate::error::{Error, Result};
 
 pub const SCENARIOS: [BrowserTestScenario; 6] = [
@@ -20,7 +20,7 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
         name: "in-time",
         description: "the first screen needs few bytes, few requests and little memory",
         chromium_flags: &[],
-        run: first_load_fits_budget,
+        run: first_load_fits_resource_budget,
     },
     BrowserTestScenario {
         name: "themes",
@@ -92,7 +92,7 @@ fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(exported == json!("locate,run,state"), || format!("window.potholes has {exported}"))?;
     page.wait_until(
         "document.querySelectorAll('#mirror > *').length",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "anything with a name on screen",
     )?;
     // A blank canvas compresses to a tiny PNG.
@@ -113,7 +113,7 @@ fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
 
 /// Checks the [`FirstLoadCost`] of a first visit, and prints how long the visitor waits. The times are a benchmark and never fail the
 /// scenario. `app/tests/startup.rs` limits the allocations made on the way to the first frame.
-fn first_load_fits_budget(env: &TestEnvironment<'_>) -> Result<()> {
+fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.throttle_network(EMULATED_BYTES_PER_SECOND, EMULATED_LATENCY)?;
     page.start_cpu_measurement()?;
@@ -126,7 +126,7 @@ fn first_load_fits_budget(env: &TestEnvironment<'_>) -> Result<()> {
          new MutationObserver(look).observe(document.body, { subtree: true, attributeFilter: ['hidden'] }); look(); })",
     )?;
     let work = page.cpu_seconds()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     // The scenario `text-late` shows that the first screen does not need the reading matter.
     let transfers = page.eval_js(
         "['navigation', 'resource'].flatMap((kind) => performance.getEntriesByType(kind)) \
@@ -161,7 +161,7 @@ fn follows_system_theme(env: &TestEnvironment<'_>) -> Result<()> {
         ensure(before == json!(ground), || {
             format!("before the program the ground is {before}, not {ground}")
         })?;
-        page.wait_until_started()?;
+        page.wait_until_app_started()?;
         let after = page.eval_js("getComputedStyle(document.body).backgroundColor")?;
         ensure(after == json!(ground), || format!("with the program the ground is {after}, not {ground}"))?;
     }
@@ -187,7 +187,7 @@ fn exposes_canvas_to_screen_readers(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let button = "[...document.querySelectorAll('#mirror [role=button]:not([aria-disabled])')]\
                   .find((e) => e.ariaLabel && window.potholes.locate(e.ariaLabel))";
-    page.wait_until(&format!("Boolean({button})"), ACTION_TIMEOUT, "a button in the mirror")?;
+    page.wait_until(&format!("Boolean({button})"), UI_RESPONSE_TIMEOUT, "a button in the mirror")?;
     // The mirror element must be positioned over its widget.
     let apart = page.eval_js(&format!(
         "(() => {{ const e = {button}, b = e.getBoundingClientRect(), at = window.potholes.locate(e.ariaLabel); \
@@ -214,7 +214,7 @@ fn reports_missing_webgl(env: &TestEnvironment<'_>) -> Result<()> {
     page.navigate_to(env.app_url())?;
     let words = page.wait_until(
         "!document.getElementById('no-webgl').hidden && document.getElementById('no-webgl').innerText",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the page to say that WebGL is missing",
     )?;
     let words = words.as_str().unwrap_or_default();
@@ -223,7 +223,7 @@ fn reports_missing_webgl(env: &TestEnvironment<'_>) -> Result<()> {
     }
     let answer = page.wait_until(
         "window.potholes?.run('nonsense')",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "window.potholes without a window",
     )?;
     ensure(answer.as_str().is_some_and(|answer| answer.contains("\"error\"")), || {

@@ -73,12 +73,12 @@ pub struct TestEnvironment<'a> {
     port: u16,
     open_pages: RefCell<Vec<Rc<Page>>>,
     /// The folder and file name prefix for screenshots, if they were requested.
-    screenshot_destination: Option<(&'a Path, &'static str)>,
+    screenshot_dir_with_name_prefix: Option<(&'a Path, &'static str)>,
     is_webgl_drawing_enabled: bool,
 }
 
 /// A browser tab whose errors (exceptions, console errors and failed requests) fail the scenario when it ends.
-pub type ErrorCheckedPage = Rc<Page>;
+pub type ErrorMonitoredPage = Rc<Page>;
 
 impl TestEnvironment<'_> {
     /// The URL of the web app.
@@ -88,15 +88,15 @@ impl TestEnvironment<'_> {
 
     /// Opens the app in a tab with fresh storage and waits until it has started. `url_fragment` is the part of the URL after `#`,
     /// such as a run link, and may be empty.
-    pub fn open_app(&self, screen: EmulatedScreen, url_fragment: &str) -> Result<ErrorCheckedPage> {
+    pub fn open_app(&self, screen: EmulatedScreen, url_fragment: &str) -> Result<ErrorMonitoredPage> {
         let page = self.open_blank_page(screen)?;
         page.navigate_to(&format!("{}#{url_fragment}", self.app_url))?;
-        page.wait_until_started()?;
+        page.wait_until_app_started()?;
         Ok(page)
     }
 
     /// Opens a blank tab with fresh storage.
-    pub fn open_blank_page(&self, screen: EmulatedScreen) -> Result<ErrorCheckedPage> {
+    pub fn open_blank_page(&self, screen: EmulatedScreen) -> Result<ErrorMonitoredPage> {
         self.watch_for_errors(self.browser.open_isolated_page(screen)?)
     }
 
@@ -106,25 +106,25 @@ impl TestEnvironment<'_> {
         page: &Page,
         screen: EmulatedScreen,
         url: &str,
-    ) -> Result<ErrorCheckedPage> {
+    ) -> Result<ErrorMonitoredPage> {
         let other = self.watch_for_errors(self.browser.open_page_sharing_storage(page, screen)?)?;
         other.navigate_to(url)?;
-        other.wait_until_started()?;
+        other.wait_until_app_started()?;
         Ok(other)
     }
 
-    fn watch_for_errors(&self, page: Page) -> Result<ErrorCheckedPage> {
+    fn watch_for_errors(&self, page: Page) -> Result<ErrorMonitoredPage> {
         if !self.is_webgl_drawing_enabled {
             page.disable_webgl_drawing()?;
         }
-        let page = ErrorCheckedPage::new(page);
-        self.open_pages.borrow_mut().push(ErrorCheckedPage::clone(&page));
+        let page = ErrorMonitoredPage::new(page);
+        self.open_pages.borrow_mut().push(ErrorMonitoredPage::clone(&page));
         Ok(page)
     }
 
     /// Saves a screenshot of `page` as `<scenario>-<name>.png`. Does nothing unless screenshots were requested.
     pub fn save_screenshot(&self, page: &Page, name: &str) -> Result<()> {
-        let Some((folder, scenario)) = self.screenshot_destination else { return Ok(()) };
+        let Some((folder, scenario)) = self.screenshot_dir_with_name_prefix else { return Ok(()) };
         let file = folder.join(format!("{scenario}-{name}.png"));
         fs::write(&file, page.screenshot()?).map_err(Error::for_file_operation("writing", &file))
     }
@@ -250,7 +250,7 @@ fn run_scenario(
         workspace,
         extra_servers: RefCell::default(),
         open_pages: RefCell::default(),
-        screenshot_destination: screenshot_dir.map(|folder| (folder, scenario.name)),
+        screenshot_dir_with_name_prefix: screenshot_dir.map(|folder| (folder, scenario.name)),
         is_webgl_drawing_enabled: testkit::is_deep_test_run()
             || screenshot_dir.is_some()
             || SCENARIOS_NEEDING_RASTERISATION.contains(&scenario.name),

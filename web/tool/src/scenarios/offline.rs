@@ -10,7 +10,7 @@ use std::thread::{self, JoinHandle};
 use serde_json::json;
 use server::Server;
 
-use super::{BrowserTestScenario, ErrorCheckedPage, TestEnvironment, ensure};
+use super::{BrowserTestScenario, ErrorMonitoredPage, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::browser::page::LOAD_TIMEOUT;
 use crate::error::{Error, Result};
@@ -38,10 +38,10 @@ pub const SCENARIOS: [BrowserTestScenario; 3] = [
 
 fn works_offline(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    wait_until_cached(&page)?;
+    wait_for_offline_cache(&page)?;
     env.go_offline();
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
     ensure(online == json!(false), || "there still is a network".to_owned())?;
     page.discard_errors()?;
@@ -55,22 +55,22 @@ fn works_offline(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn picks_up_new_version(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    wait_until_cached(&page)?;
-    let old = page_version(&page)?;
+    wait_for_offline_cache(&page)?;
+    let old = loaded_app_version_hash(&page)?;
     let new = "00000000deadbeef";
     let folder = env.dist_dir().with_file_name(format!("dist-update-{}", std::process::id()));
     copy_app_as_new_version(env, &folder, &old, new)?;
     let outcome = env.serve_folder(&folder).and_then(|()| {
         page.reload()?;
-        page.wait_until_started()?;
-        let now = page_version(&page)?;
+        page.wait_until_app_started()?;
+        let now = loaded_app_version_hash(&page)?;
         ensure(now == new, || format!("after the release the page is still {now}"))?;
         let ours = "caches.keys().then((all) => all.filter((n) => n.startsWith('potholes ')).map((n) => n.split(' ')[2]).join())";
         page.wait_until(&format!("{ours}.then((v) => v === '{new}')"), LOAD_TIMEOUT, "the old version to be forgotten")?;
         env.go_offline();
         page.reload()?;
-        page.wait_until_started()?;
-        let kept = page_version(&page)?;
+        page.wait_until_app_started()?;
+        let kept = loaded_app_version_hash(&page)?;
         ensure(kept == new, || format!("without a network the page is {kept}"))
     });
     fs::remove_dir_all(&folder).map_err(Error::for_file_operation("removing", &folder))?;
@@ -80,7 +80,7 @@ fn picks_up_new_version(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn follows_redirect_to_moved_site(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    wait_until_cached(&page)?;
+    wait_for_offline_cache(&page)?;
     let new = env.retain_server_until_teardown(
         Server::start_on_localhost(env.dist_dir(), 0)
             .map_err(Error::for_file_operation("serving", env.dist_dir()))?,
@@ -88,7 +88,7 @@ fn follows_redirect_to_moved_site(env: &TestEnvironment<'_>) -> Result<()> {
     env.go_offline();
     let redirect = RedirectServer::start(env.port, new.url())?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     let here = page.eval_js("location.href")?;
     let led = here.as_str().is_some_and(|here| here.starts_with(&new.url()));
     // The browser's update check for the old service worker fails, as expected.
@@ -138,12 +138,12 @@ impl Drop for RedirectServer {
 }
 
 /// Waits until the service worker has cached the page.
-fn wait_until_cached(page: &ErrorCheckedPage) -> Result<()> {
+fn wait_for_offline_cache(page: &ErrorMonitoredPage) -> Result<()> {
     let ready = "navigator.serviceWorker.ready.then(() => true)";
     page.wait_until(ready, LOAD_TIMEOUT, "the page to be kept for later").map(drop)
 }
 
-fn page_version(page: &ErrorCheckedPage) -> Result<String> {
+fn loaded_app_version_hash(page: &ErrorMonitoredPage) -> Result<String> {
     let version = page.eval_js("new URL(document.querySelector('script').src).searchParams.get('v')")?;
     Ok(version.as_str().unwrap_or_default().to_owned())
 }

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::analysis_tools::run_palette_command;
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, Page};
+use crate::browser::page::{CTRL_MODIFIER, Page, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
 pub const SCENARIOS: [BrowserTestScenario; 4] = [
@@ -15,7 +15,7 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
         name: "editor",
         description: "the editor indents what is typed, shows the program's log, and opens the language reference",
         chromium_flags: &[],
-        run: editor_indents_and_logs,
+        run: editor_indents_runnable_program,
     },
     BrowserTestScenario {
         name: "challenge",
@@ -27,7 +27,7 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
         name: "second-try",
         description: "a broken program fails its second search too, and a draft survives a reload and “Restart this step”",
         chromium_flags: &[],
-        run: retry_keeps_program_draft,
+        run: challenge_retry_keeps_program_draft,
     },
     BrowserTestScenario {
         name: "hostile",
@@ -38,11 +38,11 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
 ];
 
 /// The timeout for the app to search a few dozen simulated runs for a failure.
-const SEARCH_TIMEOUT: Duration = Duration::from_secs(120);
+const FAILURE_SEARCH_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Programs that exceed a resource limit, one per line, as `name | part of the expected error message | source code`.
-const RUNAWAY_PROGRAM_TEST_CASES: &str = include_str!("../../../../app/tests/runaways.txt");
-/// The maximum size, in bytes, that the page's memory may reach while it runs all of [`RUNAWAY_PROGRAM_TEST_CASES`]. The program
+const RUNAWAY_PROGRAM_CASES_TEXT: &str = include_str!("../../../../app/tests/runaways.txt");
+/// The maximum size, in bytes, that the page's memory may reach while it runs all of [`RUNAWAY_PROGRAM_CASES_TEXT`]. The program
 /// that floods the network with messages needs the most.
 const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;
 
@@ -54,7 +54,7 @@ fn type_program(page: &Page, program: &str) -> Result<()> {
     page.wait_two_frames()
 }
 
-fn editor_indents_and_logs(env: &TestEnvironment<'_>) -> Result<()> {
+fn editor_indents_runnable_program(env: &TestEnvironment<'_>) -> Result<()> {
     const EXPECTED_INDENTED_PROGRAM: &str = "fn request(r) {\n    log(40 + 2);\n}";
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let asked = json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "1s" }).to_string();
@@ -70,7 +70,7 @@ fn editor_indents_and_logs(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Log")?;
     let logged =
         "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 2)'))";
-    page.wait_until(logged, SEARCH_TIMEOUT, "an entry in the log")?;
+    page.wait_until(logged, FAILURE_SEARCH_TIMEOUT, "an entry in the log")?;
     env.save_screenshot(&page, "log")?;
     page.click_on("Rhai reference")?;
     page.find_element("xs.append(4)")?;
@@ -83,7 +83,7 @@ fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
     page.click_on("A response with no text")?;
     page.click_on("Send “hello”")?;
-    page.find_element_within("Continue", SEARCH_TIMEOUT)?;
+    page.find_element_with_timeout("Continue", FAILURE_SEARCH_TIMEOUT)?;
     env.save_screenshot(&page, "broken")?;
     page.click_on("Continue")?;
     type_program(&page, "fn request(r) { reply(r, #{ echo: r.echo };")?;
@@ -93,7 +93,7 @@ fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Run it")?;
     page.wait_until_app_state_satisfies("s.run.code?.includes('r.echo')")?;
     page.click_on("Try to break it")?;
-    page.find_element_within("Continue", SEARCH_TIMEOUT)?;
+    page.find_element_with_timeout("Continue", FAILURE_SEARCH_TIMEOUT)?;
     env.save_screenshot(&page, "passed")?;
     let state = page.app_state()?;
     let link = state["link"].as_str().unwrap_or_default().to_owned();
@@ -102,7 +102,7 @@ fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(theirs["run"] == state["run"], || format!("a friend sees {}, not {}", theirs["run"], state["run"]))
 }
 
-fn retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> {
+fn challenge_retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let prepend = |text: &str| {
         page.click_on("Your program")?;
@@ -115,7 +115,7 @@ fn retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> {
     };
     let search_fails = || {
         page.click_on("Try to break it")?;
-        page.find_element_within("Replay the failure", SEARCH_TIMEOUT)?;
+        page.find_element_with_timeout("Replay the failure", FAILURE_SEARCH_TIMEOUT)?;
         ensure(!page.is_element_shown("Continue")?, || "a broken program passed the challenge".to_owned())
     };
     run_palette_command(&page, "A linearizable key-value store")?;
@@ -130,11 +130,11 @@ fn retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> {
     prepend("/* draft */ ")?;
     page.wait_until(
         "localStorage.getItem('potholes')?.includes('/* draft */')",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the draft to be saved",
     )?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     if page.is_element_shown("Continue")? {
         page.click_on("Continue")?;
     }
@@ -149,7 +149,7 @@ fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.start_cpu_measurement()?;
     let mut longest = 0.0_f64;
-    for line in RUNAWAY_PROGRAM_TEST_CASES.lines() {
+    for line in RUNAWAY_PROGRAM_CASES_TEXT.lines() {
         let [name, words, code] = line.splitn(3, " | ").collect::<Vec<_>>()[..] else { continue };
         let asked =
             json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "5s", "code": code }).to_string();

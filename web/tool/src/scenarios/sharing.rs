@@ -8,7 +8,7 @@ use serde_json::json;
 use super::window::{open_paused_lab, step_until_nodes_started};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, SHIFT_MODIFIER};
+use crate::browser::page::{CTRL_MODIFIER, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::{Error, Result};
 
 pub const SCENARIOS: [BrowserTestScenario; 6] = [
@@ -34,7 +34,7 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
         name: "full",
         description: "that nothing more can be kept is told",
         chromium_flags: &[],
-        run: reports_full_storage,
+        run: reports_storage_quota_exceeded,
     },
     BrowserTestScenario {
         name: "download",
@@ -52,26 +52,26 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
 
 /// A JavaScript expression that returns the link of a Raft run in which an injected bug (`ack_before_fsync`) and a crash lose an
 /// acknowledged write.
-const LOST_WRITE_LINK_SCRIPT: &str = "window.potholes.run({ lab: 'raft', seed: 3, for: '5400ms', \
+const JS_TO_GET_FAILURE_LINK: &str = "window.potholes.run({ lab: 'raft', seed: 3, for: '5400ms', \
     set: { nodes: 3, load: 'off', ack_before_fsync: 'on' }, \
     at: ['1s cut n2 for 1.5s', '1s disk n1 slow 100x', '2s put c1 list=tea', '2.3s crash n1 keep 0', \
          '2.5s restart n1', '2.6s cut n3', '5s get c2 list'] }).link";
 
 /// A script that records the time of every later update to the URL.
-const RECORD_URL_UPDATES_SCRIPT: &str = "(() => { const write = history.replaceState.bind(history); window.writes = []; \
+const JS_TO_RECORD_URL_UPDATES: &str = "(() => { const write = history.replaceState.bind(history); window.writes = []; \
     history.replaceState = (...all) => { window.writes.push(performance.now()); write(...all) }; return true })()";
 
 fn url_tracks_current_run(env: &TestEnvironment<'_>) -> Result<()> {
     const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let steps = page.eval_js("history.length")?;
-    page.eval_js(RECORD_URL_UPDATES_SCRIPT)?;
+    page.eval_js(JS_TO_RECORD_URL_UPDATES)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     let names = format!("location.hash.split('&')[0] === {}", json!(format!("#{link}")));
-    page.wait_until(&names, ACTION_TIMEOUT, "the address to name what is seen")?;
+    page.wait_until(&names, UI_RESPONSE_TIMEOUT, "the address to name what is seen")?;
     // The URL follows playback, but its updates are throttled.
     page.press_key(" ", 0)?;
     page.wait_until_app_state_satisfies("s.playing")?;
@@ -85,25 +85,25 @@ fn url_tracks_current_run(env: &TestEnvironment<'_>) -> Result<()> {
     // The URL must open the same view in another browser and after a reload.
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     let names = format!("location.hash.split('&')[0] === {}", json!(format!("#{link}")));
-    page.wait_until(&names, ACTION_TIMEOUT, "the address to name the new moment")?;
+    page.wait_until(&names, UI_RESPONSE_TIMEOUT, "the address to name the new moment")?;
     let copied = page.eval_js("location.href")?;
     let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(copied.as_str().unwrap_or_default())?;
-    other.wait_until_started()?;
+    other.wait_until_app_started()?;
     other.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     // The `?r=` form, which a server can read, opens the same view.
     let third = env.open_blank_page(EmulatedScreen::PHONE)?;
     third.navigate_to(&format!("{}?r={link}", env.app_url()))?;
-    third.wait_until_started()?;
+    third.wait_until_app_started()?;
     third.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link))).map(drop)
 }
 
 fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    let link = page.eval_js(LOST_WRITE_LINK_SCRIPT)?;
+    let link = page.eval_js(JS_TO_GET_FAILURE_LINK)?;
     let link = link.as_str().unwrap_or_default();
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
         let friend = env.open_app(screen, link)?;
@@ -112,7 +112,7 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
             friend.click_on("Story")?;
         }
         let crash = "document.querySelector('#mirror [aria-label*=\"n1 crashes\"][role=button]')?.ariaLabel";
-        let chapter = friend.wait_until(crash, ACTION_TIMEOUT, "the step that decided")?;
+        let chapter = friend.wait_until(crash, UI_RESPONSE_TIMEOUT, "the step that decided")?;
         env.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
         friend.wait_until_app_state_satisfies("s.moment.text.startsWith('2.3')")?;
@@ -139,7 +139,7 @@ fn two_tabs_merge_progress(env: &TestEnvironment<'_>) -> Result<()> {
     let learn = "(() => { const kept = JSON.parse(localStorage.getItem('potholes')); \
         kept.progress['one-liar'] = { done: ['learned elsewhere'], finished: true, predicted: {} }; \
         localStorage.setItem('potholes', JSON.stringify(kept)); return true })()";
-    one.wait_until("localStorage.getItem('potholes')", ACTION_TIMEOUT, "the window to keep its state")?;
+    one.wait_until("localStorage.getItem('potholes')", UI_RESPONSE_TIMEOUT, "the window to keep its state")?;
     one.eval_js(learn)?;
     for (page, node) in [(&one, "n2"), (&two, "n3")] {
         if page.app_state()?["first"] == json!(true) {
@@ -152,12 +152,12 @@ fn two_tabs_merge_progress(env: &TestEnvironment<'_>) -> Result<()> {
             "(({{ run, progress }}) => run.includes('crash {node}') && progress['one-liar']?.finished)\
              (JSON.parse(localStorage.getItem('potholes')))"
         );
-        page.wait_until(&both, ACTION_TIMEOUT, "the run of this tab and the progress of another")?;
+        page.wait_until(&both, UI_RESPONSE_TIMEOUT, "the run of this tab and the progress of another")?;
     }
     Ok(())
 }
 
-fn reports_full_storage(env: &TestEnvironment<'_>) -> Result<()> {
+fn reports_storage_quota_exceeded(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     // Fill the storage to the last byte.
     page.eval_js(
@@ -177,7 +177,7 @@ fn export_downloads_file(env: &TestEnvironment<'_>) -> Result<()> {
         page.set_download_folder(&folder)?;
         page.press_key("s", CTRL_MODIFIER)?;
         page.click_on("Save")?;
-        let deadline = std::time::Instant::now() + ACTION_TIMEOUT;
+        let deadline = std::time::Instant::now() + UI_RESPONSE_TIMEOUT;
         while std::time::Instant::now() < deadline {
             let files =
                 fs::read_dir(&folder).map_err(Error::for_file_operation("reading", &folder))?.flatten();
@@ -205,10 +205,10 @@ fn respects_reduced_motion(env: &TestEnvironment<'_>) -> Result<()> {
         let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.set_reduced_motion(asked)?;
         page.navigate_to(env.app_url())?;
-        page.wait_until_started()?;
+        page.wait_until_app_started()?;
         page.press_key("?", SHIFT_MODIFIER)?;
         page.find_element("Reduce motion")?;
-        page.wait_until(switch, ACTION_TIMEOUT, "the switch to stand in the page")?;
+        page.wait_until(switch, UI_RESPONSE_TIMEOUT, "the switch to stand in the page")?;
         let on = page.eval_js(&format!("{switch}.ariaChecked ?? {switch}.ariaPressed"))?;
         ensure(on == json!(asked.to_string()), || format!("the system asks: {asked}; the switch is {on}"))?;
     }

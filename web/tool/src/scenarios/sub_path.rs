@@ -26,7 +26,7 @@ fn works_under_sub_path(env: &TestEnvironment<'_>) -> Result<()> {
     let url = format!("{}{HOST_SUB_PATH}", server.url().trim_end_matches('/'));
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!("{url}#lesson=first.md"))?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.find_element("Stop the first one")?;
     page.eval_js("location.hash = 'lesson=leader-nobody-hears.1'; true")?;
     page.wait_until_app_state_satisfies("s.lesson?.name === 'leader-nobody-hears'")?;
@@ -45,7 +45,7 @@ fn works_under_sub_path(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(kept == json!(url), || format!("what is kept is {kept}"))?;
     drop(server);
     page.navigate_to(&url)?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.discard_errors()
 }
 

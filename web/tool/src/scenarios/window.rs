@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::{BrowserTestScenario, ErrorCheckedPage, TestEnvironment, ensure};
+use super::{BrowserTestScenario, ErrorMonitoredPage, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, MouseButton, Page, Rect, SHIFT_MODIFIER};
+use crate::browser::page::{CTRL_MODIFIER, MouseButton, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::{Error, Result};
 
 pub const SCENARIOS: [BrowserTestScenario; 11] = [
@@ -77,7 +77,7 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
 ];
 
 /// Opens the app, leaves the welcome screen for the full lab view, and returns the page with the run paused a few seconds in.
-pub fn open_paused_lab(env: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorCheckedPage> {
+pub fn open_paused_lab(env: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorMonitoredPage> {
     let page = env.open_app(screen, "")?;
     page.click_on("Break something")?;
     page.wait_until_app_state_satisfies("!s.first")?;
@@ -122,7 +122,7 @@ fn node_rect(page: &Page, node: &str) -> Result<Rect> {
 
 /// Returns the two endpoints of a line that crosses the links from `node` to both `other_nodes` without touching any node. Dragging
 /// along it partitions `node` from them.
-fn isolating_line_endpoints(page: &Page, node: &str, other_nodes: [&str; 2]) -> Result<[(f64, f64); 2]> {
+fn partition_drag_endpoints(page: &Page, node: &str, other_nodes: [&str; 2]) -> Result<[(f64, f64); 2]> {
     let (x, y) = node_rect(page, node)?.center();
     let mut ends = Vec::new();
     for other in other_nodes {
@@ -134,7 +134,7 @@ fn isolating_line_endpoints(page: &Page, node: &str, other_nodes: [&str; 2]) -> 
     Ok([(ax - dx, ay - dy), (bx + dx, by + dy)])
 }
 
-fn command_texts(app_state: &Value) -> Vec<String> {
+fn scheduled_command_texts(app_state: &Value) -> Vec<String> {
     let all = app_state["run"]["commands"].as_array();
     all.into_iter().flatten().filter_map(|timed| timed["command"].as_str().map(str::to_owned)).collect()
 }
@@ -153,7 +153,7 @@ fn welcome_screen_starts_lesson(env: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("When is a write safe?")?;
     page.wait_until(
         "document.getElementById('live').textContent",
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the story to be told aloud",
     )
     .map(drop)
@@ -177,7 +177,7 @@ fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
          .map((box) => [box.x + box.width / 2, box.y + box.height / 2, Math.hypot(box.x - {x}, box.y - {y})]) \
          .find((item) => item[2] < 60)"
     );
-    let item = page.wait_until(&nearest, ACTION_TIMEOUT, "the menu's first item")?;
+    let item = page.wait_until(&nearest, UI_RESPONSE_TIMEOUT, "the menu's first item")?;
     page.click(item[0].as_f64().unwrap_or(x), item[1].as_f64().unwrap_or(y), MouseButton::Left)?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
@@ -186,11 +186,11 @@ fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
 fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     let leader = current_leader(page)?;
     let others: Vec<&str> = ["n1", "n2", "n3"].into_iter().filter(|node| *node != leader).collect();
-    page.drag(&isolating_line_endpoints(page, &leader, [others[0], others[1]])?)?;
+    page.drag(&partition_drag_endpoints(page, &leader, [others[0], others[1]])?)?;
     page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     let state = page.app_state()?;
-    let cuts = command_texts(&state).iter().filter(|command| command.starts_with("cut")).count();
-    ensure(cuts >= 1, || format!("no cut among {:?}", command_texts(&state)))
+    let cuts = scheduled_command_texts(&state).iter().filter(|command| command.starts_with("cut")).count();
+    ensure(cuts >= 1, || format!("no cut among {:?}", scheduled_command_texts(&state)))
 }
 
 fn draws_and_heals_partition(env: &TestEnvironment<'_>) -> Result<()> {
@@ -299,7 +299,7 @@ fn shortcuts_open_command_palette(env: &TestEnvironment<'_>) -> Result<()> {
 
 /// Returns the parts of the app's state that opening a shared link must restore: the run, the playback position, the actors, the
 /// active faults and the verdict.
-fn link_restorable_state(page: &Page) -> Result<Value> {
+fn state_preserved_by_links(page: &Page) -> Result<Value> {
     page.eval_js("(({ run, moment, actors, broken, verdict }) => ({ run, moment, actors, broken, verdict }))(JSON.parse(window.potholes.state()))")
 }
 
@@ -320,29 +320,29 @@ fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
     }
     page.click_on("Copy link")?;
     let link =
-        page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
+        page.wait_until("navigator.clipboard.readText()", UI_RESPONSE_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
     ensure(link.starts_with(&format!("{}#", env.app_url())), || format!("the clipboard has {link:?}"))?;
-    let here = link_restorable_state(&page)?;
+    let here = state_preserved_by_links(&page)?;
 
     let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(&link)?;
-    other.wait_until_started()?;
+    other.wait_until_app_started()?;
     other.wait_until_app_state_satisfies("!s.playing")?;
-    let there = link_restorable_state(&other)?;
+    let there = state_preserved_by_links(&other)?;
     ensure(here == there, || format!("here {here}\nthere {there}"))?;
 
     // The link also works in a page that is already open, where only the fragment changes.
     let third = env.open_app(EmulatedScreen::PHONE, "")?;
     third.eval_js(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
     third.wait_until_app_state_satisfies(&format!("!s.first && {FIND_ACTIVE_PARTITION_JS}"))?;
-    let third = link_restorable_state(&third)?;
+    let third = state_preserved_by_links(&third)?;
     ensure(here == third, || format!("here {here}\nthird {third}"))?;
 
     // An invalid link leaves the current run unchanged.
     other.eval_js("location.hash = 'nonsense'; true")?;
     other.wait_two_frames()?;
-    let still = link_restorable_state(&other)?;
+    let still = state_preserved_by_links(&other)?;
     ensure(still == there, || format!("before {there}\nafter {still}"))
 }
 
@@ -354,7 +354,7 @@ fn state_survives_reload(env: &TestEnvironment<'_>) -> Result<()> {
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     wait_until_local_storage_contains(&page, "crash n2")?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     // After opening a link and changing the run, a reload must restore the changes.
     let other = env.open_app(EmulatedScreen::DESKTOP, &link)?;
@@ -365,19 +365,19 @@ fn state_survives_reload(env: &TestEnvironment<'_>) -> Result<()> {
     let old = json!(format!("#{link}"));
     other.wait_until(
         &format!("location.hash !== {old}"),
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the address to let the old run go",
     )?;
     wait_until_local_storage_contains(&other, "crash n3")?;
     other.reload()?;
-    other.wait_until_started()?;
+    other.wait_until_app_started()?;
     other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
 
 fn command_survives_immediate_reload(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
-    page.wait_until("location.hash.length > 1", ACTION_TIMEOUT, "a link in the address")?;
+    page.wait_until("location.hash.length > 1", UI_RESPONSE_TIMEOUT, "a link in the address")?;
     // The page limits how often it writes the address. Stopping this clock keeps it within that limit until the reload.
     page.eval_js("Date.now = () => 0; true")?;
     page.press_key("ArrowRight", SHIFT_MODIFIER)?;
@@ -385,7 +385,7 @@ fn command_survives_immediate_reload(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Crash")?;
     wait_until_local_storage_contains(&page, "crash n2")?;
     page.reload()?;
-    page.wait_until_started()?;
+    page.wait_until_app_started()?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
 }
 
@@ -395,23 +395,23 @@ fn browser_back_restores_run(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION)?;
-    let here = page.wait_until("history.state?.place", ACTION_TIMEOUT, "a step of the history")?;
+    let here = page.wait_until("history.state?.place", UI_RESPONSE_TIMEOUT, "a step of the history")?;
     page.eval_js("history.back(); true")?;
     page.wait_until_app_state_satisfies("s.first")?;
     page.eval_js("history.forward(); true")?;
     page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION)?;
     page.wait_until(
         &format!("history.state?.place === {here}"),
-        ACTION_TIMEOUT,
+        UI_RESPONSE_TIMEOUT,
         "the step of the history again",
     )?;
     // A link in the address is one more step, and Back brings back what it replaced. The address may already hold this
     // run's link, and setting the same hash adds no step, so an ignored option makes it differ.
     let other = "(() => { const link = JSON.parse(window.potholes.state()).link; location.hash = link + '&unknown'; return true })()";
     page.eval_js(other)?;
-    page.wait_until(&format!("history.state?.place === {here} + 1"), ACTION_TIMEOUT, "one more step")?;
+    page.wait_until(&format!("history.state?.place === {here} + 1"), UI_RESPONSE_TIMEOUT, "one more step")?;
     page.eval_js("history.back(); true")?;
-    page.wait_until(&format!("history.state?.place === {here}"), ACTION_TIMEOUT, "the step before")?;
+    page.wait_until(&format!("history.state?.place === {here}"), UI_RESPONSE_TIMEOUT, "the step before")?;
     page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION).map(drop)
 }
 
@@ -419,5 +419,5 @@ fn browser_back_restores_run(env: &TestEnvironment<'_>) -> Result<()> {
 /// this may return at once.
 fn wait_until_local_storage_contains(page: &Page, text: &str) -> Result<()> {
     let kept = format!("Object.values(localStorage).some((v) => v.includes({}))", json!(text));
-    page.wait_until(&kept, ACTION_TIMEOUT, "the window to keep its state").map(drop)
+    page.wait_until(&kept, UI_RESPONSE_TIMEOUT, "the window to keep its state").map(drop)
 }

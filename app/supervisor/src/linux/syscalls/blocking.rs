@@ -7,8 +7,8 @@
 use nix::errno::Errno;
 use nix::libc;
 
-use super::{Syscall, SyscallArgs, SyscallOutcome, error_result};
-use crate::linux::clock::{MICROSECOND, MILLISECOND};
+use super::{Syscall, SyscallArgs, SyscallOutcome, negated_errno};
+use crate::linux::clock::{NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND};
 use crate::linux::thread::{ThreadState, WakeCondition};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
@@ -20,7 +20,7 @@ const ERESTARTNOHAND_RESULT: i64 = -514;
 /// The kernel-internal result of an interrupted system call that would resume with its real-time timeout. The tracer replaces it,
 /// because timeouts must use virtual time.
 const ERESTART_RESTARTBLOCK_RESULT: i64 = -516;
-const EINTR_RESULT: i64 = error_result(Errno::EINTR);
+const EINTR_RESULT: i64 = negated_errno(Errno::EINTR);
 
 /// The form of a call's timeout, and the index of the argument that holds it.
 #[derive(Clone, Copy)]
@@ -40,9 +40,9 @@ pub(super) enum NonblockingSyscallResult {
 impl NonblockingSyscallResult {
     /// Converts the result of a call that has no timeout into an outcome: the call returns if it finished, and otherwise the
     /// thread blocks until `wake_condition` may hold.
-    pub fn finish_or_block(self, wake_condition: WakeCondition) -> SyscallOutcome {
+    pub fn into_syscall_outcome(self, wake_condition: WakeCondition) -> SyscallOutcome {
         match self {
-            Self::Finished(default_return_value) if default_return_value == error_result(Errno::EAGAIN) => {
+            Self::Finished(default_return_value) if default_return_value == negated_errno(Errno::EAGAIN) => {
                 SyscallOutcome::ReturnAndCountAsPolling(default_return_value)
             }
             Self::Finished(default_return_value) => SyscallOutcome::Return(default_return_value),
@@ -66,7 +66,7 @@ impl Tracer {
         args: SyscallArgs,
     ) -> Result<NonblockingSyscallResult> {
         call.rewrite(call.number, args)?;
-        call.tracee.resume_nonblocking()?;
+        call.tracee.resume_with_pending_interrupt()?;
         self.wait_for_stop(call.tracee)?;
         Ok(match call.tracee.registers()?.rax as i64 {
             ERESTARTSYS_RESULT => NonblockingSyscallResult::WouldBlock(ERESTARTSYS_RESULT),
@@ -78,13 +78,13 @@ impl Tracer {
     }
 
     /// Handles a call that has no handler of its own, and so may block, unblock another thread or produce output.
-    pub(super) fn handle_generic_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_syscall_fallback(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let attempt = self.try_without_blocking(call, call.args)?;
         if attempt.has_succeeded() {
             self.streams.drain_pipes()?;
             self.retry_blocked_io();
         }
-        Ok(attempt.finish_or_block(WakeCondition::ReadableOrWritable))
+        Ok(attempt.into_syscall_outcome(WakeCondition::ReadableOrWritable))
     }
 
     /// Handles a call that waits with a timeout: the `epoll`, `poll` and `select` families, and `sigtimedwait`.
@@ -102,20 +102,20 @@ impl Tracer {
         };
         let duration = match timeout {
             TimeoutArgument::TimespecAtArgIndex(index) => take_time(index, 1)?,
-            TimeoutArgument::TimevalAtArgIndex(index) => take_time(index, MICROSECOND)?,
+            TimeoutArgument::TimevalAtArgIndex(index) => take_time(index, NANOS_PER_MICROSECOND)?,
             TimeoutArgument::MillisecondsAtArgIndex(index) => {
                 let milliseconds = std::mem::replace(&mut args[index], u64::MAX) as i32;
-                u64::try_from(milliseconds).ok().map(|milliseconds| milliseconds * MILLISECOND)
+                u64::try_from(milliseconds).ok().map(|milliseconds| milliseconds * NANOS_PER_MILLISECOND)
             }
         };
         if duration == Some(0) {
             return Ok(SyscallOutcome::PassToKernelAndCountAsPolling);
         }
         let deadline = duration
-            .map(|duration| call.first_attempt_deadline.unwrap_or(self.clock.deadline_after(duration)));
+            .map(|duration| call.deadline_from_first_attempt.unwrap_or(self.clock.deadline_after(duration)));
         let is_select = matches!(call.number, libc::SYS_select | libc::SYS_pselect6);
         let is_signal_wait = call.number == libc::SYS_rt_sigtimedwait;
-        let timed_out = if is_signal_wait { error_result(Errno::EAGAIN) } else { 0 };
+        let timed_out = if is_signal_wait { negated_errno(Errno::EAGAIN) } else { 0 };
         let time_left = deadline.map(|deadline| deadline.saturating_sub(self.clock.now()));
 
         let default_return_value = match self.try_without_blocking(call, args)? {
@@ -137,7 +137,7 @@ impl Tracer {
         };
         match (timeout, time_left) {
             (TimeoutArgument::TimevalAtArgIndex(index), Some(left)) => {
-                call.tracee.write_timespec_or_timeval(call.args[index], MICROSECOND, left)?
+                call.tracee.write_timespec_or_timeval(call.args[index], NANOS_PER_MICROSECOND, left)?
             }
             (TimeoutArgument::TimespecAtArgIndex(index), Some(left)) if is_select => {
                 call.tracee.write_timespec_or_timeval(call.args[index], 1, left)?

@@ -14,10 +14,10 @@ use crate::linux::tracer::Tracer;
 const MAX_COPY_CHUNK_BYTES: u64 = 1 << 20;
 /// The number of bytes of a path to read when a file is opened. It is enough to recognise the paths that are hidden from the
 /// program, such as `/proc/cpuinfo`.
-const HIDDEN_PATH_PREFIX_BYTES: usize = 48;
+const MAX_PATH_BYTES_TO_INSPECT: usize = 48;
 
 /// The address and length of a buffer in the program's memory.
-type RemoteBuffer = (u64, u64);
+type TraceeBufferSpan = (u64, u64);
 
 impl Tracer {
     pub(super) fn descriptor_kind_of_first_arg(&mut self, call: &Syscall) -> DescriptorKind {
@@ -25,10 +25,10 @@ impl Tracer {
     }
 
     pub(super) fn handle_open(&mut self, call: &Syscall, path_address: u64) -> Result<SyscallOutcome> {
-        if host::is_hidden_path(&call.tracee.read_string(path_address, HIDDEN_PATH_PREFIX_BYTES)?) {
+        if host::is_hidden_path(&call.tracee.read_string(path_address, MAX_PATH_BYTES_TO_INSPECT)?) {
             return Err(Errno::ENOENT.into());
         }
-        self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
+        self.thread_mut(call.tracee)?.consecutive_busy_polls = 0;
         Ok(SyscallOutcome::PassToKernel)
     }
 
@@ -43,25 +43,25 @@ impl Tracer {
             }),
             _ => {}
         }
-        self.pass_through_and_unblock_io()
+        self.pass_through_waking_io_waiters()
     }
 
     pub(super) fn handle_read(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         match self.descriptor_kind_of_first_arg(call) {
             DescriptorKind::File => {
-                self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
+                self.thread_mut(call.tracee)?.consecutive_busy_polls = 0;
                 Ok(SyscallOutcome::PassToKernel)
             }
             DescriptorKind::RandomDevice => self.fill_with_entropy(call, &io_buffers(call)?),
             DescriptorKind::Stdin => {
-                Ok(self.try_without_blocking(call, call.args)?.finish_or_block(WakeCondition::Stdin))
+                Ok(self.try_without_blocking(call, call.args)?.into_syscall_outcome(WakeCondition::Stdin))
             }
             _ => {
                 let attempt = self.try_without_blocking(call, call.args)?;
                 if attempt.has_succeeded() {
                     self.retry_blocked_writes();
                 }
-                Ok(attempt.finish_or_block(WakeCondition::Readable))
+                Ok(attempt.into_syscall_outcome(WakeCondition::Readable))
             }
         }
     }
@@ -75,7 +75,7 @@ impl Tracer {
                 if attempt.has_succeeded() {
                     self.retry_blocked_io();
                 }
-                Ok(attempt.finish_or_block(WakeCondition::ReadableOrWritable))
+                Ok(attempt.into_syscall_outcome(WakeCondition::ReadableOrWritable))
             }
         }
     }
@@ -91,7 +91,7 @@ impl Tracer {
                 written += chunk.len() as i64;
             }
         }
-        self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
+        self.thread_mut(call.tracee)?.consecutive_busy_polls = 0;
         Ok(SyscallOutcome::ReturnAndMaybePreempt(written))
     }
 
@@ -99,7 +99,7 @@ impl Tracer {
     pub(super) fn fill_with_entropy(
         &mut self,
         call: &Syscall,
-        buffers: &[RemoteBuffer],
+        buffers: &[TraceeBufferSpan],
     ) -> Result<SyscallOutcome> {
         let mut filled = 0;
         for &(address, len) in buffers {
@@ -112,7 +112,7 @@ impl Tracer {
 }
 
 /// The buffers of a `read`, `write`, `readv` or `writev`.
-fn io_buffers(call: &Syscall) -> Result<Vec<RemoteBuffer>> {
+fn io_buffers(call: &Syscall) -> Result<Vec<TraceeBufferSpan>> {
     let [_, address, count, ..] = call.args;
     match call.number {
         libc::SYS_read | libc::SYS_write => Ok(vec![(address, count)]),

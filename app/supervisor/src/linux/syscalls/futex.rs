@@ -4,7 +4,7 @@ use nix::errno::Errno;
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::{Syscall, SyscallOutcome, error_result};
+use super::{Syscall, SyscallOutcome, negated_errno};
 use crate::Error;
 use crate::linux::clock::ClockKind;
 use crate::linux::thread::{FutexWait, ThreadState};
@@ -32,7 +32,7 @@ impl Tracer {
         let command = operation & libc::FUTEX_CMD_MASK;
         let woken = match command {
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if !holds(value)? => {
-                return Ok(SyscallOutcome::ReturnAndCountAsPolling(error_result(Errno::EAGAIN)));
+                return Ok(SyscallOutcome::ReturnAndCountAsPolling(negated_errno(Errno::EAGAIN)));
             }
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET => {
                 let uses_wall_clock = operation & libc::FUTEX_CLOCK_REALTIME != 0;
@@ -47,17 +47,17 @@ impl Tracer {
                 } else {
                     Some(self.read_timespec_as_deadline(call, clock, timeout)?)
                 };
-                self.futex_wait_counter += 1;
+                self.last_futex_arrival_order += 1;
                 let wait = FutexWait {
                     address,
                     bitset,
                     is_shared: futex.is_shared,
-                    arrival_order: self.futex_wait_counter,
+                    arrival_order: self.last_futex_arrival_order,
                 };
                 return Ok(SyscallOutcome::Wait {
                     state: ThreadState::WaitingOnFutex(wait),
                     deadline,
-                    default_return_value: error_result(Errno::ETIMEDOUT),
+                    default_return_value: negated_errno(Errno::ETIMEDOUT),
                 });
             }
             libc::FUTEX_WAKE => self.wake_futex(futex, FUTEX_BITSET_MATCH_ANY, value.max(1)),

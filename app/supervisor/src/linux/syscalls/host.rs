@@ -8,7 +8,7 @@ use nix::libc;
 use super::processes::write_zeroed_rusage;
 use super::{Syscall, SyscallOutcome};
 use crate::Error;
-use crate::linux::clock::{ClockKind, MICROSECOND, MILLISECOND, SECOND};
+use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, SECOND};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
@@ -21,7 +21,7 @@ const SYSINFO_BYTES: usize = 112;
 /// What the `getpriority` system call returns for a nice value of 0.
 pub(super) const GETPRIORITY_RESULT_FOR_NICE_ZERO: i64 = 20;
 /// The length of a clock tick, the unit in which the `times` system call reports times.
-const TIMES_SYSCALL_TICK_NS: u64 = 10 * MILLISECOND;
+const TIMES_SYSCALL_TICK_NS: u64 = 10 * NANOS_PER_MILLISECOND;
 
 /// Path prefixes that the program cannot open, because the files reveal host details such as its size or load. Without them,
 /// runtimes fall back to system calls.
@@ -92,7 +92,7 @@ impl Tracer {
 
     pub(super) fn handle_getrusage(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         write_zeroed_rusage(call, call.args[1])?;
-        self.handle_clock_read(call, ClockKind::CpuTime, call.args[1], MICROSECOND)
+        self.handle_clock_read(call, ClockKind::CpuTime, call.args[1], NANOS_PER_MICROSECOND)
     }
 
     pub(super) fn handle_times_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {

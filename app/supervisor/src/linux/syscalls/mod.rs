@@ -11,7 +11,7 @@ use nix::errno::Errno;
 use nix::libc::{self, c_long};
 use nix::unistd::Pid;
 
-use super::clock::{ClockKind, MICROSECOND};
+use super::clock::{ClockKind, NANOS_PER_MICROSECOND};
 use super::runtimes;
 use super::scheduler::SchedulerAction;
 use super::thread::{ThreadState, WakeCondition};
@@ -29,7 +29,7 @@ pub(super) struct Syscall {
     pub number: c_long,
     pub args: SyscallArgs,
     /// If this call is a retry of one that blocked, the virtual time at which the first attempt would have timed out.
-    first_attempt_deadline: Option<u64>,
+    deadline_from_first_attempt: Option<u64>,
     registers: Registers,
 }
 
@@ -77,11 +77,11 @@ pub(super) enum SyscallOutcome {
     /// whatever woke the thread supplies another result.
     Wait { state: ThreadState, deadline: Option<u64>, default_return_value: i64 },
     /// The handler has already updated the thread's state, so the scheduler only has to pick the next thread to run.
-    ThreadSuspended,
+    ThreadAlreadySuspended,
 }
 
 /// Returns the value with which a system call reports `errno`: the negated error number.
-pub(super) const fn error_result(errno: Errno) -> i64 {
+pub(super) const fn negated_errno(errno: Errno) -> i64 {
     -(errno as i64)
 }
 
@@ -94,11 +94,11 @@ impl Tracer {
             process: thread.process,
             number: registers.orig_rax as c_long,
             args: [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9],
-            first_attempt_deadline: thread.io_restart_deadline.take(),
+            deadline_from_first_attempt: thread.blocked_io_deadline.take(),
             registers,
         };
         let outcome = match self.dispatch_syscall(&call) {
-            Err(TraceeError::Errno(errno)) => SyscallOutcome::Return(error_result(errno)),
+            Err(TraceeError::Errno(errno)) => SyscallOutcome::Return(negated_errno(errno)),
             outcome => outcome?,
         };
         let finish =
@@ -129,14 +129,14 @@ impl Tracer {
                 if matches!(state, ThreadState::BlockedOnIo { .. }) {
                     // The kernel restarts a call only if the call's number is still in place.
                     registers.orig_rax = call.number as u64;
-                    thread.io_restart_deadline = deadline;
+                    thread.blocked_io_deadline = deadline;
                 }
                 (thread.state, thread.wake_deadline, thread.registers_to_set_on_resume) =
                     (state, deadline, Some(registers));
-                thread.polls_since_wait_or_io = 0;
+                thread.consecutive_busy_polls = 0;
                 Ok(SchedulerAction::Reschedule)
             }
-            SyscallOutcome::ThreadSuspended => Ok(SchedulerAction::Reschedule),
+            SyscallOutcome::ThreadAlreadySuspended => Ok(SchedulerAction::Reschedule),
         }
     }
 
@@ -147,16 +147,18 @@ impl Tracer {
             libc::SYS_clock_gettime => {
                 self.handle_clock_read(call, ClockKind::from_id(args[0] as i32), args[1], 1)
             }
-            libc::SYS_gettimeofday => self.handle_clock_read(call, ClockKind::Wall, args[0], MICROSECOND),
+            libc::SYS_gettimeofday => {
+                self.handle_clock_read(call, ClockKind::Wall, args[0], NANOS_PER_MICROSECOND)
+            }
             libc::SYS_time => self.handle_time_syscall(call),
             libc::SYS_clock_getres => {
                 call.tracee.write_timespec_or_timeval(args[1], 1, 1).map(|()| SyscallOutcome::Return(0))
             }
             libc::SYS_nanosleep => self.handle_sleep(call, None, args[0], args[1]),
-            libc::SYS_clock_nanosleep => self.clock_nanosleep(call),
-            libc::SYS_timerfd_create => self.timerfd_create(call),
-            libc::SYS_timerfd_settime => self.timerfd_settime(call),
-            libc::SYS_timerfd_gettime => self.timerfd_gettime(call),
+            libc::SYS_clock_nanosleep => self.handle_clock_nanosleep(call),
+            libc::SYS_timerfd_create => self.handle_timerfd_create(call),
+            libc::SYS_timerfd_settime => self.handle_timerfd_settime(call),
+            libc::SYS_timerfd_gettime => self.handle_timerfd_gettime(call),
             libc::SYS_alarm => self.handle_alarm(call),
             libc::SYS_setitimer => self.get_or_set_itimer(call, args[1], args[2]),
             libc::SYS_getitimer => self.get_or_set_itimer(call, 0, args[1]),
@@ -171,9 +173,9 @@ impl Tracer {
             libc::SYS_dup2 | libc::SYS_dup3 => self.handle_close(call, args[1] as i32),
             libc::SYS_close_range => {
                 self.descriptors.forget_process(call.process);
-                self.pass_through_and_unblock_io()
+                self.pass_through_waking_io_waiters()
             }
-            libc::SYS_epoll_ctl | libc::SYS_shutdown => self.pass_through_and_unblock_io(),
+            libc::SYS_epoll_ctl | libc::SYS_shutdown => self.pass_through_waking_io_waiters(),
             libc::SYS_fcntl if !matches!(args[1] as i32, libc::F_SETLKW | libc::F_OFD_SETLKW) => {
                 Ok(SyscallOutcome::PassToKernel)
             }
@@ -183,23 +185,31 @@ impl Tracer {
                 TimeoutArgument::MillisecondsAtArgIndex(3),
                 WakeCondition::ReadableOrWritable,
             ),
-            libc::SYS_epoll_pwait2 => {
-                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(3), WakeCondition::ReadableOrWritable)
-            }
+            libc::SYS_epoll_pwait2 => self.handle_timed_wait(
+                call,
+                TimeoutArgument::TimespecAtArgIndex(3),
+                WakeCondition::ReadableOrWritable,
+            ),
             libc::SYS_poll => self.handle_timed_wait(
                 call,
                 TimeoutArgument::MillisecondsAtArgIndex(2),
                 WakeCondition::ReadableOrWritable,
             ),
-            libc::SYS_ppoll => {
-                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(2), WakeCondition::ReadableOrWritable)
-            }
-            libc::SYS_select => {
-                self.handle_timed_wait(call, TimeoutArgument::TimevalAtArgIndex(4), WakeCondition::ReadableOrWritable)
-            }
-            libc::SYS_pselect6 => {
-                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(4), WakeCondition::ReadableOrWritable)
-            }
+            libc::SYS_ppoll => self.handle_timed_wait(
+                call,
+                TimeoutArgument::TimespecAtArgIndex(2),
+                WakeCondition::ReadableOrWritable,
+            ),
+            libc::SYS_select => self.handle_timed_wait(
+                call,
+                TimeoutArgument::TimevalAtArgIndex(4),
+                WakeCondition::ReadableOrWritable,
+            ),
+            libc::SYS_pselect6 => self.handle_timed_wait(
+                call,
+                TimeoutArgument::TimespecAtArgIndex(4),
+                WakeCondition::ReadableOrWritable,
+            ),
             libc::SYS_rt_sigtimedwait => {
                 self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(2), WakeCondition::Readable)
             }
@@ -208,7 +218,7 @@ impl Tracer {
             libc::SYS_exit => self.handle_exit(call),
             libc::SYS_getpid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.process).into())),
             libc::SYS_gettid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.tracee.0).into())),
-            libc::SYS_set_tid_address => self.set_tid_address(call),
+            libc::SYS_set_tid_address => self.handle_set_tid_address(call),
             libc::SYS_getppid | libc::SYS_getpgrp | libc::SYS_setsid => {
                 self.handle_pid_returning_syscall(call, 0)
             }
@@ -255,13 +265,13 @@ impl Tracer {
             libc::SYS_mq_open => unsupported("mq_open", "a POSIX message queue"),
             libc::SYS_clock_settime => unsupported("clock_settime", "control of the system clock"),
             libc::SYS_settimeofday => unsupported("settimeofday", "control of the system clock"),
-            _ => self.handle_generic_syscall(call),
+            _ => self.handle_syscall_fallback(call),
         }
     }
 
     /// Lets the kernel execute a call that cannot block, such as `close`, and retries the blocked I/O that it may unblock. The
     /// woken threads run only after the call has finished.
-    fn pass_through_and_unblock_io(&mut self) -> Result<SyscallOutcome> {
+    fn pass_through_waking_io_waiters(&mut self) -> Result<SyscallOutcome> {
         self.retry_blocked_io();
         Ok(SyscallOutcome::PassToKernel)
     }

@@ -53,8 +53,8 @@ impl Tracer {
         if result > 0 { self.pid_map.to_virtual(Pid::from_raw(result as i32)).into() } else { result }
     }
 
-    pub(super) fn set_tid_address(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        self.thread_mut(call.tracee)?.exit_futex_address = call.args[0];
+    pub(super) fn handle_set_tid_address(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        self.thread_mut(call.tracee)?.clear_child_tid_address = call.args[0];
         self.handle_pid_returning_syscall(call, 0)
     }
 
@@ -66,7 +66,7 @@ impl Tracer {
                 write_zeroed_rusage(call, args[3])?;
                 Ok(SyscallOutcome::Return(self.virtualize_pid_result(child)))
             }
-            attempt => Ok(attempt.finish_or_block(WakeCondition::Readable)),
+            attempt => Ok(attempt.into_syscall_outcome(WakeCondition::Readable)),
         }
     }
 
@@ -80,7 +80,7 @@ impl Tracer {
             self.virtualize_signal_info_at(call, args[2])?;
             write_zeroed_rusage(call, args[4])?;
         }
-        Ok(attempt.finish_or_block(WakeCondition::Readable))
+        Ok(attempt.into_syscall_outcome(WakeCondition::Readable))
     }
 
     /// Replaces the real process ID and CPU times in the `siginfo_t` that the kernel wrote at `address` with reproducible values.

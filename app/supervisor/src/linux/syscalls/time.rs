@@ -6,7 +6,7 @@ use nix::errno::Errno;
 use nix::libc;
 
 use super::{Syscall, SyscallOutcome};
-use crate::linux::clock::{ClockKind, MICROSECOND, SECOND};
+use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, SECOND};
 use crate::linux::descriptors::DescriptorKind;
 use crate::linux::streams::Pipe;
 use crate::linux::thread::ThreadState;
@@ -16,10 +16,10 @@ use crate::linux::tracer::Tracer;
 
 /// The byte offset of `it_value`, the time until expiration, in an `itimerspec` or an `itimerval`. The interval field comes
 /// first.
-const ITIMER_REMAINING_TIME_OFFSET: u64 = 16;
+const IT_VALUE_BYTE_OFFSET: u64 = 16;
 /// The minimum duration of a sleep or a timed futex wait, so that a loop of zero-length sleeps still advances virtual time. It
 /// equals Linux's default timer slack.
-const MIN_WAIT_NS: u64 = 50 * MICROSECOND;
+const MIN_SLEEP_DURATION_NS: u64 = 50 * NANOS_PER_MICROSECOND;
 
 impl Tracer {
     pub(super) fn handle_clock_read(
@@ -41,7 +41,7 @@ impl Tracer {
         Ok(SyscallOutcome::ReturnAndCountAsPolling(seconds as i64))
     }
 
-    /// Reads the `timespec` at `address` and returns it as a deadline in virtual time, at least `MIN_WAIT_NS` from now. The value
+    /// Reads the `timespec` at `address` and returns it as a deadline in virtual time, at least `MIN_SLEEP_DURATION_NS` from now. The value
     /// is an absolute time on `clock` if one is given, and a duration otherwise.
     pub(super) fn read_timespec_as_deadline(
         &self,
@@ -51,7 +51,7 @@ impl Tracer {
     ) -> Result<u64> {
         Ok(self
             .deadline_from_timeout(clock, call.tracee.read_timespec_or_timeval_ns(address, 1)?)
-            .max(self.clock.deadline_after(MIN_WAIT_NS)))
+            .max(self.clock.deadline_after(MIN_SLEEP_DURATION_NS)))
     }
 
     fn deadline_from_timeout(&self, absolute_clock: Option<ClockKind>, timeout_ns: u64) -> u64 {
@@ -65,17 +65,17 @@ impl Tracer {
         call: &Syscall,
         clock: Option<ClockKind>,
         timespec_address: u64,
-        remainder_address: u64,
+        remaining_time_address: u64,
     ) -> Result<SyscallOutcome> {
         let deadline = Some(self.read_timespec_as_deadline(call, clock, timespec_address)?);
         Ok(SyscallOutcome::Wait {
-            state: ThreadState::Sleeping { remainder_address },
+            state: ThreadState::Sleeping { remaining_time_address },
             deadline,
             default_return_value: 0,
         })
     }
 
-    pub(super) fn clock_nanosleep(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_clock_nanosleep(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let [clock, flags, time, remainder, ..] = call.args;
         if flags as i32 & libc::TIMER_ABSTIME == 0 {
             self.handle_sleep(call, None, time, remainder)
@@ -84,9 +84,9 @@ impl Tracer {
         }
     }
 
-    /// Handles `timerfd_create`. Instead of a real timerfd, the program gets the read end of a pipe that the tracer writes to
+    /// Handles `handle_timerfd_create`. Instead of a real timerfd, the program gets the read end of a pipe that the tracer writes to
     /// when the virtual timer expires.
-    pub(super) fn timerfd_create(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_timerfd_create(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let pipe = Pipe::new(true, true).map_err(|_| Errno::EMFILE)?;
         let path = format!("/proc/{}/fd/{}\0", std::process::id(), pipe.reader.as_raw_fd());
         // The path borrows the bytes below the stack pointer, which are restored afterwards.
@@ -105,9 +105,9 @@ impl Tracer {
         Ok(SyscallOutcome::Return(fd))
     }
 
-    pub(super) fn timerfd_settime(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_timerfd_settime(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let [_, flags, new, old, ..] = call.args;
-        let index = self.find_timerfd(call)?;
+        let index = self.find_timerfd_timer_index(call)?;
         let clock = match self.timers[index].on_expiry {
             ExpiryAction::NotifyTimerfd { clock, .. } if flags as i32 & libc::TFD_TIMER_ABSTIME != 0 => {
                 Some(clock)
@@ -117,13 +117,18 @@ impl Tracer {
         self.get_and_set_timer(call, index, clock, [new, old], 1)
     }
 
-    pub(super) fn timerfd_gettime(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        let index = self.find_timerfd(call)?;
+    pub(super) fn handle_timerfd_gettime(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+        let index = self.find_timerfd_timer_index(call)?;
         self.get_and_set_timer(call, index, None, [0, call.args[1]], 1)
     }
 
     /// Handles `setitimer` and `getitimer`. Timers that count CPU time, which only profilers use, never fire.
-    pub(super) fn get_or_set_itimer(&mut self, call: &Syscall, new_address: u64, old_address: u64) -> Result<SyscallOutcome> {
+    pub(super) fn get_or_set_itimer(
+        &mut self,
+        call: &Syscall,
+        new_address: u64,
+        old_address: u64,
+    ) -> Result<SyscallOutcome> {
         if call.args[0] as i32 != libc::ITIMER_REAL {
             if old_address != 0 {
                 call.tracee.write(old_address, &[0; size_of::<libc::itimerval>()])?;
@@ -131,7 +136,7 @@ impl Tracer {
             return Ok(SyscallOutcome::Return(0));
         }
         let index = self.find_or_add_sigalrm_timer(call);
-        self.get_and_set_timer(call, index, None, [new_address, old_address], MICROSECOND)
+        self.get_and_set_timer(call, index, None, [new_address, old_address], NANOS_PER_MICROSECOND)
     }
 
     pub(super) fn handle_alarm(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
@@ -157,16 +162,17 @@ impl Tracer {
         let (old_interval, old_value) = (timer.interval, timer.remaining(self.clock.now()));
         if new_address != 0 {
             let interval = call.tracee.read_timespec_or_timeval_ns(new_address, subsecond_unit_ns)?;
-            let value = call
-                .tracee
-                .read_timespec_or_timeval_ns(new_address.wrapping_add(ITIMER_REMAINING_TIME_OFFSET), subsecond_unit_ns)?;
+            let value = call.tracee.read_timespec_or_timeval_ns(
+                new_address.wrapping_add(IT_VALUE_BYTE_OFFSET),
+                subsecond_unit_ns,
+            )?;
             let deadline = (value > 0).then(|| self.deadline_from_timeout(absolute_clock, value));
             self.timers[index].set(deadline, interval);
         }
         if old_address != 0 {
             call.tracee.write_timespec_or_timeval(old_address, subsecond_unit_ns, old_interval)?;
             call.tracee.write_timespec_or_timeval(
-                old_address.wrapping_add(ITIMER_REMAINING_TIME_OFFSET),
+                old_address.wrapping_add(IT_VALUE_BYTE_OFFSET),
                 subsecond_unit_ns,
                 old_value,
             )?;
@@ -174,7 +180,7 @@ impl Tracer {
         Ok(SyscallOutcome::Return(0))
     }
 
-    fn find_timerfd(&mut self, call: &Syscall) -> Result<usize> {
+    fn find_timerfd_timer_index(&mut self, call: &Syscall) -> Result<usize> {
         let DescriptorKind::Pipe { inode } = self.descriptor_kind_of_first_arg(call) else {
             return Err(Errno::EINVAL.into());
         };

@@ -13,7 +13,7 @@ mod registers;
 mod search;
 
 use self::product_model::PerKeyProductModel;
-use self::registers::SequentialRegisterCheck;
+use self::registers::RegisterSequentialConsistencyCheck;
 use self::search::SequentialConsistencySearch;
 use super::ConsistencyOptions;
 use crate::history::History;
@@ -51,7 +51,7 @@ pub(super) trait Decider: Send {
 
 /// Picks the algorithm that checks `history` for sequential consistency. For registers, it tries a quick linearizability test and
 /// then dependency analysis. If neither applies, it falls back to depth-first search.
-pub(super) fn choose_sequential_search(
+pub(super) fn choose_sequential_consistency_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
@@ -59,20 +59,22 @@ pub(super) fn choose_sequential_search(
     if model.is_register_like() {
         // Most sequentially consistent histories are also linearizable.
         if let Some(order) = linearize_without_search(history) {
-            return Box::new(KnownAnswerDecider(OrderSearchStatus::Holds(order)));
+            return Box::new(AlreadyDecidedOrderSearch(OrderSearchStatus::Holds(order)));
         }
-        let cells =
-            SequentialRegisterCheck::new(history, options.memory.unwrap_or(DEFAULT_SEARCH_MEMORY_BYTES));
+        let cells = RegisterSequentialConsistencyCheck::new(
+            history,
+            options.memory.unwrap_or(DEFAULT_SEARCH_MEMORY_BYTES),
+        );
         if *cells.answer() != OrderSearchStatus::Unsupported {
             return Box::new(cells);
         }
     }
-    new_general_order_search(model, history, options)
+    new_depth_first_order_search(model, history, options)
 }
 
 /// Creates the depth-first search for a sequentially consistent order. It works for any data model, but can be much slower than
 /// the check for registers.
-pub(super) fn new_general_order_search(
+pub(super) fn new_depth_first_order_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
@@ -100,9 +102,9 @@ pub(super) fn new_general_order_search(
 }
 
 /// A [`Decider`] that does no work, because its answer was known when it was created.
-struct KnownAnswerDecider(OrderSearchStatus);
+struct AlreadyDecidedOrderSearch(OrderSearchStatus);
 
-impl Decider for KnownAnswerDecider {
+impl Decider for AlreadyDecidedOrderSearch {
     fn answer(&self) -> &OrderSearchStatus {
         &self.0
     }

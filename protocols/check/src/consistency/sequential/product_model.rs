@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::Operation;
-use crate::models::{Model, ModelError, WhatCallEnables};
+use crate::models::{CallsMadeLegal, Model, ModelError};
 
 /// A model of a whole keyed store, in which each key holds an independent object of model `M`.
 #[derive(Clone, Debug)]
@@ -48,8 +48,12 @@ impl<M: Model> Model for PerKeyProductModel<M> {
         map as u64 + state.values().next().map_or(0, |object| self.0.size(object))
     }
 
-    fn offers(&self, call: &Self::Call) -> WhatCallEnables {
-        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
+    fn offers(&self, call: &Self::Call) -> CallsMadeLegal {
+        if self.is_pure(call) {
+            CallsMadeLegal::MakesNoCallLegal
+        } else {
+            CallsMadeLegal::MayMakeAnyCallLegal
+        }
     }
 
     fn feeds(&self, (key, writer): &Self::Call, (other, reader): &Self::Call) -> bool {

@@ -10,25 +10,25 @@ use super::{Decider, OrderSearchStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::intern::InternMap;
 use crate::isolation::{
-    self, HistoryFormatAssumptions, IsolationCheck, KeyDataType, Model, ModelsToDecide, TransactionDraft,
-    TransactionHistory, TransactionHistoryBuilder, TransactionStepInput, WitnessOrder,
+    self, HistoryFormatAssumptions, IsolationCheck, KeyDataType, MicroOpInput, Model, RequestedModels,
+    TransactionHistory, TransactionHistoryBuilder, TransactionInput, WitnessOrder,
 };
-use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{RegisterCall, SingleValueModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::value::Value;
 
 /// The sequential consistency check of one register history.
-pub(super) struct SequentialRegisterCheck {
+pub(super) struct RegisterSequentialConsistencyCheck {
     status: OrderSearchStatus,
     isolation_check: Option<IsolationCheck>,
     /// Each operation is checked as its own transaction. This maps each transaction's number to the operation's history index.
     op_index_by_txn: Vec<u32>,
 }
 
-impl SequentialRegisterCheck {
+impl RegisterSequentialConsistencyCheck {
     pub(super) fn new(history: &History, max_bytes: u64) -> Self {
-        match effective_operations_as_transactions(history) {
+        match applied_operations_as_transactions(history) {
             Ok((transactions, op_index_by_txn)) => {
-                let goal = ModelsToDecide::One(Model::StrongSessionSerializable);
+                let goal = RequestedModels::One(Model::StrongSessionSerializable);
                 let examination =
                     IsolationCheck::new(Arc::new(transactions), goal, u64::MAX).with_memory_limit(max_bytes);
                 Self {
@@ -42,7 +42,7 @@ impl SequentialRegisterCheck {
     }
 }
 
-impl Decider for SequentialRegisterCheck {
+impl Decider for RegisterSequentialConsistencyCheck {
     fn answer(&self) -> &OrderSearchStatus {
         &self.status
     }
@@ -81,7 +81,7 @@ type WritersByKeyAndValue = InternMap<(Value, Value), Vec<usize>>;
 /// Turns each operation that definitely took effect into its own transaction. Returns the transactions and, for each, its
 /// operation's history index. Returns `Err` with the final status if the history is plainly in violation or cannot be checked
 /// this way.
-fn effective_operations_as_transactions(
+fn applied_operations_as_transactions(
     history: &History,
 ) -> Result<(TransactionHistory, Vec<u32>), OrderSearchStatus> {
     let operations = history.operations();
@@ -89,9 +89,9 @@ fn effective_operations_as_transactions(
     let mut accesses: Vec<RegisterAccess> = Vec::new();
     for (op_index, operation) in operations.iter().enumerate() {
         let call = if has_definite_outcome(operation) {
-            model_call_unless_failed(&SingleValueModel::KeyValue, operation)
+            to_call_unless_failed(&SingleValueModel::KeyValue, operation)
         } else {
-            model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
+            to_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
         };
         match &call {
             None | Some(RegisterCall::Read(None)) => continue,
@@ -118,7 +118,7 @@ fn effective_operations_as_transactions(
         }
         accesses.push(RegisterAccess { op_index, key, read_value_id, written_value_id });
     }
-    let certain = find_effective_operations(operations, &accesses, &writers)?;
+    let certain = find_definitely_applied_operations(operations, &accesses, &writers)?;
     let mut builder =
         TransactionHistoryBuilder::new(KeyDataType::Registers, HistoryFormatAssumptions::jepsen());
     let mut op_indexes = Vec::new();
@@ -136,20 +136,16 @@ fn effective_operations_as_transactions(
         }
         let value =
             |number: usize| writers.get_index(number).map_or(Value::Nil, |((_, value), _)| value.clone());
-        let read = read_value_id.map(|read_value_id| TransactionStepInput::Read {
-            key: key.clone(),
-            seen: Some(value(read_value_id)),
-        });
-        let write = written_value_id.map(|written_value_id| TransactionStepInput::Write {
-            key: key.clone(),
-            value: value(written_value_id),
-        });
+        let read = read_value_id
+            .map(|read_value_id| MicroOpInput::Read { key: key.clone(), seen: Some(value(read_value_id)) });
+        let write = written_value_id
+            .map(|written_value_id| MicroOpInput::Write { key: key.clone(), value: value(written_value_id) });
         let steps = read.into_iter().chain(write).collect();
-        let draft = TransactionDraft {
+        let draft = TransactionInput {
             process: operation.process,
             outcome: Outcome::Ok,
             steps,
-            ..TransactionDraft::default()
+            ..TransactionInput::default()
         };
         builder.add(&draft).map_err(|_| OrderSearchStatus::LimitExceeded)?;
         op_indexes.push(op_index as u32);
@@ -163,7 +159,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 
 /// Returns a flag for each operation that says whether it definitely took effect: it completed, or such an operation read its
 /// value. Returns `Err(Violated)` if a value that was read was never written, and `Err(Unsupported)` if its writer is ambiguous.
-fn find_effective_operations(
+fn find_definitely_applied_operations(
     operations: &[Operation],
     accesses: &[RegisterAccess],
     writers: &WritersByKeyAndValue,

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::{Decider, OrderSearchStatus};
 use crate::history::{History, Outcome};
 use crate::intern::InternSet;
-use crate::models::{Model, model_call_ignoring_outcome, model_call_unless_failed};
+use crate::models::{Model, to_call_ignoring_outcome, to_call_unless_failed};
 
 /// Approximate overhead of one hash table entry, in bytes.
 const HASH_ENTRY_OVERHEAD_BYTES: u64 = 24;
@@ -19,7 +19,7 @@ struct SessionCall<C> {
     op_index: u32,
     call: C,
     /// Whether the operation completed, so that the order must include it.
-    must_appear_in_order: bool,
+    must_be_scheduled: bool,
 }
 
 /// A node on the search path: the session that advanced to reach it, the state, and the next session to try.
@@ -28,7 +28,7 @@ struct SearchFrame {
     last_scheduled_session: u32,
     state_id: u32,
     next_session_to_try: u32,
-    has_scheduled_legal_read: bool,
+    has_scheduled_read_greedily: bool,
 }
 
 /// A resumable depth-first search for a legal order of one history's operations that preserves each session's order.
@@ -43,12 +43,12 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
     max_memory_bytes: u64,
     scheduled_count_by_session: Vec<u32>,
     /// The number of completed operations that are not yet in the order being built. The search succeeds when this reaches 0.
-    required_calls_left: u32,
+    unscheduled_completed_call_count: u32,
     stack: Vec<SearchFrame>,
     /// The points that the search has already visited. Each is a state ID followed by the number of operations scheduled from
     /// each session.
     visited_configurations: InternSet<Box<[u32]>>,
-    all_calls_only_add: bool,
+    is_state_grow_only: bool,
     status: OrderSearchStatus,
 }
 
@@ -58,7 +58,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
     pub(super) fn new(model: M, history: &History, max_memory_bytes: u64, initial_write_count: u32) -> Self {
         let (first, _) =
             history.operations().split_at_checked(initial_write_count as usize).unwrap_or_default();
-        let calls = first.iter().filter_map(|operation| model_call_unless_failed(&model, operation));
+        let calls = first.iter().filter_map(|operation| to_call_unless_failed(&model, operation));
         let initial = calls.fold(model.initial(), |state, call| model.step(&state, &call).unwrap_or(state));
         let mut search = Self {
             calls_by_session: Vec::new(),
@@ -66,15 +66,15 @@ impl<M: Model> SequentialConsistencySearch<M> {
             used_bytes: 0,
             max_memory_bytes,
             scheduled_count_by_session: Vec::new(),
-            required_calls_left: 0,
+            unscheduled_completed_call_count: 0,
             stack: vec![SearchFrame {
                 last_scheduled_session: u32::MAX,
                 state_id: 0,
                 next_session_to_try: 0,
-                has_scheduled_legal_read: false,
+                has_scheduled_read_greedily: false,
             }],
             visited_configurations: InternSet::default(),
-            all_calls_only_add: true,
+            is_state_grow_only: true,
             status: OrderSearchStatus::Running,
             model,
         };
@@ -89,9 +89,9 @@ impl<M: Model> SequentialConsistencySearch<M> {
         for (op_index, operation) in history.operations().iter().enumerate().skip(initial_write_count) {
             let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
             let call = if answered {
-                model_call_unless_failed(&self.model, operation)
+                to_call_unless_failed(&self.model, operation)
             } else {
-                model_call_ignoring_outcome(&self.model, operation)
+                to_call_ignoring_outcome(&self.model, operation)
             };
             let before = last.insert(operation.process, op_index as u32);
             let before = before.map(|before| &history.operations()[before as usize]);
@@ -104,12 +104,12 @@ impl<M: Model> SequentialConsistencySearch<M> {
             if session == next {
                 self.calls_by_session.push(Vec::new());
             }
-            self.all_calls_only_add &= self.model.only_adds(&call);
-            self.required_calls_left += u32::from(answered);
+            self.is_state_grow_only &= self.model.only_adds(&call);
+            self.unscheduled_completed_call_count += u32::from(answered);
             self.calls_by_session[session].push(SessionCall {
                 op_index: op_index as u32,
                 call,
-                must_appear_in_order: answered,
+                must_be_scheduled: answered,
             });
         }
         self.scheduled_count_by_session = vec![0; self.calls_by_session.len()];
@@ -136,7 +136,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
     fn search_one_step(&mut self) {
         let Some(top) = self.stack.last_mut() else { return };
         let (state, session, alone) =
-            (top.state_id, top.next_session_to_try as usize, top.has_scheduled_legal_read);
+            (top.state_id, top.next_session_to_try as usize, top.has_scheduled_read_greedily);
         if session == 0 && !alone {
             if self.is_dead_end(state) {
                 self.backtrack();
@@ -144,7 +144,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
             }
             if let Some(session) = self.session_with_legal_next_read(state) {
                 if let Some(top) = self.stack.last_mut() {
-                    (top.has_scheduled_legal_read, top.next_session_to_try) = (true, u32::MAX);
+                    (top.has_scheduled_read_greedily, top.next_session_to_try) = (true, u32::MAX);
                 }
                 self.schedule_next_call_of_session(session, state);
                 return;
@@ -183,10 +183,10 @@ impl<M: Model> SequentialConsistencySearch<M> {
 
     fn is_dead_end(&self, state: u32) -> bool {
         let state = &self.interned_states[state as usize];
-        self.all_calls_only_add
+        self.is_state_grow_only
             && self.calls_by_session.iter().zip(&self.scheduled_count_by_session).any(|(steps, placed)| {
                 let ahead = steps[*placed as usize..].iter();
-                let mut required = ahead.filter(|step| step.must_appear_in_order);
+                let mut required = ahead.filter(|step| step.must_be_scheduled);
                 required.any(|step| !self.model.leads_to(state, &step.call))
             })
     }
@@ -201,15 +201,15 @@ impl<M: Model> SequentialConsistencySearch<M> {
             return;
         }
         self.used_bytes += size;
-        self.required_calls_left -= u32::from(
+        self.unscheduled_completed_call_count -= u32::from(
             self.calls_by_session[session][self.scheduled_count_by_session[session] as usize - 1]
-                .must_appear_in_order,
+                .must_be_scheduled,
         );
         self.stack.push(SearchFrame {
             last_scheduled_session: session as u32,
             state_id,
             next_session_to_try: 0,
-            has_scheduled_legal_read: false,
+            has_scheduled_read_greedily: false,
         });
     }
 
@@ -223,7 +223,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
         };
         *placed -= 1;
         let step = &self.calls_by_session[node.last_scheduled_session as usize][*placed as usize];
-        self.required_calls_left += u32::from(step.must_appear_in_order);
+        self.unscheduled_completed_call_count += u32::from(step.must_be_scheduled);
     }
 }
 
@@ -236,15 +236,15 @@ impl<M: Model> Decider for SequentialConsistencySearch<M> {
         while *budget > 0 && self.status == OrderSearchStatus::Running {
             // Each step looks at all sessions.
             *budget = budget.saturating_sub(1 + self.calls_by_session.len() as u64 / 16);
-            if self.all_calls_only_add {
+            if self.is_state_grow_only {
                 // It also looks ahead at every operation that is not placed yet.
-                *budget = budget.saturating_sub(u64::from(self.required_calls_left) / 256);
+                *budget = budget.saturating_sub(u64::from(self.unscheduled_completed_call_count) / 256);
             }
             if self.used_bytes > self.max_memory_bytes {
                 self.status = OrderSearchStatus::LimitExceeded;
                 return;
             }
-            if self.required_calls_left == 0 {
+            if self.unscheduled_completed_call_count == 0 {
                 self.status = OrderSearchStatus::Holds(self.call_order_from_stack());
                 return;
             }

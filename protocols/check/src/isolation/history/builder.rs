@@ -15,7 +15,7 @@ pub struct TransactionHistoryBuilder {
     last_txn_by_process: InternMap<u64, u32>,
     /// A reusable buffer for the elements of a list read that follow the prefix it shares with
     /// [`TransactionHistory::longest_read_list`].
-    divergent_elements_scratch: Vec<u32>,
+    non_prefix_elements_buffer: Vec<u32>,
 }
 
 impl TransactionHistoryBuilder {
@@ -31,7 +31,7 @@ impl TransactionHistoryBuilder {
             key_ids: InternSet::default(),
             version_ids: InternMap::default(),
             last_txn_by_process: InternMap::default(),
-            divergent_elements_scratch: Vec::new(),
+            non_prefix_elements_buffer: Vec::new(),
         }
     }
 
@@ -50,10 +50,10 @@ impl TransactionHistoryBuilder {
     ///
     /// # Errors
     /// If the transaction is invalid for this history. Nothing is added in that case.
-    pub fn add(&mut self, draft: &TransactionDraft) -> Result<u32, TransactionHistoryError> {
+    pub fn add(&mut self, draft: &TransactionInput) -> Result<u32, TransactionHistoryError> {
         self.validate_micro_op_types(draft)?;
         self.validate_event_positions(draft)?;
-        self.validate_capacity(draft)?;
+        self.ensure_indexes_fit_u32(draft)?;
         let process = self.intern_process(draft.process);
         let is_acknowledged = draft.outcome == Outcome::Ok;
         for step in &draft.steps {
@@ -61,27 +61,27 @@ impl TransactionHistoryBuilder {
             self.history.micro_ops.push(mop);
         }
         let txn = self.history.len();
-        let TransactionDraft { label, began, ended, outcome, .. } = *draft;
+        let TransactionInput { label, began, ended, outcome, .. } = *draft;
         self.history.transactions.push(Transaction { label, process, began, ended, outcome });
         self.history.micro_op_end_offsets.push(self.history.micro_ops.len() as u32);
         self.last_txn_by_process[process as usize] = txn;
         Ok(txn)
     }
 
-    fn validate_micro_op_types(&self, draft: &TransactionDraft) -> Result<(), TransactionHistoryError> {
+    fn validate_micro_op_types(&self, draft: &TransactionInput) -> Result<(), TransactionHistoryError> {
         let label = draft.label;
         let wrong = |does, key: &Value, hold| {
             Err(TransactionHistoryError::WrongStep { label, does, key: key.clone(), hold })
         };
         for step in &draft.steps {
             match (step, self.history.data_type) {
-                (TransactionStepInput::Append { key, .. }, KeyDataType::Registers) => {
+                (MicroOpInput::Append { key, .. }, KeyDataType::Registers) => {
                     return wrong("appends to", key, "registers");
                 }
-                (TransactionStepInput::Write { key, .. }, KeyDataType::Lists) => {
+                (MicroOpInput::Write { key, .. }, KeyDataType::Lists) => {
                     return wrong("writes", key, "lists");
                 }
-                (TransactionStepInput::Read { key, seen: Some(seen) }, KeyDataType::Lists)
+                (MicroOpInput::Read { key, seen: Some(seen) }, KeyDataType::Lists)
                     if !matches!(seen, Value::Nil | Value::List(_)) =>
                 {
                     return Err(TransactionHistoryError::NotAList {
@@ -96,7 +96,7 @@ impl TransactionHistoryBuilder {
         Ok(())
     }
 
-    fn validate_event_positions(&self, draft: &TransactionDraft) -> Result<(), TransactionHistoryError> {
+    fn validate_event_positions(&self, draft: &TransactionInput) -> Result<(), TransactionHistoryError> {
         let label = draft.label;
         let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
         let (began, ended) = (at(draft.began), at(draft.ended));
@@ -124,10 +124,10 @@ impl TransactionHistoryBuilder {
     }
 
     /// Checks that the history's 32-bit indexes have room for everything the transaction could add.
-    fn validate_capacity(&self, draft: &TransactionDraft) -> Result<(), TransactionHistoryError> {
+    fn ensure_indexes_fit_u32(&self, draft: &TransactionInput) -> Result<(), TransactionHistoryError> {
         let mut elements = draft.steps.len();
         for step in &draft.steps {
-            if let TransactionStepInput::Read { seen: Some(Value::List(list)), .. } = step {
+            if let MicroOpInput::Read { seen: Some(Value::List(list)), .. } = step {
                 elements = elements.saturating_add(list.len() + 1);
             }
         }
@@ -135,28 +135,28 @@ impl TransactionHistoryBuilder {
             transactions,
             micro_ops,
             version_table: versions,
-            divergent_list_elements,
+            non_prefix_list_storage,
             ..
         } = &self.history;
         let largest =
-            transactions.len().max(micro_ops.len()).max(versions.len()).max(divergent_list_elements.len());
-        if largest.saturating_add(elements.saturating_mul(2)) >= MAX_HISTORY_ITEM_COUNT {
+            transactions.len().max(micro_ops.len()).max(versions.len()).max(non_prefix_list_storage.len());
+        if largest.saturating_add(elements.saturating_mul(2)) >= MAX_HISTORY_TABLE_LEN {
             return Err(TransactionHistoryError::TooLarge { label: draft.label });
         }
         Ok(())
     }
 
-    fn intern_micro_op(&mut self, input: &TransactionStepInput, is_acknowledged: bool) -> MicroOp {
+    fn intern_micro_op(&mut self, input: &MicroOpInput, is_acknowledged: bool) -> MicroOp {
         match input {
-            TransactionStepInput::Append { key, value } => {
+            MicroOpInput::Append { key, value } => {
                 let key = self.intern_key(key);
                 MicroOp::Append { key, version: self.intern_version(key, value) }
             }
-            TransactionStepInput::Write { key, value } => {
+            MicroOpInput::Write { key, value } => {
                 let key = self.intern_key(key);
                 MicroOp::Write { key, version: self.intern_version(key, value) }
             }
-            TransactionStepInput::Read { key, seen } => {
+            MicroOpInput::Read { key, seen } => {
                 let key = self.intern_key(key);
                 let seen = match seen {
                     Some(seen) if is_acknowledged && self.history.data_type == KeyDataType::Lists => {
@@ -179,11 +179,11 @@ impl TransactionHistoryBuilder {
             .zip(elements)
             .take_while(|pair| agrees(*pair))
             .count();
-        let mut rest = std::mem::take(&mut self.divergent_elements_scratch);
+        let mut rest = std::mem::take(&mut self.non_prefix_elements_buffer);
         rest.clear();
         rest.extend(elements[shared..].iter().map(|value| self.intern_version(key, value)));
         let list = self.history.store_list(key, shared, &rest);
-        self.divergent_elements_scratch = rest;
+        self.non_prefix_elements_buffer = rest;
         list
     }
 
@@ -233,16 +233,16 @@ mod tests {
         Some(Value::from(elements.iter().map(|element| Value::Int(*element)).collect::<Vec<_>>()))
     }
 
-    fn draft(process: u64, steps: Vec<TransactionStepInput>) -> TransactionDraft {
-        TransactionDraft { process, outcome: Outcome::Ok, steps, ..TransactionDraft::default() }
+    fn draft(process: u64, steps: Vec<MicroOpInput>) -> TransactionInput {
+        TransactionInput { process, outcome: Outcome::Ok, steps, ..TransactionInput::default() }
     }
 
-    fn append(key: &str, value: i64) -> TransactionStepInput {
-        TransactionStepInput::Append { key: key.into(), value: value.into() }
+    fn append(key: &str, value: i64) -> MicroOpInput {
+        MicroOpInput::Append { key: key.into(), value: value.into() }
     }
 
-    fn read(key: &str, seen: Option<Value>) -> TransactionStepInput {
-        TransactionStepInput::Read { key: key.into(), seen }
+    fn read(key: &str, seen: Option<Value>) -> MicroOpInput {
+        MicroOpInput::Read { key: key.into(), seen }
     }
 
     #[test]
@@ -273,14 +273,14 @@ mod tests {
     fn a_rejected_transaction_changes_nothing() {
         let mut builder =
             TransactionHistoryBuilder::new(KeyDataType::Lists, HistoryFormatAssumptions::jepsen());
-        let spanning = |label, began, ended| TransactionDraft {
+        let spanning = |label, began, ended| TransactionInput {
             label,
             began: Some(EventPositionAndTimestamp::at_position(began)),
             ended: Some(EventPositionAndTimestamp::at_position(ended)),
             ..draft(1, vec![append("x", label as i64)])
         };
         builder.add(&spanning(1, 2, 5)).unwrap();
-        let write = TransactionStepInput::Write { key: "x".into(), value: 1.into() };
+        let write = MicroOpInput::Write { key: "x".into(), value: 1.into() };
         let refusals = [
             (draft(1, vec![write]), "writes key x, but the keys in this history hold lists"),
             (

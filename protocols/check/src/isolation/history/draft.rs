@@ -102,7 +102,7 @@ impl EventPositionAndTimestamp {
 /// One step of a transaction, as input to a [`TransactionHistoryBuilder`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
-pub enum TransactionStepInput {
+pub enum MicroOpInput {
     /// Appends `value` to the list under `key`.
     Append { key: Value, value: Value },
     /// Writes `value` to the register under `key`.
@@ -117,7 +117,7 @@ pub enum TransactionStepInput {
 
 /// One transaction, as input to a [`TransactionHistoryBuilder`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TransactionDraft {
+pub struct TransactionInput {
     /// The caller's identifier for the transaction, such as its index in a file. It does not affect checking.
     pub label: u64,
     /// The ID of the process (session) that ran the transaction.
@@ -129,7 +129,7 @@ pub struct TransactionDraft {
     /// Whether the transaction committed, aborted or has an unknown outcome.
     pub outcome: Outcome,
     /// The transaction's reads and writes, in program order.
-    pub steps: Vec<TransactionStepInput>,
+    pub steps: Vec<MicroOpInput>,
 }
 
 /// Why a [`TransactionHistoryBuilder`] rejected a transaction. The builder is left unchanged.

@@ -1,6 +1,6 @@
 //! A compact representation of transaction histories.
 //!
-//! A [`TransactionHistoryBuilder`] takes one [`TransactionDraft`] at a time and interns its keys, processes and *versions*. A version is a
+//! A [`TransactionHistoryBuilder`] takes one [`TransactionInput`] at a time and interns its keys, processes and *versions*. A version is a
 //! key-value pair that a write or append installs and a read observes. From then on they are all small integers,
 //! which methods such as [`TransactionHistory::version_value`] map back to their values.
 //!
@@ -31,19 +31,19 @@ use crate::value::Value;
 pub use builder::TransactionHistoryBuilder;
 pub use draft::{
     EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType,
-    LevelsRequiringSessionOrder, TransactionDraft, TransactionHistoryError, TransactionStepInput,
+    LevelsRequiringSessionOrder, MicroOpInput, TransactionHistoryError, TransactionInput,
 };
 
 /// The limit on a history's numbers of transactions, micro-operations, versions and stored elements of divergent lists. It is
 /// well below `u32::MAX` to leave room for the dependency graph's extra nodes and edge-kind bits.
-const MAX_HISTORY_ITEM_COUNT: usize = 1 << 27;
+const MAX_HISTORY_TABLE_LEN: usize = 1 << 27;
 
 /// A handle to a list that a transaction read. [`TransactionHistory::list_elements`] returns its elements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ObservedListHandle {
     key_id: u32,
     /// The list's length if it is a prefix of [`TransactionHistory::longest_read_list`]. Otherwise an offset into
-    /// `divergent_list_elements`, where the list is stored as its length followed by its elements.
+    /// `non_prefix_list_storage`, where the list is stored as its length followed by its elements.
     prefix_len_or_storage_offset: u32,
     is_prefix_of_longest_read: bool,
 }
@@ -132,14 +132,14 @@ pub struct TransactionHistory {
     initial_version_by_key: Vec<u32>,
     version_table: Vec<KeyVersion>,
     longest_read_list_by_key: Vec<Vec<u32>>,
-    divergent_list_elements: Vec<u32>,
+    non_prefix_list_storage: Vec<u32>,
     process_ids: Vec<u64>,
     /// The names of the processes that have a name instead of a number.
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
 /// The first of the IDs that are made up, when a history file is imported, for processes that have no usable number in the file.
-pub(crate) const FIRST_SYNTHETIC_PROCESS_ID: u64 = 1 << 62;
+pub(crate) const FIRST_ID_FOR_UNNUMBERED_PROCESSES: u64 = 1 << 62;
 
 impl TransactionHistory {
     /// An empty history.
@@ -154,7 +154,7 @@ impl TransactionHistory {
             initial_version_by_key: Vec::new(),
             version_table: Vec::new(),
             longest_read_list_by_key: Vec::new(),
-            divergent_list_elements: Vec::new(),
+            non_prefix_list_storage: Vec::new(),
             process_ids: Vec::new(),
             process_names: BTreeMap::new(),
         }
@@ -243,8 +243,8 @@ impl TransactionHistory {
                 [..list.prefix_len_or_storage_offset as usize];
         }
         let begin = list.prefix_len_or_storage_offset as usize + 1;
-        &self.divergent_list_elements
-            [begin..begin + self.divergent_list_elements[list.prefix_len_or_storage_offset as usize] as usize]
+        &self.non_prefix_list_storage
+            [begin..begin + self.non_prefix_list_storage[list.prefix_len_or_storage_offset as usize] as usize]
     }
 
     /// The reference list that all reads of `key` are compared with, as version numbers. It grows whenever a read extends it, so
@@ -284,13 +284,13 @@ impl TransactionHistory {
         let number = self.original_process_id(process);
         match self.process_names.get(&number) {
             Some(name) => name.to_string(),
-            None if number >= FIRST_SYNTHETIC_PROCESS_ID => "an unnamed client".to_owned(),
+            None if number >= FIRST_ID_FOR_UNNUMBERED_PROCESSES => "an unnamed client".to_owned(),
             None => format!("process {number}"),
         }
     }
 
     /// The name of a process, if it has one instead of a number.
-    pub(crate) fn explicit_process_name(&self, process: u32) -> Option<&str> {
+    pub(crate) fn non_numeric_process_name(&self, process: u32) -> Option<&str> {
         self.process_names.get(&self.original_process_id(process)).map(|name| &**name)
     }
 
@@ -312,10 +312,10 @@ impl TransactionHistory {
         let spine = &mut self.longest_read_list_by_key[key_id as usize];
         let length = shared_prefix_len + rest.len();
         if shared_prefix_len < spine.len() && !rest.is_empty() {
-            let prefix_len_or_storage_offset = self.divergent_list_elements.len() as u32;
-            self.divergent_list_elements.push(length as u32);
-            self.divergent_list_elements.extend_from_slice(&spine[..shared_prefix_len]);
-            self.divergent_list_elements.extend_from_slice(rest);
+            let prefix_len_or_storage_offset = self.non_prefix_list_storage.len() as u32;
+            self.non_prefix_list_storage.push(length as u32);
+            self.non_prefix_list_storage.extend_from_slice(&spine[..shared_prefix_len]);
+            self.non_prefix_list_storage.extend_from_slice(rest);
             return ObservedListHandle {
                 key_id,
                 prefix_len_or_storage_offset,

@@ -82,7 +82,7 @@ impl ExtraOrderingEdges {
         ExtraOrderingEdges::RealTime,
     ];
 
-    fn name_suffix(self) -> &'static str {
+    fn anomaly_name_suffix(self) -> &'static str {
         match self {
             ExtraOrderingEdges::DataDependenciesOnly => "",
             ExtraOrderingEdges::SessionOrder => "-process",
@@ -206,7 +206,7 @@ impl Anomaly {
             }
             plain => (plain.described().0, ExtraOrderingEdges::DataDependenciesOnly),
         };
-        format!("{name}{}", order.name_suffix())
+        format!("{name}{}", order.anomaly_name_suffix())
     }
 
     /// Looks up an anomaly by name.

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub use anomalies::{Anomaly, CycleShape, ExtraOrderingEdges};
 pub(crate) use descriptions::guarantee_name_in_prose;
 pub use diagram::{ImplicationEdge, ModelHierarchyDiagram, PositionedModel};
-pub use models::{Model, ModelHistoryKind, PartitionAvailability};
+pub use models::{Model, OperationGranularity, PartitionAvailability};
 
 use super::history::{HistoryFormatAssumptions, LevelsRequiringSessionOrder};
 
@@ -157,7 +157,7 @@ impl Anomaly {
             model.anomalies_forbidden_by_elle().contains(&anomaly) || anomaly == Anomaly::NoOrder(model)
         })
         .iter()
-        .filter(|model| model.is_elle_model())
+        .filter(|model| model.is_defined_by_elle())
         .collect()
     }
 }
@@ -306,7 +306,7 @@ mod tests {
         for anomaly in Anomaly::all() {
             assert_eq!(Anomaly::from_name(&anomaly.name()), Some(anomaly));
         }
-        assert_eq!(Model::ALL.into_iter().filter(|model| model.is_elle_model()).count(), 36);
+        assert_eq!(Model::ALL.into_iter().filter(|model| model.is_defined_by_elle()).count(), 36);
     }
 
     #[test]

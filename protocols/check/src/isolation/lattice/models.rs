@@ -208,7 +208,7 @@ pub enum PartitionAvailability {
 /// The kind of history that a model applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum ModelHistoryKind {
+pub enum OperationGranularity {
     /// Multi-step transactions.
     Transactions,
     /// Histories of individual operations, each on one object and not grouped into transactions.
@@ -223,7 +223,7 @@ impl Model {
     }
 
     /// Whether this is one of the 36 models that Elle, Jepsen's transaction checker, defines.
-    pub fn is_elle_model(self) -> bool {
+    pub fn is_defined_by_elle(self) -> bool {
         self.index() < 36
     }
 
@@ -257,12 +257,12 @@ impl Model {
     }
 
     /// Whether this model applies to histories of transactions or of single operations.
-    pub fn history_kind(self) -> ModelHistoryKind {
+    pub fn history_kind(self) -> OperationGranularity {
         match self {
             Linearizable | Sequential | Causal | WritesFollowReads | Pram | MonotonicReads
             | MonotonicWrites | ReadYourWrites | Regular | BoundedStaleness | NoLostWrite | Convergent
-            | WeakCausal | CausalConvergence => ModelHistoryKind::SingleObjectOperations,
-            _ => ModelHistoryKind::Transactions,
+            | WeakCausal | CausalConvergence => OperationGranularity::SingleObjectOperations,
+            _ => OperationGranularity::Transactions,
         }
     }
 

@@ -4,7 +4,7 @@
 //! diverges from it. Elements are therefore analysed once per key, and a prefix read needs only its length checked. Divergent
 //! lists are analysed element by element; each is evidence of [`Anomaly::IncompatibleOrder`] anyway.
 
-use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
+use super::super::evidence::{AnomalyFindings, AnomalyProof, ExpectedInternalRead};
 use super::super::history::{MicroOp, ObservedListHandle, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
@@ -14,15 +14,15 @@ use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
 #[derive(Clone, Debug, Default)]
 pub(super) struct LongestReadListSummaries {
     /// For each key, the index in its longest read list of the first element whose writer aborted, or [`NO_INDEX`].
-    first_aborted_index_by_key: Vec<u32>,
+    first_aborted_element_by_key: Vec<u32>,
     /// For each key, the index in its longest read list of the first element that no transaction wrote, or [`NO_INDEX`].
-    first_unwritten_index_by_key: Vec<u32>,
+    first_garbage_element_by_key: Vec<u32>,
     /// For each key, the longest read so far that is a prefix of [`TransactionHistory::longest_read_list`], as (length, reading
     /// transaction). It is `(0, NO_INDEX)` until there is a non-empty one.
-    longest_read_by_key: Vec<(u32, u32)>,
+    longest_prefix_reader_by_key: Vec<(u32, u32)>,
     /// The list reads that are not a prefix of [`TransactionHistory::longest_read_list`], as (key, reading transaction, index of
     /// the first element that differs).
-    divergent_reads: Vec<(u32, u32, u32)>,
+    non_prefix_list_reads: Vec<(u32, u32, u32)>,
 }
 
 impl ReadWriteIndexBuilder {
@@ -33,11 +33,11 @@ impl ReadWriteIndexBuilder {
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
     ) {
-        let key = self.current_item_in_pass;
+        let key = self.current_txn_or_key;
         let (mut failed, mut unwritten) = (NO_INDEX, NO_INDEX);
         for (version, index) in history.longest_read_list(key).iter().zip(0_u32..) {
             let version = *version;
-            if self.index.list_index_by_version[version as usize] != NO_INDEX {
+            if self.index.longest_list_position_by_version[version as usize] != NO_INDEX {
                 // A duplicate. The spine's order is unreliable from here on.
                 self.index.agreed_prefix_len_by_key[key as usize] =
                     self.index.agreed_prefix_len_by_key[key as usize].min(index);
@@ -50,17 +50,19 @@ impl ReadWriteIndexBuilder {
                 }
                 continue;
             }
-            self.index.list_index_by_version[version as usize] = index;
+            self.index.longest_list_position_by_version[version as usize] = index;
             match self.index.writer_by_version[version as usize] {
                 NO_INDEX => unwritten = unwritten.min(index),
-                MULTIPLE_WRITERS => self.index.record_ambiguous_version(version),
+                MULTIPLE_WRITERS => self.index.record_multi_writer_version(version),
                 writer if self.index.commit_status_by_txn[writer as usize] == CommitStatus::Aborted => {
                     failed = failed.min(index);
                 }
                 writer => {
                     self.mark_writer_committed(version);
                     let prior = self.previous_append_by_version[version as usize];
-                    if prior != NO_INDEX && self.index.list_index_by_version[prior as usize] == NO_INDEX {
+                    if prior != NO_INDEX
+                        && self.index.longest_list_position_by_version[prior as usize] == NO_INDEX
+                    {
                         findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::OutOfOrder {
                             reader: find_reader_of_element(history, key, index),
                             writer,
@@ -71,12 +73,12 @@ impl ReadWriteIndexBuilder {
                 }
             }
             if self.index.versions_written_repeatedly.contains(version) {
-                self.index.record_ambiguous_version(version);
+                self.index.record_multi_writer_version(version);
             }
         }
-        self.longest_read_list_summaries.first_aborted_index_by_key.push(failed);
-        self.longest_read_list_summaries.first_unwritten_index_by_key.push(unwritten);
-        self.longest_read_list_summaries.longest_read_by_key.push((0, NO_INDEX));
+        self.longest_read_list_summaries.first_aborted_element_by_key.push(failed);
+        self.longest_read_list_summaries.first_garbage_element_by_key.push(unwritten);
+        self.longest_read_list_summaries.longest_prefix_reader_by_key.push((0, NO_INDEX));
         if failed != NO_INDEX {
             self.check_dirty_update(history, findings, key, failed);
         }
@@ -126,7 +128,7 @@ impl ReadWriteIndexBuilder {
 
     /// Checks one list read by the transaction being indexed for anomalies, and records the part that other transactions wrote as
     /// an external read. `op_index` is the read's index within the transaction.
-    pub(super) fn process_list_read(
+    pub(super) fn index_list_read(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
@@ -134,14 +136,14 @@ impl ReadWriteIndexBuilder {
         key: u32,
         list: ObservedListHandle,
     ) {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let elements = history.list_elements(list);
-        self.check_list_for_anomalous_elements(history, findings, key, list);
+        self.report_impossible_list_elements(history, findings, key, list);
         let before = *self.key_state_mut(key);
         let earlier = (before.last_read_micro_op != NO_INDEX)
-            .then(|| list_read_at_step(history, txn, before.last_read_micro_op))
+            .then(|| list_read_by_micro_op(history, txn, before.last_read_micro_op))
             .flatten();
-        let expected = self.expected_list_if_inconsistent(history, key, elements, list, earlier);
+        let expected = self.find_internal_list_inconsistency(history, key, elements, list, earlier);
         let fits = expected.is_none();
         if let Some(expected) = expected {
             findings.record(Anomaly::Internal, || AnomalyProof::Internal {
@@ -153,8 +155,8 @@ impl ReadWriteIndexBuilder {
         let state = self.key_state_mut(key);
         state.last_read_micro_op = op_index;
         state.appends_since_last_read = 0;
-        state.longest_list_prefix_read =
-            state.longest_list_prefix_read.max(list.len_if_prefix_of_longest().unwrap_or(0));
+        state.longest_prefix_len_read =
+            state.longest_prefix_len_read.max(list.len_if_prefix_of_longest().unwrap_or(0));
         // If this is its first read of the key, the prefix before its own appends is an external read.
         let own = match (before.has_written, earlier) {
             (false, _) => 0,
@@ -179,14 +181,14 @@ impl ReadWriteIndexBuilder {
 
     /// Reports any element of a list read that an aborted transaction wrote, that nobody wrote, that appears twice, or that the
     /// reader itself appends only later.
-    fn check_list_for_anomalous_elements(
+    fn report_impossible_list_elements(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
         key: u32,
         list: ObservedListHandle,
     ) {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let elements = history.list_elements(list);
         let aborted = |version: u32, facts: &super::ReadWriteIndex, findings: &mut AnomalyFindings| {
             if let Some(writer) = facts.unique_writer(version) {
@@ -194,13 +196,13 @@ impl ReadWriteIndexBuilder {
             }
         };
         if let Some(length) = list.len_if_prefix_of_longest() {
-            let longest = &mut self.longest_read_list_summaries.longest_read_by_key[key as usize];
+            let longest = &mut self.longest_read_list_summaries.longest_prefix_reader_by_key[key as usize];
             if length > longest.0 {
                 *longest = (length, txn);
             }
             let (failed, unwritten) = (
-                self.longest_read_list_summaries.first_aborted_index_by_key[key as usize],
-                self.longest_read_list_summaries.first_unwritten_index_by_key[key as usize],
+                self.longest_read_list_summaries.first_aborted_element_by_key[key as usize],
+                self.longest_read_list_summaries.first_garbage_element_by_key[key as usize],
             );
             if failed < length {
                 aborted(elements[failed as usize], &self.index, findings);
@@ -213,7 +215,7 @@ impl ReadWriteIndexBuilder {
         }
         let spine = history.longest_read_list(key);
         let index = spine.iter().zip(elements).take_while(|(ours, theirs)| ours == theirs).count() as u32;
-        self.longest_read_list_summaries.divergent_reads.push((key, txn, index));
+        self.longest_read_list_summaries.non_prefix_list_reads.push((key, txn, index));
         let agreed = &mut self.index.agreed_prefix_len_by_key[key as usize];
         *agreed = (*agreed).min(index);
         let mut sorted = elements.to_vec();
@@ -232,13 +234,13 @@ impl ReadWriteIndexBuilder {
                     findings
                         .record(Anomaly::UnwrittenRead, || AnomalyProof::Unwritten { reader: txn, version });
                 }
-                MULTIPLE_WRITERS => self.index.record_ambiguous_version(version),
+                MULTIPLE_WRITERS => self.index.record_multi_writer_version(version),
                 writer if self.index.commit_status_by_txn[writer as usize] == CommitStatus::Aborted => {
                     aborted(version, &self.index, findings);
                 }
                 writer => {
                     if self.index.versions_written_repeatedly.contains(version) {
-                        self.index.record_ambiguous_version(version);
+                        self.index.record_multi_writer_version(version);
                     }
                     if writer == txn && !self.current_txn_writes.iter().any(|(own, _)| *own == version) {
                         findings.record(Anomaly::FutureRead, || AnomalyProof::Future {
@@ -254,17 +256,18 @@ impl ReadWriteIndexBuilder {
 
     /// Checks a list read against the same transaction's previous read of `key` (`earlier_read`) and its appends since then.
     /// Returns `None` if they agree, and otherwise what the read should have returned. `elements` are the contents of `list`.
-    fn expected_list_if_inconsistent(
+    fn find_internal_list_inconsistency(
         &mut self,
         history: &TransactionHistory,
         key: u32,
         elements: &[u32],
         list: ObservedListHandle,
         earlier_read: Option<ObservedListHandle>,
-    ) -> Option<ReadExpectedWithinTransaction> {
+    ) -> Option<ExpectedInternalRead> {
         let state = *self.key_state_mut(key);
         let mut own = Vec::new();
-        let mut number = if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_write_index };
+        let mut number =
+            if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_append_index_in_txn };
         while number != NO_INDEX {
             let (version, before) = self.current_txn_writes[number as usize];
             own.push(version);
@@ -272,7 +275,7 @@ impl ReadWriteIndexBuilder {
         }
         own.reverse();
         let Some(earlier_read) = earlier_read else {
-            return (!elements.ends_with(&own)).then_some(ReadExpectedWithinTransaction::Ending(own));
+            return (!elements.ends_with(&own)).then_some(ExpectedInternalRead::Ending(own));
         };
         let base = history.list_elements(earlier_read);
         let both_on_spine =
@@ -280,14 +283,14 @@ impl ReadWriteIndexBuilder {
         let fits = elements.len() == base.len() + own.len()
             && (both_on_spine || elements.starts_with(base))
             && elements.ends_with(&own);
-        (!fits).then(|| ReadExpectedWithinTransaction::List([base, &own].concat()))
+        (!fits).then(|| ExpectedInternalRead::List([base, &own].concat()))
     }
 
     /// Reports an incompatible order for each list read that diverges from [`TransactionHistory::longest_read_list`], and clears
     /// the length of every external read that extends past a divergence. Call it after all reads have been collected.
-    pub(super) fn report_divergent_lists(&mut self, findings: &mut AnomalyFindings) {
-        for (key, txn, index) in std::mem::take(&mut self.longest_read_list_summaries.divergent_reads) {
-            let (length, other) = self.longest_read_list_summaries.longest_read_by_key[key as usize];
+    pub(super) fn report_incompatible_list_orders(&mut self, findings: &mut AnomalyFindings) {
+        for (key, txn, index) in std::mem::take(&mut self.longest_read_list_summaries.non_prefix_list_reads) {
+            let (length, other) = self.longest_read_list_summaries.longest_prefix_reader_by_key[key as usize];
             if other != NO_INDEX && length > index {
                 let (first, second) = (other.min(txn), other.max(txn));
                 findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::Incompatible {
@@ -325,7 +328,11 @@ fn find_reader_of_element(history: &TransactionHistory, key: u32, index: u32) ->
 
 /// The list that micro-operation `op_index` of `txn` read, counting from 0 within the transaction, or `None` if it is not a list read
 /// with a known result.
-fn list_read_at_step(history: &TransactionHistory, txn: u32, op_index: u32) -> Option<ObservedListHandle> {
+fn list_read_by_micro_op(
+    history: &TransactionHistory,
+    txn: u32,
+    op_index: u32,
+) -> Option<ObservedListHandle> {
     match history.micro_op(history.micro_op_range(txn).start + op_index) {
         MicroOp::Read { seen: ReadResult::List(list), .. } => Some(list),
         _ => None,

@@ -13,7 +13,7 @@
 //!
 //! # Values written more than once
 //! A read is ambiguous if several non-aborted transactions wrote its version. Such reads yield no facts and set
-//! [`ReadWriteIndex::ambiguous_read_version`]. Any violation found is still real, but no model can be shown to hold.
+//! [`ReadWriteIndex::read_version_with_multiple_writers`]. Any violation found is still real, but no model can be shown to hold.
 
 mod lists;
 mod registers;
@@ -93,12 +93,12 @@ pub(crate) struct ReadWriteIndex {
     final_writes: Vec<FinalWrite>,
     /// For list histories, each version's index in its key's [`TransactionHistory::longest_read_list`], or [`NO_INDEX`] if it is
     /// not in that list.
-    list_index_by_version: Vec<u32>,
+    longest_list_position_by_version: Vec<u32>,
     /// For each key of a list history, the length of the list prefix on which all reads of the key agree. Empty for register
     /// histories.
     agreed_prefix_len_by_key: Vec<u32>,
     /// A version that was read and has several writers, if there is one.
-    pub(crate) ambiguous_read_version: Option<u32>,
+    pub(crate) read_version_with_multiple_writers: Option<u32>,
 }
 
 impl ReadWriteIndex {
@@ -126,13 +126,13 @@ impl ReadWriteIndex {
             external_reads: Vec::new(),
             write_offsets_by_txn: Vec::with_capacity(transactions + 1),
             final_writes: Vec::new(),
-            list_index_by_version: vec![NO_INDEX; if is_list { versions } else { 0 }],
+            longest_list_position_by_version: vec![NO_INDEX; if is_list { versions } else { 0 }],
             agreed_prefix_len_by_key: if is_list {
                 (0..history.key_count()).map(|key| history.longest_read_list(key).len() as u32).collect()
             } else {
                 Vec::new()
             },
-            ambiguous_read_version: None,
+            read_version_with_multiple_writers: None,
         }
     }
 
@@ -224,8 +224,8 @@ impl ReadWriteIndex {
 
     /// The index of element `version` in the list under `key`, or `None` if it is not in the prefix on which all reads of the key
     /// agree.
-    pub(crate) fn version_index_in_list(&self, key: u32, version: u32) -> Option<u32> {
-        Some(self.list_index_by_version[version as usize])
+    pub(crate) fn position_in_agreed_list_prefix(&self, key: u32, version: u32) -> Option<u32> {
+        Some(self.longest_list_position_by_version[version as usize])
             .filter(|index| *index < self.agreed_prefix_len_by_key[key as usize])
     }
 
@@ -234,8 +234,8 @@ impl ReadWriteIndex {
         self.agreed_prefix_len_by_key[key as usize]
     }
 
-    fn record_ambiguous_version(&mut self, version: u32) {
-        self.ambiguous_read_version.get_or_insert(version);
+    fn record_multi_writer_version(&mut self, version: u32) {
+        self.read_version_with_multiple_writers.get_or_insert(version);
     }
 }
 
@@ -280,7 +280,7 @@ struct TxnKeyState {
     /// field for the write's index in `final_writes`.
     last_written_version: u32,
     /// For lists, the index in `current_txn_writes` of the transaction's latest append to this key.
-    last_write_index: u32,
+    last_append_index_in_txn: u32,
     /// How many times the transaction has appended to the key since it last read it, or since it began if it has not read it.
     appends_since_last_read: u32,
     has_written: bool,
@@ -289,19 +289,19 @@ struct TxnKeyState {
     /// The first version of the key that the transaction read and had not written itself, or [`NO_INDEX`].
     first_external_read_version: u32,
     /// The length of the longest prefix of the key's list that the transaction has read.
-    longest_list_prefix_read: u32,
+    longest_prefix_len_read: u32,
 }
 
 impl TxnKeyState {
     const UNTOUCHED: TxnKeyState = TxnKeyState {
         txn: NO_INDEX,
         last_written_version: NO_INDEX,
-        last_write_index: NO_INDEX,
+        last_append_index_in_txn: NO_INDEX,
         appends_since_last_read: 0,
         has_written: false,
         last_read_micro_op: NO_INDEX,
         first_external_read_version: NO_INDEX,
-        longest_list_prefix_read: 0,
+        longest_prefix_len_read: 0,
     };
 }
 
@@ -310,8 +310,8 @@ impl TxnKeyState {
 pub(crate) struct ReadWriteIndexBuilder {
     index: ReadWriteIndex,
     current_pass: ReadWriteIndexingPass,
-    current_item_in_pass: u32,
-    key_states: Vec<TxnKeyState>,
+    current_txn_or_key: u32,
+    current_txn_state_by_key: Vec<TxnKeyState>,
     /// The writes and appends of the transaction being indexed, in program order, as (version, previous). `previous` is the index
     /// in this vector of its preceding write to the same key, or [`NO_INDEX`] if there has been none since it last read that
     /// list.
@@ -331,8 +331,8 @@ impl ReadWriteIndexBuilder {
         Self {
             index: ReadWriteIndex::new(history),
             current_pass: ReadWriteIndexingPass::IndexWriters,
-            current_item_in_pass: 0,
-            key_states: vec![TxnKeyState::UNTOUCHED; history.key_count() as usize],
+            current_txn_or_key: 0,
+            current_txn_state_by_key: vec![TxnKeyState::UNTOUCHED; history.key_count() as usize],
             current_txn_writes: Vec::new(),
             previous_append_by_version: vec![
                 NO_INDEX;
@@ -363,9 +363,9 @@ impl ReadWriteIndexBuilder {
             } else {
                 history.len()
             };
-            if self.current_item_in_pass == end {
-                self.current_item_in_pass = 0;
-                self.key_states.fill(TxnKeyState::UNTOUCHED);
+            if self.current_txn_or_key == end {
+                self.current_txn_or_key = 0;
+                self.current_txn_state_by_key.fill(TxnKeyState::UNTOUCHED);
                 self.current_pass = match self.current_pass {
                     ReadWriteIndexingPass::IndexWriters if is_list => {
                         ReadWriteIndexingPass::ScanLongestReadLists
@@ -375,7 +375,7 @@ impl ReadWriteIndexBuilder {
                     }
                     ReadWriteIndexingPass::CollectReads => {
                         self.index.read_offsets_by_txn.push(self.index.external_reads.len() as u32);
-                        self.report_divergent_lists(findings);
+                        self.report_incompatible_list_orders(findings);
                         ReadWriteIndexingPass::CollectFinalWrites
                     }
                     ReadWriteIndexingPass::CollectFinalWrites | ReadWriteIndexingPass::Done => {
@@ -387,9 +387,9 @@ impl ReadWriteIndexBuilder {
             }
             let cost = match self.current_pass {
                 ReadWriteIndexingPass::ScanLongestReadLists => {
-                    history.longest_read_list(self.current_item_in_pass).len() as u64
+                    history.longest_read_list(self.current_txn_or_key).len() as u64
                 }
-                _ => history.micro_op_range(self.current_item_in_pass).len() as u64,
+                _ => history.micro_op_range(self.current_txn_or_key).len() as u64,
             };
             *steps_left = steps_left.saturating_sub(cost + 1);
             match self.current_pass {
@@ -401,21 +401,21 @@ impl ReadWriteIndexBuilder {
                 ReadWriteIndexingPass::CollectFinalWrites => self.collect_final_writes(history),
                 ReadWriteIndexingPass::Done => {}
             }
-            self.current_item_in_pass += 1;
+            self.current_txn_or_key += 1;
         }
         self.current_pass == ReadWriteIndexingPass::Done
     }
 
     fn key_state_mut(&mut self, key: u32) -> &mut TxnKeyState {
-        let state = &mut self.key_states[key as usize];
-        if state.txn != self.current_item_in_pass {
-            *state = TxnKeyState { txn: self.current_item_in_pass, ..TxnKeyState::UNTOUCHED };
+        let state = &mut self.current_txn_state_by_key[key as usize];
+        if state.txn != self.current_txn_or_key {
+            *state = TxnKeyState { txn: self.current_txn_or_key, ..TxnKeyState::UNTOUCHED };
         }
         state
     }
 
     fn index_version_writers(&mut self, history: &TransactionHistory) {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let is_list = history.data_type() == KeyDataType::Lists;
         for mop in history.micro_ops(txn) {
             let (key, Some(version)) = (mop.key(), mop.written_version()) else { continue };
@@ -456,24 +456,24 @@ impl ReadWriteIndexBuilder {
         is_list_history: bool,
     ) {
         self.index.read_offsets_by_txn.push(self.index.external_reads.len() as u32);
-        if self.index.commit_status_by_txn[self.current_item_in_pass as usize] != CommitStatus::Acknowledged {
+        if self.index.commit_status_by_txn[self.current_txn_or_key as usize] != CommitStatus::Acknowledged {
             return;
         }
         self.current_txn_writes.clear();
-        for (mop, step) in history.micro_ops(self.current_item_in_pass).zip(0_u32..) {
+        for (mop, step) in history.micro_ops(self.current_txn_or_key).zip(0_u32..) {
             match mop {
                 MicroOp::Append { key, version } | MicroOp::Write { key, version } => {
-                    self.process_write_by_current_txn(key, version, findings);
+                    self.record_current_txn_write(key, version, findings);
                 }
                 MicroOp::Read { key, seen: ReadResult::Unknown } => {
                     self.key_state_mut(key);
                 }
                 MicroOp::Read { key, seen: ReadResult::Version(version) } => {
                     debug_assert!(!is_list_history);
-                    self.process_register_read(history, findings, step, key, version);
+                    self.index_register_read(history, findings, step, key, version);
                 }
                 MicroOp::Read { key, seen: ReadResult::List(list) } => {
-                    self.process_list_read(history, findings, step, key, list);
+                    self.index_list_read(history, findings, step, key, list);
                 }
             }
         }
@@ -481,17 +481,23 @@ impl ReadWriteIndexBuilder {
 
     /// Records a write or append by the transaction being indexed, and reports a future read or a lost update if the write
     /// reveals one.
-    fn process_write_by_current_txn(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
-        let txn = self.current_item_in_pass;
+    fn record_current_txn_write(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
+        let txn = self.current_txn_or_key;
         let number = self.current_txn_writes.len() as u32;
         let state = self.key_state_mut(key);
         let first_write = !std::mem::replace(&mut state.has_written, true);
-        let (seen, longest) = (state.first_external_read_version, state.longest_list_prefix_read);
-        let before = if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_write_index };
-        (state.last_written_version, state.last_write_index) = (version, number);
+        let (seen, longest) = (state.first_external_read_version, state.longest_prefix_len_read);
+        let before =
+            if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_append_index_in_txn };
+        (state.last_written_version, state.last_append_index_in_txn) = (version, number);
         state.appends_since_last_read += 1;
         self.current_txn_writes.push((version, before));
-        if self.index.list_index_by_version.get(version as usize).is_some_and(|spot| *spot < longest) {
+        if self
+            .index
+            .longest_list_position_by_version
+            .get(version as usize)
+            .is_some_and(|spot| *spot < longest)
+        {
             findings.record(Anomaly::FutureRead, || AnomalyProof::Future { transaction: txn, version });
         }
         if !first_write || seen == NO_INDEX {
@@ -535,7 +541,7 @@ impl ReadWriteIndexBuilder {
     }
 
     fn collect_final_writes(&mut self, history: &TransactionHistory) {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let start = self.index.final_writes.len();
         self.index.write_offsets_by_txn.push(start as u32);
         if !self.index.is_committed(txn) {

@@ -1,6 +1,6 @@
 //! Gathers facts and anomalies from register reads.
 
-use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
+use super::super::evidence::{AnomalyFindings, AnomalyProof, ExpectedInternalRead};
 use super::super::history::{InitialValue, MicroOp, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
@@ -8,7 +8,7 @@ use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
 impl ReadWriteIndexBuilder {
     /// Checks one register read by the transaction being indexed for anomalies, and records it if it is an external read. `step`
     /// is the read's index within the transaction, and `version` is what it returned.
-    pub(super) fn process_register_read(
+    pub(super) fn index_register_read(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
@@ -16,19 +16,19 @@ impl ReadWriteIndexBuilder {
         key: u32,
         version: u32,
     ) {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let state = self.key_state_mut(key);
         let earlier = std::mem::replace(&mut state.last_read_micro_op, step);
         if state.has_written {
             let own = state.last_written_version;
             if own != version {
-                let expected = ReadExpectedWithinTransaction::Version(own);
+                let expected = ExpectedInternalRead::Version(own);
                 findings.record(Anomaly::Internal, || AnomalyProof::Internal {
                     transaction: txn,
                     step,
                     expected,
                 });
-                self.check_read_version(history, findings, key, version);
+                self.validate_as_external_read(history, findings, key, version);
             }
             return;
         }
@@ -44,9 +44,9 @@ impl ReadWriteIndexBuilder {
             }
             return;
         }
-        let is_external = self.check_read_version(history, findings, key, version);
+        let is_external = self.validate_as_external_read(history, findings, key, version);
         if let Some(first) = earlier {
-            let expected = ReadExpectedWithinTransaction::Version(first);
+            let expected = ExpectedInternalRead::Version(first);
             findings.record(Anomaly::Internal, || AnomalyProof::Internal {
                 transaction: txn,
                 step,
@@ -68,14 +68,14 @@ impl ReadWriteIndexBuilder {
     /// Reports an anomaly if the transaction being indexed should not have been able to read `version`, for example because its
     /// writer aborted. Returns true if the read counts as an external read: of the initial value or of another, non-aborted
     /// transaction's write.
-    fn check_read_version(
+    fn validate_as_external_read(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
         key: u32,
         version: u32,
     ) -> bool {
-        let txn = self.current_item_in_pass;
+        let txn = self.current_txn_or_key;
         let writer = self.index.writer_by_version[version as usize];
         if writer == NO_INDEX {
             // If the initial value is unstated, the first unwritten value that is read defines it.
@@ -91,7 +91,7 @@ impl ReadWriteIndexBuilder {
             return true;
         }
         if writer == MULTIPLE_WRITERS {
-            self.index.record_ambiguous_version(version);
+            self.index.record_multi_writer_version(version);
             return true;
         }
         let is_initial = self.index.is_initial_version(key, version);
@@ -103,7 +103,7 @@ impl ReadWriteIndexBuilder {
         }
         if is_initial {
             // The value may be the initial one or a later write.
-            self.index.record_ambiguous_version(version);
+            self.index.record_multi_writer_version(version);
             return true;
         }
         if writer == txn {

@@ -82,13 +82,13 @@ impl TargetIsolationLevel {
     }
 
     /// Whether a transaction has two events: its snapshot and its commit.
-    fn has_snapshots(self) -> bool {
+    fn has_separate_snapshot_event(self) -> bool {
         matches!(self, TargetIsolationLevel::SnapshotIsolation | TargetIsolationLevel::PrefixConsistency)
     }
 
     /// Whether anti-dependencies (rw edges) constrain the order of events at this level. They do at every level except parallel
     /// snapshot isolation.
-    fn has_anti_dependency_edges(self) -> bool {
+    fn is_constrained_by_anti_dependencies(self) -> bool {
         self != TargetIsolationLevel::ParallelSnapshotIsolation
     }
 }
@@ -105,22 +105,26 @@ impl EventNumbering {
     /// The graph node for the moment at which `transaction` takes its snapshot. At levels without snapshots, this is the
     /// transaction's only node.
     fn snapshot_event_of(self, transaction: u32) -> u32 {
-        if self.target_level.has_snapshots() { 2 * transaction } else { transaction }
+        if self.target_level.has_separate_snapshot_event() { 2 * transaction } else { transaction }
     }
 
     /// The graph node for the moment at which `transaction` commits. At levels without snapshots, this is the transaction's only
     /// node.
     fn commit_event_of(self, transaction: u32) -> u32 {
-        if self.target_level.has_snapshots() { 2 * transaction + 1 } else { transaction }
+        if self.target_level.has_separate_snapshot_event() { 2 * transaction + 1 } else { transaction }
     }
 
     fn event_count(self) -> u32 {
-        if self.target_level.has_snapshots() { 2 * self.transaction_count } else { self.transaction_count }
+        if self.target_level.has_separate_snapshot_event() {
+            2 * self.transaction_count
+        } else {
+            self.transaction_count
+        }
     }
 
     /// The transaction of an event, or `None` for an auxiliary node.
     fn transaction_of_event(self, event: u32) -> Option<u32> {
-        (event < self.event_count()).then_some(if self.target_level.has_snapshots() {
+        (event < self.event_count()).then_some(if self.target_level.has_separate_snapshot_event() {
             event / 2
         } else {
             event
@@ -160,7 +164,7 @@ impl EventNumbering {
         let mut edges = EdgeList::default();
         for (from, kind, to) in dependencies.all_edges() {
             let stays = match kind {
-                EdgeKind::ReadWrite => self.target_level.has_anti_dependency_edges(),
+                EdgeKind::ReadWrite => self.target_level.is_constrained_by_anti_dependencies(),
                 EdgeKind::SessionOrder => order != ExtraOrderingEdges::DataDependenciesOnly,
                 EdgeKind::RealTime => order == ExtraOrderingEdges::RealTime,
                 _ => true,
@@ -179,7 +183,7 @@ impl EventNumbering {
             };
             edges.push(leaves, kind, enters);
         }
-        if self.target_level.has_snapshots() {
+        if self.target_level.has_separate_snapshot_event() {
             for transaction in 0..self.transaction_count {
                 edges.push(
                     self.snapshot_event_of(transaction),
@@ -201,15 +205,15 @@ struct WriteOrderChoice {
     key_written_by_both: u32,
 }
 
-/// A constraint that one read places on the order: if `writer_of_version_read` precedes `other_writer`, which wrote the same key,
-/// then `reader` must precede `other_writer` too, or it would have seen that write.
+/// A constraint that one read places on the order: if `writer_of_version_read` precedes `competing_writer`, which wrote the same key,
+/// then `reader` must precede `competing_writer` too, or it would have seen that write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct PolygraphConstraint {
     reader: u32,
     key_id: u32,
     /// The writer of the version that was read, or [`NO_INDEX`] for the initial version.
     writer_of_version_read: u32,
-    other_writer: u32,
+    competing_writer: u32,
 }
 
 /// A resumable search for a version order that satisfies one level.
@@ -219,29 +223,29 @@ pub(crate) struct VersionOrderSearch {
     solver: AcyclicitySolver,
     /// Maps each pair of writers whose order the solver must choose, lower transaction number first, to a key that both wrote. An
     /// entry's index is the number of the pair's solver variable.
-    shared_key_by_writer_pair: InternMap<(u32, u32), u32>,
+    conflicting_key_by_writer_pair: InternMap<(u32, u32), u32>,
     read_constraints: std::collections::BTreeSet<PolygraphConstraint>,
     /// One row per key, listing the transactions that wrote it. Each row is sorted by commit position when the solver's proposed
     /// order is checked.
     writers_by_key: JaggedArray,
     /// `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order that was found. At
     /// levels with snapshots, each transaction appears in it twice: at its snapshot and at its commit.
-    final_result: Option<Option<Vec<u32>>>,
+    witness_order_if_finished: Option<Option<Vec<u32>>>,
     /// How far the check of the candidate order has got. It checks each key's writers and then each transaction's reads, so a
     /// value below the number of keys is the next key, and any excess over that number is the next transaction.
-    order_check_cursor: u32,
+    candidate_order_check_progress: u32,
     /// The conflicts between the candidate order and the history found so far.
     conflicts: Vec<VersionOrderConflict>,
 }
 
 /// Assumed orders between writers of the same key, each as (key, earlier writer, later writer). Together with the known
 /// dependencies, they form a path from one transaction to another.
-type ChosenWriteOrders = Vec<(u32, u32, u32)>;
+type AssumedWriterOrderings = Vec<(u32, u32, u32)>;
 
 /// A reason why the order of events that the solver currently proposes cannot explain the history.
 #[derive(Clone, Debug)]
 enum VersionOrderConflict {
-    /// In the order that the solver proposes, the reader would have seen the write of `other_writer` instead of the version that
+    /// In the order that the solver proposes, the reader would have seen the write of `competing_writer` instead of the version that
     /// it actually read.
     WrongVersionRead(PolygraphConstraint),
     /// Under snapshot isolation, two transactions that wrote the same key are concurrent: `second_writer` takes its snapshot
@@ -249,7 +253,7 @@ enum VersionOrderConflict {
     OverlappingWriters { key_id: u32, first_writer: u32, second_writer: u32 },
     /// For parallel snapshot isolation: a reader did not see the write of a transaction that precedes it. The second field lists
     /// the assumed write orders that put that transaction before the reader.
-    ReaderMissedPrecedingWriter(PolygraphConstraint, ChosenWriteOrders),
+    ReaderMissedPrecedingWriter(PolygraphConstraint, AssumedWriterOrderings),
 }
 
 impl VersionOrderSearch {
@@ -274,11 +278,11 @@ impl VersionOrderSearch {
         Ok(Self {
             event_numbering,
             solver: AcyclicitySolver::new(DynamicTopologicalOrder::new(graph, &sorted)),
-            shared_key_by_writer_pair: InternMap::default(),
+            conflicting_key_by_writer_pair: InternMap::default(),
             read_constraints: Default::default(),
             writers_by_key: facts.writers_by_key(history),
-            final_result: None,
-            order_check_cursor: 0,
+            witness_order_if_finished: None,
+            candidate_order_check_progress: 0,
             conflicts: Vec::new(),
         })
     }
@@ -290,8 +294,8 @@ impl VersionOrderSearch {
 
     /// Returns `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order of transactions
     /// that it found.
-    pub(crate) fn result_if_finished(&self) -> Option<&Option<Vec<u32>>> {
-        self.final_result.as_ref()
+    pub(crate) fn found_order_if_finished(&self) -> Option<&Option<Vec<u32>>> {
+        self.witness_order_if_finished.as_ref()
     }
 
     /// Continues the search for about `steps_left` steps, subtracting those it uses. Returns true once it has found a valid order
@@ -302,30 +306,34 @@ impl VersionOrderSearch {
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.final_result.is_none() {
+        while *steps_left > 0 && self.witness_order_if_finished.is_none() {
             match self.solver.run_one_iteration(steps_left) {
                 SolverStatus::Running => {}
-                SolverStatus::Unsatisfiable => self.final_result = Some(None),
-                SolverStatus::Satisfied if self.order_check_cursor < history.key_count() => {
-                    self.check_next_key_writers(steps_left)
+                SolverStatus::Unsatisfiable => self.witness_order_if_finished = Some(None),
+                SolverStatus::Satisfied if self.candidate_order_check_progress < history.key_count() => {
+                    self.order_writers_of_next_key(steps_left)
                 }
-                SolverStatus::Satisfied if self.order_check_cursor < history.key_count() + history.len() => {
-                    let reader = self.order_check_cursor - history.key_count();
-                    self.order_check_cursor += 1;
+                SolverStatus::Satisfied
+                    if self.candidate_order_check_progress < history.key_count() + history.len() =>
+                {
+                    let reader = self.candidate_order_check_progress - history.key_count();
+                    self.candidate_order_check_progress += 1;
                     self.check_reads_against_candidate_order(facts, reader, steps_left);
                 }
-                SolverStatus::Satisfied => self.accept_order_or_add_constraints(steps_left),
+                SolverStatus::Satisfied => self.finish_candidate_order_check(steps_left),
             }
         }
-        self.final_result.is_some()
+        self.witness_order_if_finished.is_some()
     }
 
     /// Sorts the next unchecked key's writers by their commit positions in the order that the solver proposes. Under snapshot
     /// isolation, also records a conflict for each two consecutive writers that are concurrent.
-    fn check_next_key_writers(&mut self, steps_left: &mut u64) {
-        let Self { writers_by_key, solver, event_numbering, conflicts, order_check_cursor, .. } = self;
-        let key_id = *order_check_cursor;
-        *order_check_cursor += 1;
+    fn order_writers_of_next_key(&mut self, steps_left: &mut u64) {
+        let Self {
+            writers_by_key, solver, event_numbering, conflicts, candidate_order_check_progress, ..
+        } = self;
+        let key_id = *candidate_order_check_progress;
+        *candidate_order_check_progress += 1;
         let position = |event: u32| solver.topological_order.position(event);
         let row = writers_by_key.row_mut(key_id);
         row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_of(*writer)));
@@ -362,7 +370,7 @@ impl VersionOrderSearch {
                 reader,
                 key_id: read.key_id,
                 writer_of_version_read: writer_of_read(facts, read),
-                other_writer: NO_INDEX,
+                competing_writer: NO_INDEX,
             };
             if self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation {
                 self.check_for_missed_writer(facts, read, steps_left);
@@ -381,9 +389,11 @@ impl VersionOrderSearch {
         let count = writers
             .partition_point(|writer| position(self.event_numbering.commit_event_of(*writer)) < snapshot);
         let last = writers[..count].iter().rev().find(|writer| **writer != read.reader).copied();
-        if let Some(other_writer) = last.filter(|last| *last != read.writer_of_version_read) {
-            self.conflicts
-                .push(VersionOrderConflict::WrongVersionRead(PolygraphConstraint { other_writer, ..read }));
+        if let Some(competing_writer) = last.filter(|last| *last != read.writer_of_version_read) {
+            self.conflicts.push(VersionOrderConflict::WrongVersionRead(PolygraphConstraint {
+                competing_writer,
+                ..read
+            }));
         }
     }
 
@@ -408,12 +418,13 @@ impl VersionOrderSearch {
             return;
         }
         let min_position = position(writers[from]);
-        let Some((other_writer, path)) = self.find_preceding_writer(facts, read, min_position, steps_left)
+        let Some((competing_writer, path)) =
+            self.find_preceding_writer(facts, read, min_position, steps_left)
         else {
             return;
         };
         self.conflicts.push(VersionOrderConflict::ReaderMissedPrecedingWriter(
-            PolygraphConstraint { other_writer, ..read },
+            PolygraphConstraint { competing_writer, ..read },
             path,
         ));
     }
@@ -427,7 +438,7 @@ impl VersionOrderSearch {
         read: PolygraphConstraint,
         min_position: u32,
         steps_left: &mut u64,
-    ) -> Option<(u32, ChosenWriteOrders)> {
+    ) -> Option<(u32, AssumedWriterOrderings)> {
         let position = |node: u32| self.solver.topological_order.position(node);
         let mut parents: std::collections::BTreeMap<u32, (u32, u32)> = Default::default();
         let mut queue = std::collections::VecDeque::from([read.reader]);
@@ -450,7 +461,7 @@ impl VersionOrderSearch {
                 return Some((node, path));
             }
             let known =
-                self.solver.topological_order.fixed_edge_predecessors(node).map(|from| (from, NO_INDEX));
+                self.solver.topological_order.unconditional_predecessors(node).map(|from| (from, NO_INDEX));
             let writes = if is_transaction { facts.final_writes(node) } else { &[] };
             let versions = writes.iter().filter_map(|write| {
                 let writers = self.writers_by_key.row(write.key_id);
@@ -470,11 +481,11 @@ impl VersionOrderSearch {
 
     /// Finishes checking the order that the solver proposed. If it had no conflicts, it becomes the search's result. Otherwise
     /// the solver restarts with constraints that rule those conflicts out.
-    fn accept_order_or_add_constraints(&mut self, steps_left: &mut u64) {
-        self.order_check_cursor = 0;
+    fn finish_candidate_order_check(&mut self, steps_left: &mut u64) {
+        self.candidate_order_check_progress = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
         if conflicts.is_empty() {
-            self.final_result = Some(Some(self.witness_order()));
+            self.witness_order_if_finished = Some(Some(self.witness_order()));
             return;
         }
         self.solver.restart();
@@ -487,7 +498,7 @@ impl VersionOrderSearch {
                     self.add_read_constraint(constraint, steps_left)
                 }
                 VersionOrderConflict::ReaderMissedPrecedingWriter(constraint, path) => {
-                    self.add_clause_forbidding_choices(constraint, &path, steps_left)
+                    self.add_missed_writer_clause(constraint, &path, steps_left)
                 }
             }
         }
@@ -504,8 +515,8 @@ impl VersionOrderSearch {
     /// the pair's variable on first use.
     fn literal_for_write_order(&mut self, key: u32, first: u32, second: u32, steps_left: &mut u64) -> u32 {
         let (low, high) = (first.min(second), first.max(second));
-        let Self { shared_key_by_writer_pair, solver, event_numbering, .. } = self;
-        let entry = shared_key_by_writer_pair.entry((low, high));
+        let Self { conflicting_key_by_writer_pair, solver, event_numbering, .. } = self;
+        let entry = conflicting_key_by_writer_pair.entry((low, high));
         let variable = entry.index() as u32;
         if let Entry::Vacant(entry) = entry {
             entry.insert(key);
@@ -521,8 +532,8 @@ impl VersionOrderSearch {
         2 * variable + u32::from(first != low)
     }
 
-    /// Tells the solver that if the writer of the version read precedes `constraint.other_writer`, then the reader must precede
-    /// `other_writer` too.
+    /// Tells the solver that if the writer of the version read precedes `constraint.competing_writer`, then the reader must precede
+    /// `competing_writer` too.
     fn add_read_constraint(&mut self, constraint: PolygraphConstraint, steps_left: &mut u64) {
         // Readers of the initial version already have fixed edges to all writers, so they cannot conflict.
         debug_assert_ne!(constraint.writer_of_version_read, NO_INDEX);
@@ -532,14 +543,14 @@ impl VersionOrderSearch {
         let literal = self.literal_for_write_order(
             constraint.key_id,
             constraint.writer_of_version_read,
-            constraint.other_writer,
+            constraint.competing_writer,
             steps_left,
         );
         if self.read_constraints.insert(constraint) {
             let (from, to) = self.event_numbering.dependency_endpoint_events(
                 constraint.reader,
                 EdgeKind::ReadWrite,
-                constraint.other_writer,
+                constraint.competing_writer,
             );
             self.solver.add_edge(literal, from, to, steps_left);
         }
@@ -548,7 +559,7 @@ impl VersionOrderSearch {
     /// For parallel snapshot isolation: adds a solver clause that rules out the write orders under which a reader missed a
     /// preceding writer. Either one of the (key, earlier writer, later writer) choices in `assumed_write_orders` must be
     /// reversed, or the missed writer must precede the writer of the version that was read.
-    fn add_clause_forbidding_choices(
+    fn add_missed_writer_clause(
         &mut self,
         constraint: PolygraphConstraint,
         assumed_write_orders: &[(u32, u32, u32)],
@@ -560,7 +571,7 @@ impl VersionOrderSearch {
                 self.literal_for_write_order(
                     constraint.key_id,
                     constraint.writer_of_version_read,
-                    constraint.other_writer,
+                    constraint.competing_writer,
                     steps_left,
                 ) ^ 1,
             );
@@ -594,7 +605,7 @@ fn initial_event_sort_keys(history: &TransactionHistory, events: EventNumbering)
         } else {
             (2 * *place, 2 * *place + 1)
         };
-        if events.target_level.has_snapshots() {
+        if events.target_level.has_separate_snapshot_event() {
             keys.push(spots.0);
         }
         keys.push(spots.1);
@@ -644,7 +655,7 @@ pub(crate) fn explain_event_cycle(
     path: &[(EdgeKind, u32)],
 ) -> Vec<super::evidence::Dependency> {
     let events = EventNumbering { target_level, transaction_count: explainer.history.len() };
-    explainer.explain_cycle_steps(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
+    explainer.explain_cycle_as_dependencies(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 
 /// The writer of the version that a read returned, or [`NO_INDEX`] if it is initial or ambiguous.

@@ -8,7 +8,7 @@
 use super::super::graph::Graph;
 
 /// Stands in for the solver literal of an edge that is always present and therefore has none.
-pub(super) const FIXED_EDGE_LITERAL: u32 = u32::MAX;
+pub(super) const UNCONDITIONAL_EDGE_LITERAL: u32 = u32::MAX;
 const NO_CONDITIONAL_EDGES: u32 = u32::MAX;
 
 /// An acyclic graph with a dynamically maintained topological order.
@@ -24,7 +24,7 @@ pub(crate) struct DynamicTopologicalOrder {
     /// The conditional edges as (source, target), in insertion order, so that the latest can be removed on backtracking.
     conditional_edge_stack: Vec<(u32, u32)>,
     // Scratch.
-    last_visit_by_node: Vec<u32>,
+    visit_generation_by_node: Vec<u32>,
     visit_generation: u32,
     search_parent_by_node: Vec<(u32, u32)>,
     dfs_stack: Vec<u32>,
@@ -54,7 +54,7 @@ impl DynamicTopologicalOrder {
             edge_list_index_by_node: vec![NO_CONDITIONAL_EDGES; nodes],
             conditional_edge_lists: Vec::new(),
             conditional_edge_stack: Vec::new(),
-            last_visit_by_node: vec![0; nodes],
+            visit_generation_by_node: vec![0; nodes],
             visit_generation: 0,
             search_parent_by_node: vec![(0, 0); nodes],
             dfs_stack: Vec::new(),
@@ -70,17 +70,17 @@ impl DynamicTopologicalOrder {
         self.predecessors.grow_to(node_count);
         self.position_by_node.extend(self.position_by_node.len() as u32..node_count);
         self.edge_list_index_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
-        self.last_visit_by_node.resize(node_count as usize, 0);
+        self.visit_generation_by_node.resize(node_count as usize, 0);
         self.search_parent_by_node.resize(node_count as usize, (0, 0));
     }
 
     /// The graph of the edges that are always present, without the conditional edges that the solver adds and removes.
-    pub(super) fn graph_of_fixed_edges(&self) -> &Graph {
+    pub(super) fn graph_of_unconditional_edges(&self) -> &Graph {
         &self.successors
     }
 
     /// The nodes with a fixed edge to `node`. Conditional edges, which depend on the solver's choices, are ignored.
-    pub(super) fn fixed_edge_predecessors(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
+    pub(super) fn unconditional_predecessors(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
         self.predecessors.outgoing_edges(node).map(|(_, from)| from)
     }
 
@@ -121,7 +121,7 @@ impl DynamicTopologicalOrder {
         let (min_position, max_position) =
             (self.position_by_node[to as usize], self.position_by_node[from as usize]);
         if min_position <= max_position {
-            if from == to || self.search_forward(to, from, max_position, steps_left) {
+            if from == to || self.reaches_goal_searching_forward(to, from, max_position, steps_left) {
                 return Err(self.edge_literals_on_cycle(to, from, literal));
             }
             self.search_backward(from, min_position, steps_left);
@@ -146,25 +146,31 @@ impl DynamicTopologicalOrder {
 
     /// Searches forward from `start`, skipping nodes positioned after `max_position` in the topological order, and collects the
     /// visited nodes in `nodes_reached_by_forward_search`. Stops and returns true if it reaches `goal`.
-    fn search_forward(&mut self, start: u32, goal: u32, max_position: u32, steps_left: &mut u64) -> bool {
+    fn reaches_goal_searching_forward(
+        &mut self,
+        start: u32,
+        goal: u32,
+        max_position: u32,
+        steps_left: &mut u64,
+    ) -> bool {
         self.visit_generation += 1;
         self.nodes_reached_by_forward_search.clear();
         self.dfs_stack.clear();
         self.dfs_stack.push(start);
-        self.last_visit_by_node[start as usize] = self.visit_generation;
+        self.visit_generation_by_node[start as usize] = self.visit_generation;
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_forward_search.push(node);
-            let fixed = self.successors.outgoing_edges(node).map(|(_, to)| (to, FIXED_EDGE_LITERAL));
+            let fixed = self.successors.outgoing_edges(node).map(|(_, to)| (to, UNCONDITIONAL_EDGE_LITERAL));
             let row = self.conditional_edge_lists.get(self.edge_list_index_by_node[node as usize] as usize);
             let chosen = row.into_iter().flat_map(|row| row.successors_with_literals.iter().copied());
             for (to, literal) in fixed.chain(chosen) {
                 *steps_left = steps_left.saturating_sub(1);
                 if self.position_by_node[to as usize] > max_position
-                    || self.last_visit_by_node[to as usize] == self.visit_generation
+                    || self.visit_generation_by_node[to as usize] == self.visit_generation
                 {
                     continue;
                 }
-                self.last_visit_by_node[to as usize] = self.visit_generation;
+                self.visit_generation_by_node[to as usize] = self.visit_generation;
                 self.search_parent_by_node[to as usize] = (node, literal);
                 if to == goal {
                     return true;
@@ -182,7 +188,7 @@ impl DynamicTopologicalOrder {
         self.nodes_reached_by_backward_search.clear();
         self.dfs_stack.clear();
         self.dfs_stack.push(start);
-        self.last_visit_by_node[start as usize] = self.visit_generation;
+        self.visit_generation_by_node[start as usize] = self.visit_generation;
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_backward_search.push(node);
             let fixed = self.predecessors.outgoing_edges(node).map(|(_, from)| from);
@@ -192,9 +198,9 @@ impl DynamicTopologicalOrder {
             for from in fixed.chain(chosen) {
                 *steps_left = steps_left.saturating_sub(1);
                 if self.position_by_node[from as usize] >= min_position
-                    && self.last_visit_by_node[from as usize] != self.visit_generation
+                    && self.visit_generation_by_node[from as usize] != self.visit_generation
                 {
-                    self.last_visit_by_node[from as usize] = self.visit_generation;
+                    self.visit_generation_by_node[from as usize] = self.visit_generation;
                     self.dfs_stack.push(from);
                 }
             }
@@ -231,13 +237,13 @@ impl DynamicTopologicalOrder {
     }
 
     /// The solver literals of the cycle that a new edge from `goal` to `start` would close: that edge's `literal`, and those on
-    /// the path from `start` to `goal` that [`Self::search_forward`] just found.
+    /// the path from `start` to `goal` that [`Self::reaches_goal_searching_forward`] just found.
     fn edge_literals_on_cycle(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
         let mut literals = vec![literal];
         let mut node = goal;
         while node != start {
             let (before, literal) = self.search_parent_by_node[node as usize];
-            if literal != FIXED_EDGE_LITERAL {
+            if literal != UNCONDITIONAL_EDGE_LITERAL {
                 literals.push(literal);
             }
             node = before;

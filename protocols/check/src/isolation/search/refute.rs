@@ -11,7 +11,7 @@ use super::super::evidence::{AnomalyProof, Dependency, DependencyReason, Version
 use super::super::explain::{DependencyPathStep, EdgeExplainer};
 use super::super::graph::{EdgeKind, Graph};
 use super::super::read_write_index::NO_INDEX;
-use super::order::FIXED_EDGE_LITERAL;
+use super::order::UNCONDITIONAL_EDGE_LITERAL;
 use super::{
     EventNumbering, PolygraphConstraint, TargetIsolationLevel, VersionOrderSearch, WriteOrderChoice,
 };
@@ -42,10 +42,10 @@ struct AssumedEdge {
     kind: EdgeKind,
     sat_literal: u32,
     /// For an anti-dependency, the read that causes it.
-    causing_read: Option<PolygraphConstraint>,
+    anti_dependency_read: Option<PolygraphConstraint>,
 }
 
-/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`FIXED_EDGE_LITERAL` for a
+/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`UNCONDITIONAL_EDGE_LITERAL` for a
 /// known edge) and, for an anti-dependency, the read that causes it.
 type RefutationCycleEdge = (u32, EdgeKind, u32, Option<PolygraphConstraint>);
 
@@ -72,7 +72,8 @@ impl RefutationBuilder {
     pub(super) fn new(search: &VersionOrderSearch) -> Self {
         let core = search.solver.unsatisfiable_core();
         let choice = |variable: &u32| {
-            let ((first, second), key) = search.shared_key_by_writer_pair.get_index(*variable as usize)?;
+            let ((first, second), key) =
+                search.conflicting_key_by_writer_pair.get_index(*variable as usize)?;
             Some(WriteOrderChoice { first_writer: *first, second_writer: *second, key_written_by_both: *key })
         };
         let write_order_choices: Vec<WriteOrderChoice> = core.iter().filter_map(choice).collect();
@@ -80,8 +81,8 @@ impl RefutationBuilder {
             write_order_choices.iter().map(|choice| (choice.first_writer, choice.second_writer)).collect();
         let matters = |constraint: &&PolygraphConstraint| {
             let pair = (
-                constraint.writer_of_version_read.min(constraint.other_writer),
-                constraint.writer_of_version_read.max(constraint.other_writer),
+                constraint.writer_of_version_read.min(constraint.competing_writer),
+                constraint.writer_of_version_read.max(constraint.competing_writer),
             );
             constraint.writer_of_version_read == NO_INDEX || pairs.contains(&pair)
         };
@@ -90,7 +91,7 @@ impl RefutationBuilder {
         let event_numbering = search.event_numbering;
         let mut ends: Vec<u32> = Vec::new();
         let readers = read_constraints.iter().map(|constraint| constraint.reader);
-        let others = read_constraints.iter().map(|constraint| constraint.other_writer);
+        let others = read_constraints.iter().map(|constraint| constraint.competing_writer);
         let writers =
             write_order_choices.iter().flat_map(|choice| [choice.first_writer, choice.second_writer]);
         for transaction in readers.chain(others).chain(writers) {
@@ -99,7 +100,7 @@ impl RefutationBuilder {
                 event_numbering.commit_event_of(transaction),
             ]);
         }
-        let whole = search.solver.topological_order.graph_of_fixed_edges();
+        let whole = search.solver.topological_order.graph_of_unconditional_edges();
         let event_by_subgraph_index = nodes_on_paths_between(whole, &ends);
         let graph = whole
             .induced_subgraph(&event_by_subgraph_index, &mut vec![u32::MAX; whole.node_count() as usize]);
@@ -167,7 +168,7 @@ impl RefutationBuilder {
             let if_second = self.cycle_created_by_assuming(explainer, assumed, second);
             match (if_first, if_second) {
                 (Some(if_first), Some(if_second)) => {
-                    return Some(self.combine_cases(variable, if_first.into(), if_second.into()));
+                    return Some(self.join_write_order_cases(variable, if_first.into(), if_second.into()));
                 }
                 (Some(cycle), None) => half = half.or(Some((first, cycle))),
                 (None, Some(cycle)) => half = half.or(Some((second, cycle))),
@@ -195,7 +196,7 @@ impl RefutationBuilder {
             return Some(other);
         }
         let (if_first, if_second) = if literal & 1 == 0 { (one, other) } else { (other, one) };
-        Some(self.combine_cases(literal / 2, if_first, if_second))
+        Some(self.join_write_order_cases(literal / 2, if_first, if_second))
     }
 
     /// Like [`Self::refute_assumptions`], but with `literal` temporarily added to `assumed`.
@@ -209,7 +210,7 @@ impl RefutationBuilder {
         let edges = self.edges_implied_by(literal);
         assumed.add(literal, &edges);
         let part = self.refute_assumptions(explainer, assumed, max_cycles);
-        assumed.retract_literal_and_edges(literal, &edges);
+        assumed.retract_assumption(literal, &edges);
         part
     }
 
@@ -223,11 +224,11 @@ impl RefutationBuilder {
         let edges = self.edges_implied_by(literal);
         assumed.add(literal, &edges);
         let cycle = self.find_cycle(explainer, assumed, Some(&edges));
-        assumed.retract_literal_and_edges(literal, &edges);
+        assumed.retract_assumption(literal, &edges);
         cycle
     }
 
-    fn combine_cases(&self, variable: u32, if_first: Subproof, if_second: Subproof) -> Subproof {
+    fn join_write_order_cases(&self, variable: u32, if_first: Subproof, if_second: Subproof) -> Subproof {
         let WriteOrderChoice { first_writer, second_writer, key_written_by_both } =
             self.write_order_choices[variable as usize];
         let mut assumed_literals: BTreeSet<u32> =
@@ -257,13 +258,17 @@ impl RefutationBuilder {
             if let (Some(from), Some(to)) =
                 (self.subgraph_index_by_event.get(&from), self.subgraph_index_by_event.get(&to))
             {
-                edges.push((*from, AssumedEdge { to: *to, kind, sat_literal, causing_read: constraint }));
+                edges.push((
+                    *from,
+                    AssumedEdge { to: *to, kind, sat_literal, anti_dependency_read: constraint },
+                ));
             }
         };
         push(first_writer, EdgeKind::InferredCommitOrder, second_writer, None);
-        if self.event_numbering.target_level.has_anti_dependency_edges() {
+        if self.event_numbering.target_level.is_constrained_by_anti_dependencies() {
             for constraint in self.read_constraints.iter().filter(|constraint| {
-                (constraint.writer_of_version_read, constraint.other_writer) == (first_writer, second_writer)
+                (constraint.writer_of_version_read, constraint.competing_writer)
+                    == (first_writer, second_writer)
             }) {
                 push(constraint.reader, EdgeKind::ReadWrite, second_writer, Some(*constraint));
             }
@@ -282,7 +287,7 @@ impl RefutationBuilder {
         let mut best: Option<(usize, RefutingCycle)> = None;
         for (from, edge) in new_edges.unwrap_or_default() {
             let Some(path) = self.shortest_path(assumed, edge.to, *from) else { continue };
-            let mut incoming_edges = vec![(*from, edge.kind, edge.sat_literal, edge.causing_read)];
+            let mut incoming_edges = vec![(*from, edge.kind, edge.sat_literal, edge.anti_dependency_read)];
             incoming_edges.extend(path);
             let cycle = self.explain_cycle(explainer, &incoming_edges, edge.to);
             if best.as_ref().is_none_or(|(length, _)| cycle.dependencies.len() < *length) {
@@ -300,7 +305,7 @@ impl RefutationBuilder {
                 }
                 let ends = (
                     self.subgraph_index_by_event.get(&constraint.reader),
-                    self.subgraph_index_by_event.get(&constraint.other_writer),
+                    self.subgraph_index_by_event.get(&constraint.competing_writer),
                 );
                 let (Some(reader), Some(other)) = ends else { continue };
                 let (reader, other) = (*reader, *other);
@@ -308,7 +313,7 @@ impl RefutationBuilder {
                 let mut incoming_edges = vec![(
                     reader,
                     EdgeKind::ReadWrite,
-                    literal.unwrap_or(FIXED_EDGE_LITERAL),
+                    literal.unwrap_or(UNCONDITIONAL_EDGE_LITERAL),
                     Some(constraint),
                 )];
                 incoming_edges.extend(path);
@@ -325,8 +330,8 @@ impl RefutationBuilder {
             return None;
         }
         let pair = (
-            constraint.writer_of_version_read.min(constraint.other_writer),
-            constraint.writer_of_version_read.max(constraint.other_writer),
+            constraint.writer_of_version_read.min(constraint.competing_writer),
+            constraint.writer_of_version_read.max(constraint.competing_writer),
         );
         let variable = self
             .write_order_choices
@@ -356,10 +361,12 @@ impl RefutationBuilder {
                 path.reverse();
                 return Some(path);
             }
-            let known =
-                self.graph.outgoing_edges(node).map(|(kind, to)| (to, kind, FIXED_EDGE_LITERAL, None));
+            let known = self
+                .graph
+                .outgoing_edges(node)
+                .map(|(kind, to)| (to, kind, UNCONDITIONAL_EDGE_LITERAL, None));
             let chosen = assumed.edges_by_source_node.get(&node).into_iter().flatten();
-            let chosen = chosen.map(|edge| (edge.to, edge.kind, edge.sat_literal, edge.causing_read));
+            let chosen = chosen.map(|edge| (edge.to, edge.kind, edge.sat_literal, edge.anti_dependency_read));
             for (to, kind, literal, constraint) in known.chain(chosen) {
                 self.steps_left = self.steps_left.checked_sub(1)?;
                 if to == start || incoming_edges.contains_key(&to) {
@@ -388,7 +395,7 @@ impl RefutationBuilder {
         let assumed_literals = incoming_edges
             .iter()
             .map(|step| step.2)
-            .filter(|literal| *literal != FIXED_EDGE_LITERAL)
+            .filter(|literal| *literal != UNCONDITIONAL_EDGE_LITERAL)
             .collect();
         let ends = incoming_edges[1..].iter().map(|step| step.0).chain([incoming_edges[0].0]);
         debug_assert!(incoming_edges.len() < 2 || incoming_edges[1].0 == second_node);
@@ -405,7 +412,7 @@ impl RefutationBuilder {
                     DependencyReason::Missed {
                         seen: reads.clone().find(is_it).map_or(NO_INDEX, |read| read.version_id),
                         written: facts
-                            .final_version_written(constraint.other_writer, constraint.key_id)
+                            .final_version_written(constraint.competing_writer, constraint.key_id)
                             .unwrap_or(NO_INDEX),
                     }
                 });
@@ -417,7 +424,8 @@ impl RefutationBuilder {
             })
             .collect();
         RefutingCycle {
-            dependencies: explainer.explain_cycle_steps(self.event_numbering.to_transaction_cycle(steps)),
+            dependencies: explainer
+                .explain_cycle_as_dependencies(self.event_numbering.to_transaction_cycle(steps)),
             assumed_literals,
         }
     }
@@ -440,7 +448,7 @@ impl WriteOrderAssumptions {
         }
     }
 
-    fn retract_literal_and_edges(&mut self, literal: u32, edges: &[(u32, AssumedEdge)]) {
+    fn retract_assumption(&mut self, literal: u32, edges: &[(u32, AssumedEdge)]) {
         self.literals.remove(&literal);
         for (from, _) in edges {
             if let Some(row) = self.edges_by_source_node.get_mut(from) {

@@ -7,9 +7,9 @@
 
 use std::collections::BinaryHeap;
 
-use super::order::{DynamicTopologicalOrder, FIXED_EDGE_LITERAL};
+use super::order::{DynamicTopologicalOrder, UNCONDITIONAL_EDGE_LITERAL};
 
-const NO_REASON_CLAUSE: u32 = u32::MAX;
+const UNSET_REASON_CLAUSE: u32 = u32::MAX;
 /// The number of conflicts between restarts.
 const CONFLICTS_BETWEEN_SOLVER_RESTARTS: u64 = 256;
 
@@ -55,7 +55,7 @@ pub(super) struct AcyclicitySolver {
     seen_in_conflict_analysis: Vec<bool>,
     /// For each variable, whether it was assigned at decision level 0 and a conflict depended on it. Such variables belong to the
     /// unsatisfiable core.
-    in_level_zero_conflict: Vec<bool>,
+    is_variable_in_unsat_core: Vec<bool>,
 }
 
 impl AcyclicitySolver {
@@ -79,7 +79,7 @@ impl AcyclicitySolver {
             conflict_count: 0,
             is_unsatisfiable: false,
             seen_in_conflict_analysis: Vec::new(),
-            in_level_zero_conflict: Vec::new(),
+            is_variable_in_unsat_core: Vec::new(),
         }
     }
 
@@ -97,10 +97,10 @@ impl AcyclicitySolver {
         let variable = self.phase_hint_by_variable.len() as u32;
         self.phase_hint_by_variable.push(phase_hint);
         self.decision_level_by_variable.push(0);
-        self.reason_clause_by_variable.push(NO_REASON_CLAUSE);
+        self.reason_clause_by_variable.push(UNSET_REASON_CLAUSE);
         self.last_activity_bump_by_variable.push(0);
         self.seen_in_conflict_analysis.push(false);
-        self.in_level_zero_conflict.push(false);
+        self.is_variable_in_unsat_core.push(false);
         for _ in 0..2 {
             self.edges_by_literal.push(Vec::new());
             self.watch_lists.push(Vec::new());
@@ -115,7 +115,7 @@ impl AcyclicitySolver {
     pub(super) fn unsatisfiable_core(&self) -> Vec<u32> {
         let count = self.phase_hint_by_variable.len() as u32;
         let mut core: Vec<bool> = (0..count as usize)
-            .map(|at| self.last_activity_bump_by_variable[at] > 0 || self.in_level_zero_conflict[at])
+            .map(|at| self.last_activity_bump_by_variable[at] > 0 || self.is_variable_in_unsat_core[at])
             .collect();
         let mut open: Vec<u32> = (0..count).filter(|variable| core[*variable as usize]).collect();
         while let Some(variable) = open.pop() {
@@ -164,7 +164,7 @@ impl AcyclicitySolver {
         }
         match open[..] {
             [] => self.mark_unsatisfiable(literals),
-            [only] => self.assign_literal(only, NO_REASON_CLAUSE),
+            [only] => self.assign_literal(only, UNSET_REASON_CLAUSE),
             _ => {
                 self.attach_clause(open);
             }
@@ -182,7 +182,7 @@ impl AcyclicitySolver {
     fn mark_unsatisfiable(&mut self, literals: &[u32]) {
         self.is_unsatisfiable = true;
         for literal in literals {
-            self.in_level_zero_conflict[(literal / 2) as usize] = true;
+            self.is_variable_in_unsat_core[(literal / 2) as usize] = true;
         }
     }
 
@@ -230,7 +230,7 @@ impl AcyclicitySolver {
             let (first, second) = self.phase_hint_by_variable[variable as usize];
             let is_before = self.topological_order.position(first) < self.topological_order.position(second);
             self.backjump_points.push((self.trail.len(), self.topological_order.conditional_edge_count()));
-            self.assign_literal(literal + u32::from(!is_before), NO_REASON_CLAUSE);
+            self.assign_literal(literal + u32::from(!is_before), UNSET_REASON_CLAUSE);
             return SolverStatus::Running;
         }
         SolverStatus::Satisfied
@@ -242,7 +242,7 @@ impl AcyclicitySolver {
             self.propagated_trail_len += 1;
             for index in 0..self.edges_by_literal[literal as usize].len() {
                 let (from, to) = self.edges_by_literal[literal as usize][index];
-                debug_assert_ne!(literal, FIXED_EDGE_LITERAL);
+                debug_assert_ne!(literal, UNCONDITIONAL_EDGE_LITERAL);
                 if let Err(cycle) =
                     self.topological_order.insert_conditional_edge(from, to, literal, steps_left)
                 {
@@ -302,7 +302,7 @@ impl AcyclicitySolver {
                 *steps_left = steps_left.saturating_sub(1);
                 let variable = literal / 2;
                 if self.decision_level_by_variable[variable as usize] == 0 {
-                    self.in_level_zero_conflict[variable as usize] = true;
+                    self.is_variable_in_unsat_core[variable as usize] = true;
                     continue;
                 }
                 if self.seen_in_conflict_analysis[variable as usize] {
@@ -344,7 +344,7 @@ impl AcyclicitySolver {
         }
         self.backjump(back as usize);
         let asserted = learned[0];
-        let reason = if learned.len() == 1 { NO_REASON_CLAUSE } else { self.attach_clause(learned) };
+        let reason = if learned.len() == 1 { UNSET_REASON_CLAUSE } else { self.attach_clause(learned) };
         self.assign_literal(asserted, reason);
     }
 

@@ -7,13 +7,13 @@ use std::mem::size_of;
 
 use super::NO_INDEX;
 use crate::intern::{InternMap, InternSet};
-use crate::models::{Model, WhatCallEnables};
+use crate::models::{CallsMadeLegal, Model};
 
 /// Approximate overhead of one hash table entry, in bytes.
 pub(super) const HASH_ENTRY_OVERHEAD_BYTES: usize = 3 * size_of::<usize>();
 
 /// The dependency token of a call that may provide any token, or that dequeues an unknown element.
-const WILDCARD_DEPENDENCY_TOKEN: u32 = u32::MAX - 1;
+const ANY_PRECONDITION_ID: u32 = u32::MAX - 1;
 
 #[derive(Clone, Debug)]
 pub(super) struct CallClassProperties {
@@ -24,11 +24,11 @@ pub(super) struct CallClassProperties {
     /// Whether the call only adds to the state: see [`Model::only_adds`].
     pub only_adds_to_state: bool,
     /// The token that some call must provide before this one can become legal, or [`NO_INDEX`] for none: see [`Model::needs`].
-    pub required_dependency_token: u32,
+    pub required_precondition_id: u32,
     /// The token that the call provides to other calls: see [`Model::offers`].
-    pub provided_dependency_token: u32,
+    pub provided_precondition_id: u32,
     /// The token of the queue element that the call dequeues, or [`NO_INDEX`] if it is not a dequeue: see [`Model::takes`].
-    pub dequeued_element_token: u32,
+    pub dequeued_element_id: u32,
     /// The numbers of this class's operations that may or may not have taken effect, in invocation order. Read-only ones are
     /// omitted because they have no effect.
     pub indeterminate_ops: Vec<u32>,
@@ -37,7 +37,7 @@ pub(super) struct CallClassProperties {
 /// The operations that provide or dequeue one dependency token. A token identifies a precondition: something that a call
 /// needs in order to be legal, such as the value that a read returns.
 #[derive(Clone, Debug, Default)]
-struct TokenUsage {
+struct PreconditionUsage {
     /// The sorted invocation times of the completed operations that provide this token.
     provider_invocation_times: Vec<u32>,
     /// The call classes that provide this token and have indeterminate operations.
@@ -63,7 +63,7 @@ pub(super) struct DequeueTimeWindow {
     /// Whether no other enqueued element has the same value.
     pub is_element_unique: bool,
     /// Whether it is ruled out that a dequeue with an unknown result removed the element.
-    pub is_dequeuer_unambiguous: bool,
+    pub is_unknown_dequeue_ruled_out: bool,
 }
 
 /// Whether any of the sorted times in `sorted_times` is greater than `after` and at most `before`.
@@ -73,16 +73,16 @@ fn contains_time_in_range(sorted_times: &[u32], after: u32, before: u32) -> bool
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct CallClassTable<M: Model> {
+pub(super) struct InternedCallTable<M: Model> {
     model: M,
     interned_calls: InternSet<M::Call>,
     /// The properties of each call class, cached from the model.
     properties_by_call_class: Vec<CallClassProperties>,
-    usage_by_token: InternMap<u64, TokenUsage>,
+    usage_by_precondition: InternMap<u64, PreconditionUsage>,
     /// All call classes that have indeterminate operations.
     classes_with_indeterminate_ops: Vec<u32>,
     /// The operations that may provide any dependency token, and so could make any call legal.
-    wildcard_providers: TokenUsage,
+    providers_of_any_precondition: PreconditionUsage,
     /// The sorted invocation times of the completed operations that do more than add to the state.
     non_additive_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
@@ -97,20 +97,20 @@ pub(super) struct CallClassTable<M: Model> {
     /// Whether some updates that only add to the state do not commute, as with appends to a list.
     pub order_of_adds_affects_state: bool,
     /// Whether any call that changes the state also depends on a token, as a compare-and-set does: see [`Model::needs`].
-    pub updates_require_dependency_tokens: bool,
+    pub has_updates_with_preconditions: bool,
     /// Whether the object is a FIFO queue.
     pub is_fifo_queue: bool,
 }
 
-impl<M: Model> CallClassTable<M> {
+impl<M: Model> InternedCallTable<M> {
     pub(super) fn new(model: M) -> Self {
         Self {
             model,
             interned_calls: InternSet::default(),
             properties_by_call_class: Vec::new(),
-            usage_by_token: InternMap::default(),
+            usage_by_precondition: InternMap::default(),
             classes_with_indeterminate_ops: Vec::new(),
-            wildcard_providers: TokenUsage::default(),
+            providers_of_any_precondition: PreconditionUsage::default(),
             non_additive_invocation_times: Vec::new(),
             read_response_indexes: Vec::new(),
             unknown_element_dequeue_count: 0,
@@ -118,7 +118,7 @@ impl<M: Model> CallClassTable<M> {
             total_interned_state_bytes: 0,
             has_add_only_updates: false,
             order_of_adds_affects_state: false,
-            updates_require_dependency_tokens: false,
+            has_updates_with_preconditions: false,
             is_fifo_queue: false,
         }
     }
@@ -132,7 +132,7 @@ impl<M: Model> CallClassTable<M> {
         let classes = self.properties_by_call_class.len()
             * (size_of::<CallClassProperties>() + size_of::<M::Call>() + HASH_ENTRY_OVERHEAD_BYTES);
         self.total_interned_state_bytes
-            + (classes + self.usage_by_token.len() * size_of::<TokenUsage>()) as u64
+            + (classes + self.usage_by_precondition.len() * size_of::<PreconditionUsage>()) as u64
     }
 
     /// Interns the model's initial state and returns its state ID.
@@ -154,51 +154,51 @@ impl<M: Model> CallClassTable<M> {
         if let Some(number) = self.interned_calls.get_index_of(&call) {
             return number as u32;
         }
-        let required_dependency_token =
-            self.model.needs(&call).map_or(NO_INDEX, |token| self.intern_dependency_token(token));
-        let (provided_dependency_token, dequeued_element_token) = (
-            self.intern_provided_dependency_token(self.model.offers(&call)),
-            self.intern_provided_dependency_token(self.model.takes(&call)),
+        let required_precondition_id =
+            self.model.needs(&call).map_or(NO_INDEX, |token| self.intern_precondition(token));
+        let (provided_precondition_id, dequeued_element_id) = (
+            self.intern_provided_precondition(self.model.offers(&call)),
+            self.intern_provided_precondition(self.model.takes(&call)),
         );
         let (is_read_only, is_blind_write) = (self.model.is_pure(&call), self.model.is_blind(&call));
         let (only_adds_to_state, commutes_with_itself) =
             (self.model.only_adds(&call), self.model.commute(&call, &call));
         self.has_add_only_updates |= only_adds_to_state && !is_read_only;
         self.order_of_adds_affects_state |= only_adds_to_state && !is_read_only && !commutes_with_itself;
-        self.is_fifo_queue |= dequeued_element_token != NO_INDEX;
-        self.updates_require_dependency_tokens |= required_dependency_token != NO_INDEX && !is_read_only;
+        self.is_fifo_queue |= dequeued_element_id != NO_INDEX;
+        self.has_updates_with_preconditions |= required_precondition_id != NO_INDEX && !is_read_only;
         let indeterminate_ops = Vec::new();
         self.properties_by_call_class.push(CallClassProperties {
             is_read_only,
             is_blind_write,
             commutes_with_itself,
             only_adds_to_state,
-            required_dependency_token,
-            provided_dependency_token,
-            dequeued_element_token,
+            required_precondition_id,
+            provided_precondition_id,
+            dequeued_element_id,
             indeterminate_ops,
         });
         self.interned_calls.insert_full(call).0 as u32
     }
 
-    fn intern_provided_dependency_token(&mut self, enabled_calls: WhatCallEnables) -> u32 {
+    fn intern_provided_precondition(&mut self, enabled_calls: CallsMadeLegal) -> u32 {
         match enabled_calls {
-            WhatCallEnables::EnablesNoCall => NO_INDEX,
-            WhatCallEnables::Token(token) => self.intern_dependency_token(token),
-            WhatCallEnables::MayEnableAnyCall => WILDCARD_DEPENDENCY_TOKEN,
+            CallsMadeLegal::MakesNoCallLegal => NO_INDEX,
+            CallsMadeLegal::Token(token) => self.intern_precondition(token),
+            CallsMadeLegal::MayMakeAnyCallLegal => ANY_PRECONDITION_ID,
         }
     }
 
-    fn intern_dependency_token(&mut self, token: u64) -> u32 {
-        let entry = self.usage_by_token.entry(token);
+    fn intern_precondition(&mut self, token: u64) -> u32 {
+        let entry = self.usage_by_precondition.entry(token);
         let number = entry.index() as u32;
         entry.or_default();
         number
     }
 
     /// Whether `token` identifies one particular dependency token, rather than being [`NO_INDEX`] (no token) or the wildcard.
-    pub(super) fn is_concrete_dependency_token(&self, token: u32) -> bool {
-        (token as usize) < self.usage_by_token.len()
+    pub(super) fn is_specific_precondition(&self, token: u32) -> bool {
+        (token as usize) < self.usage_by_precondition.len()
     }
 
     pub(super) fn class_properties(&self, class: u32) -> &CallClassProperties {
@@ -228,16 +228,16 @@ impl<M: Model> CallClassTable<M> {
 
     /// Whether calls that only add to the state (such as set insertions) could lead from `state` to a state in which the call of
     /// `class` is legal. False positives are allowed.
-    pub(super) fn can_additive_calls_enable(&self, state: u32, class: u32) -> bool {
+    pub(super) fn may_become_legal_by_adding(&self, state: u32, class: u32) -> bool {
         self.model.leads_to(&self.interned_states[state as usize], self.call_of_class(class))
     }
 
     /// Whether the call of `class` may provide dependency token `token`: see [`Model::offers`]. If `token` is [`NO_INDEX`],
     /// returns whether it provides any token.
-    pub(super) fn provides_dependency_token(&self, class: u32, token: u32) -> bool {
-        match self.class_properties(class).provided_dependency_token {
+    pub(super) fn may_provide_precondition(&self, class: u32, token: u32) -> bool {
+        match self.class_properties(class).provided_precondition_id {
             NO_INDEX => false,
-            WILDCARD_DEPENDENCY_TOKEN => true,
+            ANY_PRECONDITION_ID => true,
             offered => token == NO_INDEX || offered == token,
         }
     }
@@ -271,7 +271,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether the relative order of two calls can matter.
-    pub(super) fn call_order_matters(&self, first_class: u32, second_class: u32) -> bool {
+    pub(super) fn is_call_order_significant(&self, first_class: u32, second_class: u32) -> bool {
         if self.class_properties(second_class).is_read_only {
             self.can_make_call_legal(first_class, second_class)
         } else {
@@ -281,11 +281,12 @@ impl<M: Model> CallClassTable<M> {
 
     /// The call classes that have indeterminate operations and may provide dependency token `token`. Passing [`NO_INDEX`] selects
     /// every class with indeterminate operations.
-    pub(super) fn indeterminate_classes_providing_token(&self, token: u32) -> impl Iterator<Item = u32> {
-        let (own, others) = match self.usage_by_token.get_index(token as usize).map(|(_, token)| token) {
+    pub(super) fn indeterminate_providers_of_precondition(&self, token: u32) -> impl Iterator<Item = u32> {
+        let (own, others) = match self.usage_by_precondition.get_index(token as usize).map(|(_, token)| token)
+        {
             Some(token) => (
                 &token.indeterminate_provider_classes,
-                &*self.wildcard_providers.indeterminate_provider_classes,
+                &*self.providers_of_any_precondition.indeterminate_provider_classes,
             ),
             None => (&self.classes_with_indeterminate_ops, &[][..]),
         };
@@ -307,51 +308,51 @@ impl<M: Model> CallClassTable<M> {
 
     /// Whether some completed operation that may provide dependency token `token` was invoked after time `after` and no later
     /// than `before`. Times are counted in responses.
-    pub(super) fn has_token_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
-        [&self.usage_by_token[token as usize], &self.wildcard_providers]
+    pub(super) fn has_precondition_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
+        [&self.usage_by_precondition[token as usize], &self.providers_of_any_precondition]
             .into_iter()
             .any(|token| contains_time_in_range(&token.provider_invocation_times, after, before))
     }
 
-    fn provided_token_usage_mut(&mut self, class: u32) -> Option<&mut TokenUsage> {
-        match self.properties_by_call_class[class as usize].provided_dependency_token {
-            WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.wildcard_providers),
-            token => self.usage_by_token.get_index_mut(token as usize).map(|(_, token)| token),
+    fn provided_precondition_usage_mut(&mut self, class: u32) -> Option<&mut PreconditionUsage> {
+        match self.properties_by_call_class[class as usize].provided_precondition_id {
+            ANY_PRECONDITION_ID => Some(&mut self.providers_of_any_precondition),
+            token => self.usage_by_precondition.get_index_mut(token as usize).map(|(_, token)| token),
         }
     }
 
     /// Counts a newly invoked operation of call class `class` as a possible provider of that class's dependency token.
     pub(super) fn record_invocation(&mut self, class: u32) {
-        if let Some(token) = self.provided_token_usage_mut(class) {
+        if let Some(token) = self.provided_precondition_usage_mut(class) {
             token.invoked_provider_count += 1;
         }
     }
 
     /// Whether a completed call of `class` returned a result that nothing could have produced: it needs a value that no initial
     /// state has and no operation invoked so far provides, or it dequeues an element more often than it was enqueued.
-    pub(super) fn is_thin_air_result(&self, class: u32, initial_states: &[u32]) -> bool {
-        let CallClassProperties { required_dependency_token, dequeued_element_token, .. } =
+    pub(super) fn is_thin_air_result(&self, class: u32, initial_state_ids: &[u32]) -> bool {
+        let CallClassProperties { required_precondition_id, dequeued_element_id, .. } =
             *self.class_properties(class);
-        let asked = |token: &TokenUsage| {
-            token.invoked_provider_count + self.wildcard_providers.invoked_provider_count
+        let asked = |token: &PreconditionUsage| {
+            token.invoked_provider_count + self.providers_of_any_precondition.invoked_provider_count
         };
         let taken = self
-            .usage_by_token
-            .get_index(dequeued_element_token as usize)
+            .usage_by_precondition
+            .get_index(dequeued_element_id as usize)
             .map(|(_, token)| token)
             .is_some_and(|token| asked(token) < token.dequeue_response_indexes.len() as u32);
         let lacks = self
-            .usage_by_token
-            .get_index(required_dependency_token as usize)
+            .usage_by_precondition
+            .get_index(required_precondition_id as usize)
             .map(|(_, token)| token)
             .is_some_and(|token| asked(token) == 0);
-        taken || lacks && !initial_states.iter().any(|start| self.is_call_legal(*start, class))
+        taken || lacks && !initial_state_ids.iter().any(|start| self.is_call_legal(*start, class))
     }
 
     /// Returns the window in which a queue element is dequeued. `token` identifies the element's value, and
     /// `earlier_enqueue_count` is the number of equal elements enqueued before it.
     pub(super) fn dequeue_time_bounds(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
-        let token = &self.usage_by_token[token as usize];
+        let token = &self.usage_by_precondition[token as usize];
         let lost = token
             .indeterminate_provider_classes
             .iter()
@@ -373,18 +374,18 @@ impl<M: Model> CallClassTable<M> {
             earliest_dequeue_time,
             latest_dequeue_response,
             is_element_unique: offered == 1,
-            is_dequeuer_unambiguous: unknown == 0,
+            is_unknown_dequeue_ruled_out: unknown == 0,
         }
     }
 
     /// Whether the class dequeues an unknown element.
     pub(super) fn dequeues_unknown_element(&self, class: u32) -> bool {
-        self.class_properties(class).dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN
+        self.class_properties(class).dequeued_element_id == ANY_PRECONDITION_ID
     }
 
     /// The number of operations that provide dependency token `token` and completed before response `response_index`.
-    pub(super) fn count_token_providers_completed_before(&self, token: u32, response_index: u32) -> usize {
-        self.usage_by_token[token as usize]
+    pub(super) fn count_precondition_providers_before(&self, token: u32, response_index: u32) -> usize {
+        self.usage_by_precondition[token as usize]
             .provider_response_indexes
             .partition_point(|other| *other < response_index)
     }
@@ -397,17 +398,18 @@ impl<M: Model> CallClassTable<M> {
         if !self.properties_by_call_class[class as usize].only_adds_to_state {
             insert(&mut self.non_additive_invocation_times);
         }
-        if let Some(token) = self.provided_token_usage_mut(class) {
+        if let Some(token) = self.provided_precondition_usage_mut(class) {
             insert(&mut token.provider_invocation_times);
             token.provider_response_indexes.push(response_index);
         }
         if self.properties_by_call_class[class as usize].is_read_only {
             self.read_response_indexes.push(response_index);
         }
-        match self.properties_by_call_class[class as usize].dequeued_element_token {
-            WILDCARD_DEPENDENCY_TOKEN => self.unknown_element_dequeue_count += 1,
+        match self.properties_by_call_class[class as usize].dequeued_element_id {
+            ANY_PRECONDITION_ID => self.unknown_element_dequeue_count += 1,
             takes => {
-                if let Some(token) = self.usage_by_token.get_index_mut(takes as usize).map(|(_, token)| token)
+                if let Some(token) =
+                    self.usage_by_precondition.get_index_mut(takes as usize).map(|(_, token)| token)
                 {
                     insert(&mut token.dequeue_invocation_times);
                     token.dequeue_response_indexes.push(response_index);
@@ -420,20 +422,19 @@ impl<M: Model> CallClassTable<M> {
     pub(super) fn add_indeterminate_op(&mut self, class: u32, op: u32) {
         let CallClassProperties {
             is_read_only,
-            provided_dependency_token,
-            dequeued_element_token,
+            provided_precondition_id,
+            dequeued_element_id,
             indeterminate_ops,
             ..
         } = &mut self.properties_by_call_class[class as usize];
-        if *is_read_only || *provided_dependency_token == NO_INDEX {
+        if *is_read_only || *provided_precondition_id == NO_INDEX {
             return;
         }
         indeterminate_ops.push(op);
-        self.unknown_element_dequeue_count +=
-            usize::from(*dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN);
+        self.unknown_element_dequeue_count += usize::from(*dequeued_element_id == ANY_PRECONDITION_ID);
         if indeterminate_ops.len() == 1 {
             self.classes_with_indeterminate_ops.push(class);
-            self.provided_token_usage_mut(class)
+            self.provided_precondition_usage_mut(class)
                 .into_iter()
                 .for_each(|token| token.indeterminate_provider_classes.push(class));
         }
@@ -441,15 +442,14 @@ impl<M: Model> CallClassTable<M> {
 
     /// Removes an operation from the indeterminate ones because it has succeeded or failed.
     pub(super) fn remove_indeterminate_op(&mut self, class: u32, op: u32) {
-        let CallClassProperties { dequeued_element_token, indeterminate_ops, .. } =
+        let CallClassProperties { dequeued_element_id, indeterminate_ops, .. } =
             &mut self.properties_by_call_class[class as usize];
         let Ok(at) = indeterminate_ops.binary_search(&op) else { return };
         indeterminate_ops.remove(at);
-        self.unknown_element_dequeue_count -=
-            usize::from(*dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN);
+        self.unknown_element_dequeue_count -= usize::from(*dequeued_element_id == ANY_PRECONDITION_ID);
         if indeterminate_ops.is_empty() {
             self.classes_with_indeterminate_ops.retain(|other| *other != class);
-            self.provided_token_usage_mut(class)
+            self.provided_precondition_usage_mut(class)
                 .into_iter()
                 .for_each(|token| token.indeterminate_provider_classes.retain(|other| *other != class));
         }

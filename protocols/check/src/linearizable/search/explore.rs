@@ -20,18 +20,18 @@ const CANDIDATES_PER_STRATEGY: u64 = 256;
 
 /// How much a configuration's score drops for each indeterminate operation that it linearizes. Each response that it gets past
 /// scores 1.
-const INDETERMINATE_OP_SCORE_PENALTY: i64 = 8;
+const PROGRESS_PENALTY_PER_INDETERMINATE_OP: i64 = 8;
 
-/// A value of [`SearchConfiguration::last_op_if_unobserved`] meaning that the last operation was a blind write (one that ignores
+/// A value of [`SearchConfiguration::last_op_not_yet_read`] meaning that the last operation was a blind write (one that ignores
 /// the previous state), no matter which.
-const ANY_BLIND_WRITE_SENTINEL: u32 = NO_INDEX - 1;
+const LAST_OP_ANY_BLIND_WRITE: u32 = NO_INDEX - 1;
 
 /// A cursor over the responses. It lists the operations that were invoked before the current response and complete at or after
 /// it, by sorted response index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingOpsCursor {
     /// The number of responses up to and including the one that the cursor is at.
-    responses_behind_cursor: u32,
+    passed_response_count: u32,
     /// The response indexes of the pending read-only operations.
     pending_reads: VecDeque<u32>,
     /// The response indexes of the pending updates.
@@ -43,34 +43,34 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// proportional to the distance moved.
     pub(super) fn move_cursor_to_response(&mut self, response_count: u32) {
         let Self {
-            pending_ops_cursor: PendingOpsCursor { responses_behind_cursor, pending_reads, pending_updates },
+            pending_ops_cursor: PendingOpsCursor { passed_response_count, pending_reads, pending_updates },
             responses,
-            response_list_by_invocation_time,
+            first_response_by_invocation_time,
             call_classes,
             ..
         } = self;
         let is_pure = |response_index: u32| {
             call_classes.class_properties(responses[response_index as usize].call_class).is_read_only
         };
-        while *responses_behind_cursor < response_count {
+        while *passed_response_count < response_count {
             for list in [&mut *pending_reads, &mut *pending_updates] {
-                if list.front().is_some_and(|next| *next < *responses_behind_cursor) {
+                if list.front().is_some_and(|next| *next < *passed_response_count) {
                     list.pop_front();
                 }
             }
-            let mut next = response_list_by_invocation_time[*responses_behind_cursor as usize];
+            let mut next = first_response_by_invocation_time[*passed_response_count as usize];
             while next != NO_INDEX {
                 let list = if is_pure(next) { &mut *pending_reads } else { &mut *pending_updates };
                 list.insert(list.partition_point(|other| *other < next), next);
                 next = responses[next as usize].next_with_same_invocation_time;
             }
-            *responses_behind_cursor += 1;
+            *passed_response_count += 1;
         }
         let mut some_began = false;
-        while *responses_behind_cursor > response_count {
-            *responses_behind_cursor -= 1;
-            some_began |= response_list_by_invocation_time[*responses_behind_cursor as usize] != NO_INDEX;
-            if let Some(passed) = responses_behind_cursor.checked_sub(1) {
+        while *passed_response_count > response_count {
+            *passed_response_count -= 1;
+            some_began |= first_response_by_invocation_time[*passed_response_count as usize] != NO_INDEX;
+            if let Some(passed) = passed_response_count.checked_sub(1) {
                 if is_pure(passed) { &mut *pending_reads } else { &mut *pending_updates }.push_front(passed);
             }
         }
@@ -83,12 +83,12 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Moves the cursor of pending operations back to response `response_count - 1` if it is beyond that response.
     pub(super) fn rewind_pending_cursor(&mut self, response_count: u32) {
-        self.move_cursor_to_response(response_count.min(self.pending_ops_cursor.responses_behind_cursor));
+        self.move_cursor_to_response(response_count.min(self.pending_ops_cursor.passed_response_count));
     }
 
     /// The extra steps to charge to the budget for expanding one configuration. Expansion compares the pending operations in
     /// pairs, so this is quadratic in their number, and 0 for fewer than 64.
-    pub(super) fn extra_steps_for_pending_ops(&self) -> u64 {
+    pub(super) fn step_cost_of_pending_ops(&self) -> u64 {
         ((self.pending_ops_cursor.pending_reads.len() + self.pending_ops_cursor.pending_updates.len()) as u64
             / 64)
             .pow(2)
@@ -102,13 +102,13 @@ struct LinearizationCandidate {
     call_class: u32,
     /// The index of its response, or [`NO_INDEX`] if it is indeterminate.
     response_index: u32,
-    is_overwritten_by_blind_write: bool,
+    is_treated_as_overwritten: bool,
 }
 
 impl<M: Model> LinearizabilitySearch<M> {
     /// Adds a root configuration for each possible initial state.
     pub(super) fn add_root_configurations(&mut self) {
-        for start in self.initial_states.clone() {
+        for start in self.initial_state_ids.clone() {
             self.add_successor_configuration(SearchConfiguration::root(start), NO_INDEX, NO_INDEX, None);
         }
     }
@@ -116,24 +116,24 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Tries successors of the most promising configuration. Returns the number of candidate operations tried, or `None` if no
     /// configuration is left to explore.
     pub(super) fn expand_next_configuration(&mut self) -> Option<u64> {
-        let frugal = self.candidates_tried >= CANDIDATES_BEFORE_ALTERNATING_STRATEGIES
-            && (self.candidates_tried / CANDIDATES_PER_STRATEGY).is_multiple_of(2);
-        if frugal && self.frontier_by_penalized_progress.is_none() {
+        let frugal = self.linearization_attempt_count >= CANDIDATES_BEFORE_ALTERNATING_STRATEGIES
+            && (self.linearization_attempt_count / CANDIDATES_PER_STRATEGY).is_multiple_of(2);
+        if frugal && self.frontier_preferring_determinate_ops.is_none() {
             let most_frugal = self
-                .frontier_by_progress
+                .frontier_by_linearized_prefix
                 .iter()
                 .map(|(_, node_id)| (self.penalized_progress(*node_id), *node_id));
-            self.frontier_by_penalized_progress = Some(most_frugal.collect());
+            self.frontier_preferring_determinate_ops = Some(most_frugal.collect());
         }
         let next = self.next_configuration_or_backtrack(frugal)?;
         let tried = self.configuration_tree.node(next).expansion_state;
         let first = tried == SuccessorExpansionState::Unexpanded;
         if tried == SuccessorExpansionState::FullyExpanded
-            || first && self.configuration_tree.is_dominated(next, next)
+            || first && self.configuration_tree.is_subsumed_by_memoized_configuration(next, next)
         {
             self.configuration_tree.nodes[next as usize].expansion_state =
                 SuccessorExpansionState::FullyExpanded;
-            self.candidates_tried += 1;
+            self.linearization_attempt_count += 1;
             return Some(0);
         }
         self.configuration_tree.nodes[next as usize].expansion_state = if first {
@@ -141,8 +141,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         } else {
             SuccessorExpansionState::FullyExpanded
         };
-        if first && self.try_linearize_earliest_completing(next) {
-            self.candidates_tried += 1;
+        if first && self.try_linearize_next_completing_op(next) {
+            self.linearization_attempt_count += 1;
             return Some(1);
         }
         let mut candidates = self.next_candidates(next);
@@ -155,13 +155,13 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         }
         let count = candidates.len() as u64;
-        self.candidates_tried += 1 + count;
+        self.linearization_attempt_count += 1 + count;
         Some(count)
     }
 
     /// Tries to extend configuration `node_id` with the operation that completes next, which is usually the best choice. Returns
     /// true if that added a configuration.
-    fn try_linearize_earliest_completing(&mut self, node_id: u32) -> bool {
+    fn try_linearize_next_completing_op(&mut self, node_id: u32) -> bool {
         let node = self.configuration_tree.node(node_id);
         let (overwrites, goal) = (node.last_blind_write_time, node.first_unlinearized_response);
         let CompletedOperation { op_number, call_class, invoked_at, .. } = self.responses[goal as usize];
@@ -169,23 +169,17 @@ impl<M: Model> LinearizabilitySearch<M> {
             op_number,
             call_class,
             response_index: goal,
-            is_overwritten_by_blind_write: false,
+            is_treated_as_overwritten: false,
         };
         let known = self.call_classes.class_properties(call_class);
-        if known.is_read_only
-            || self.call_classes.is_fifo_queue
-            || self.is_candidate_order_redundant(&next, node)
-        {
+        if known.is_read_only || self.call_classes.is_fifo_queue || self.is_redundant_successor(&next, node) {
             return false;
         }
         let over = known.is_blind_write
             && invoked_at < overwrites
-            && !self.upcoming_reads_observe_call_result(node_id, call_class);
-        self.linearize_candidate(
-            node_id,
-            LinearizationCandidate { is_overwritten_by_blind_write: over, ..next },
-        )
-        .is_some()
+            && !self.is_observed_by_upcoming_read(node_id, call_class);
+        self.linearize_candidate(node_id, LinearizationCandidate { is_treated_as_overwritten: over, ..next })
+            .is_some()
     }
 
     /// Scores configuration `node_id`: the number of responses that it has got past, minus a penalty for each indeterminate
@@ -193,18 +187,18 @@ impl<M: Model> LinearizabilitySearch<M> {
     fn penalized_progress(&self, node_id: u32) -> i64 {
         let node = self.configuration_tree.node(node_id);
         i64::from(node.first_unlinearized_response)
-            - INDETERMINATE_OP_SCORE_PENALTY
+            - PROGRESS_PENALTY_PER_INDETERMINATE_OP
                 * i64::from(
-                    self.configuration_tree.indeterminate_multiset_size(node.used_indeterminate_multiset_id),
+                    self.configuration_tree.indeterminate_multiset_size(node.linearized_indeterminate_ops_id),
                 )
     }
 
     /// Adds configuration `node_id` to the priority queues of configurations to expand.
     pub(super) fn push_to_frontier(&mut self, node_id: u32) {
-        self.frontier_by_progress
+        self.frontier_by_linearized_prefix
             .push((self.configuration_tree.node(node_id).first_unlinearized_response, node_id));
         let thrift = self.penalized_progress(node_id);
-        self.frontier_by_penalized_progress
+        self.frontier_preferring_determinate_ops
             .iter_mut()
             .for_each(|most_frugal| most_frugal.push((thrift, node_id)));
     }
@@ -225,20 +219,21 @@ impl<M: Model> LinearizabilitySearch<M> {
             pending_ops_cursor.pending_reads.iter().filter(is_left).map(class_of).collect();
         let update_classes: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
             updates.iter().map(class_of).collect();
-        let (wanted, helping) = self.analyze_pending_dependencies(goal.call_class, &update_classes, &reads);
+        let (wanted, helping) =
+            self.pending_preconditions_with_providers(goal.call_class, &update_classes, &reads);
 
         // An operation that is always legal can be postponed until it matters.
         let matters = |one: u32| {
             let mut others = reads.iter().chain(&update_classes).chain(&helping);
-            others.any(|other| call_classes.call_order_matters(one, *other))
+            others.any(|other| call_classes.is_call_order_significant(one, *other))
         };
         let due = |call_class: u32| match call_classes.class_properties(call_class) {
             known if known.commutes_with_itself => matters(call_class),
             known => {
                 !known.is_blind_write
-                    || wanted.iter().any(|(token, now)| {
-                        *now && call_classes.provides_dependency_token(call_class, *token)
-                    })
+                    || wanted
+                        .iter()
+                        .any(|(token, now)| *now && call_classes.may_provide_precondition(call_class, *token))
             }
         };
         let answered = updates.iter().map(|response_index| {
@@ -247,7 +242,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 op_number,
                 call_class,
                 response_index: *response_index,
-                is_overwritten_by_blind_write: false,
+                is_treated_as_overwritten: false,
             }
         });
         let can_come = |call_class: &&u32| {
@@ -257,14 +252,14 @@ impl<M: Model> LinearizabilitySearch<M> {
         let lost = helping.iter().filter(can_come).filter_map(|call_class| {
             let op_number = *call_classes.class_properties(*call_class).indeterminate_ops.get(
                 self.configuration_tree
-                    .count_class_in_multiset(*call_class, node.used_indeterminate_multiset_id),
+                    .count_occurrences_in_multiset(*call_class, node.linearized_indeterminate_ops_id),
             )?;
             let begun = self.invoked_ops[op_number as usize].invoked_at <= node.first_unlinearized_response;
             begun.then_some(LinearizationCandidate {
                 op_number,
                 call_class: *call_class,
                 response_index: NO_INDEX,
-                is_overwritten_by_blind_write: false,
+                is_treated_as_overwritten: false,
             })
         });
         let all: SmallVec<[LinearizationCandidate; LOOKAHEAD_RESPONSE_COUNT]> =
@@ -273,17 +268,17 @@ impl<M: Model> LinearizabilitySearch<M> {
         let mut found: Vec<LinearizationCandidate> = Vec::new();
         let mut add = |one: LinearizationCandidate| {
             let alike = |other: &LinearizationCandidate| {
-                (other.call_class, other.is_overwritten_by_blind_write)
-                    == (one.call_class, one.is_overwritten_by_blind_write)
+                (other.call_class, other.is_treated_as_overwritten)
+                    == (one.call_class, one.is_treated_as_overwritten)
             };
             if !found.iter().any(alike) {
                 found.push(one);
             }
         };
         let is_goal = |one: &&LinearizationCandidate| one.response_index == node.first_unlinearized_response;
-        let needed = call_classes.class_properties(goal.call_class).required_dependency_token;
+        let needed = call_classes.class_properties(goal.call_class).required_precondition_id;
         let helps =
-            |one: &&LinearizationCandidate| call_classes.provides_dependency_token(one.call_class, needed);
+            |one: &&LinearizationCandidate| call_classes.may_provide_precondition(one.call_class, needed);
         // A write may have been visible to its readers only until the last blind write overwrote it.
         let seen = call_classes.class_properties(goal.call_class).is_read_only
             && goal.invoked_at < node.last_blind_write_time;
@@ -291,7 +286,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             if call_classes.class_properties(one.call_class).is_blind_write
                 && self.invoked_ops[one.op_number as usize].invoked_at < node.last_blind_write_time
             {
-                add(LinearizationCandidate { is_overwritten_by_blind_write: true, ..*one });
+                add(LinearizationCandidate { is_treated_as_overwritten: true, ..*one });
             }
         }
         let (next, others): (Vec<&LinearizationCandidate>, Vec<&LinearizationCandidate>) = all
@@ -299,8 +294,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             .filter(|one| is_goal(one) || due(one.call_class))
             .partition(|one| is_goal(one) || helps(one));
         next.into_iter().chain(others).for_each(|one| add(*one));
-        found
-            .retain(|one| one.is_overwritten_by_blind_write || !self.is_candidate_order_redundant(one, node));
+        found.retain(|one| one.is_treated_as_overwritten || !self.is_redundant_successor(one, node));
         if call_classes.is_fifo_queue {
             // Enqueue first the element that is dequeued first.
             found.sort_by_key(|one| {
@@ -313,9 +307,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
 
         if let [over, live, ..] = found.as_slice()
-            && over.is_overwritten_by_blind_write
+            && over.is_treated_as_overwritten
             && over.op_number == live.op_number
-            && self.upcoming_reads_observe_call_result(node_id, live.call_class)
+            && self.is_observed_by_upcoming_read(node_id, live.call_class)
         {
             found.swap(0, 1);
         }
@@ -326,7 +320,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// has the dependency tokens that the calls need ([`NO_INDEX`] for no specific token), each with whether it must be provided
     /// now; a token that only reads need can wait until they complete. The second has the classes of the indeterminate operations
     /// that could provide them. Other indeterminate operations need not take effect.
-    fn analyze_pending_dependencies(
+    fn pending_preconditions_with_providers(
         &self,
         goal_class: u32,
         update_classes: &[u32],
@@ -338,9 +332,9 @@ impl<M: Model> LinearizabilitySearch<M> {
             let class = calls.class_properties(class);
             let known = wanted
                 .iter()
-                .any(|(token, then)| *token == class.required_dependency_token && (*then || !now));
+                .any(|(token, then)| *token == class.required_precondition_id && (*then || !now));
             if !known && !class.is_blind_write && !class.commutes_with_itself {
-                wanted.push((class.required_dependency_token, now));
+                wanted.push((class.required_precondition_id, now));
             }
         };
         update_classes.iter().chain([&goal_class]).for_each(|class| want(&mut wanted, *class, true));
@@ -350,7 +344,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         while let Some((token, now)) = wanted.get(at).copied() {
             at += 1;
             for class in calls
-                .indeterminate_classes_providing_token(token)
+                .indeterminate_providers_of_precondition(token)
                 .filter(|class| now || !calls.class_properties(*class).is_blind_write)
             {
                 want(&mut wanted, class, true);
@@ -369,28 +363,23 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Whether linearizing `candidate` right after `node`'s last operation would only repeat another order. This applies while no
     /// read has observed that operation: either `candidate` overwrites its effect, or the two commute and `candidate` completes
     /// earlier.
-    fn is_candidate_order_redundant(
-        &self,
-        candidate: &LinearizationCandidate,
-        node: &SearchConfiguration,
-    ) -> bool {
-        let Some(last) = self.invoked_ops.get(node.last_op_if_unobserved as usize) else {
-            return node.last_op_if_unobserved == ANY_BLIND_WRITE_SENTINEL
+    fn is_redundant_successor(&self, candidate: &LinearizationCandidate, node: &SearchConfiguration) -> bool {
+        let Some(last) = self.invoked_ops.get(node.last_op_not_yet_read as usize) else {
+            return node.last_op_not_yet_read == LAST_OP_ANY_BLIND_WRITE
                 && self.call_classes.class_properties(candidate.call_class).is_blind_write;
         };
         let before = self.configuration_tree.node(node.parent_node_id).state_id;
-        (candidate.response_index, candidate.call_class)
-            < (last.response_index, last.call_class_after_outcome)
+        (candidate.response_index, candidate.call_class) < (last.response_index, last.completed_call_class)
             && self.call_classes.calls_commute_in_state(
                 (before, node.state_id),
-                last.call_class_after_outcome,
+                last.completed_call_class,
                 candidate.call_class,
             )
     }
 
     /// Whether applying the call of `class` to configuration `node_id` suits the upcoming reads: one of them is legal after the
     /// call, and comes before any that is legal now. If so, the call should not be treated as already overwritten.
-    fn upcoming_reads_observe_call_result(&mut self, node_id: u32, class: u32) -> bool {
+    fn is_observed_by_upcoming_read(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
         let after = self.call_classes.apply_call(state_id, class);
@@ -422,26 +411,27 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// illegal or redundant.
     fn linearize_candidate(&mut self, node_id: u32, candidate: LinearizationCandidate) -> Option<u32> {
         let SearchConfiguration {
-            first_unlinearized_response: response_blocking_at_enqueue,
+            first_unlinearized_response: first_unlinearized_response_at_enqueue,
             state_id: old,
             ..
         } = *self.configuration_tree.node(node_id);
-        let LinearizationCandidate { op_number, call_class, response_index, is_overwritten_by_blind_write } =
+        let LinearizationCandidate { op_number, call_class, response_index, is_treated_as_overwritten } =
             candidate;
         let mut node = SearchConfiguration {
             parent_node_id: node_id,
             last_linearized_op: op_number,
-            is_hidden_by_blind_write: is_overwritten_by_blind_write,
+            is_last_op_overwritten: is_treated_as_overwritten,
             expansion_state: SuccessorExpansionState::Unexpanded,
             ..self.configuration_tree.node(node_id).clone()
         };
         let after = self.call_classes.apply_call(old, call_class)?;
         let before = self.configuration_tree.node(node_id);
-        if is_overwritten_by_blind_write {
-            if response_index != response_blocking_at_enqueue
-                && !self
-                    .call_classes
-                    .is_call_legal(after, self.responses[response_blocking_at_enqueue as usize].call_class)
+        if is_treated_as_overwritten {
+            if response_index != first_unlinearized_response_at_enqueue
+                && !self.call_classes.is_call_legal(
+                    after,
+                    self.responses[first_unlinearized_response_at_enqueue as usize].call_class,
+                )
             {
                 return None;
             }
@@ -451,21 +441,21 @@ impl<M: Model> LinearizabilitySearch<M> {
                 return None;
             }
             let (is_next, begun) = (
-                response_index == response_blocking_at_enqueue,
+                response_index == first_unlinearized_response_at_enqueue,
                 self.invoked_ops[op_number as usize].invoked_at,
             );
             node.state_id = after;
-            node.last_op_if_unobserved = match is_next {
+            node.last_op_not_yet_read = match is_next {
                 _ if call_class.is_blind_write
                     && (!is_next || begun < node.last_blind_write_time && after != old) =>
                 {
-                    ANY_BLIND_WRITE_SENTINEL
+                    LAST_OP_ANY_BLIND_WRITE
                 }
                 false => op_number,
                 _ => NO_INDEX,
             };
             if call_class.is_blind_write {
-                node.last_blind_write_time = response_blocking_at_enqueue + 1;
+                node.last_blind_write_time = first_unlinearized_response_at_enqueue + 1;
             }
             if self.call_classes.dequeues_unknown_element(candidate.call_class) {
                 // It may have dequeued the last element.
@@ -477,8 +467,8 @@ impl<M: Model> LinearizabilitySearch<M> {
                 self.configuration_tree.early_linearized_responses(before),
             ) {
                 if turn.latest_dequeue_response < node.earliest_dequeue_time {
-                    self.furthest_unsatisfiable_response =
-                        self.furthest_unsatisfiable_response.max(turn.latest_dequeue_response);
+                    self.furthest_response_pruned_by_lookahead =
+                        self.furthest_response_pruned_by_lookahead.max(turn.latest_dequeue_response);
                     return None;
                 }
                 if turn.is_enqueue_order_redundant(
@@ -493,14 +483,14 @@ impl<M: Model> LinearizabilitySearch<M> {
                 let DequeueTimeWindow {
                     latest_dequeue_response: dequeue_response_index,
                     is_element_unique,
-                    is_dequeuer_unambiguous,
+                    is_unknown_dequeue_ruled_out,
                     ..
                 } = turn;
                 node.last_enqueued = is_element_unique.then_some(LastEnqueuedElement {
                     dequeue_response_index,
-                    has_only_one_possible_dequeuer: is_dequeuer_unambiguous,
+                    has_only_one_possible_dequeuer: is_unknown_dequeue_ruled_out,
                     enqueue_op: op_number,
-                    response_blocking_at_enqueue,
+                    first_unlinearized_response_at_enqueue,
                 });
             }
         }
@@ -509,7 +499,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             node,
             response_index,
             lost,
-            is_overwritten_by_blind_write.then_some(after),
+            is_treated_as_overwritten.then_some(after),
         )
     }
 
@@ -552,7 +542,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 .count();
             linearized_ahead.drain(..passed);
             node.first_unlinearized_response += passed as u32;
-            if node.first_unlinearized_response == self.required_response_count() {
+            if node.first_unlinearized_response == self.response_count_to_linearize() {
                 break;
             }
             self.move_cursor_to_response(node.first_unlinearized_response + 1);
@@ -563,27 +553,26 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         // A write that only reads needed could have been postponed.
         if seen
-            && (node.last_op_if_unobserved != ANY_BLIND_WRITE_SENTINEL
+            && (node.last_op_not_yet_read != LAST_OP_ANY_BLIND_WRITE
                 || node.first_unlinearized_response > began)
         {
-            node.last_op_if_unobserved = NO_INDEX;
+            node.last_op_not_yet_read = NO_INDEX;
         }
-        let is_done = node.first_unlinearized_response == self.required_response_count();
-        self.furthest_blocking_response =
-            self.furthest_blocking_response.max(node.first_unlinearized_response);
+        let is_done = node.first_unlinearized_response == self.response_count_to_linearize();
+        self.furthest_response_reached = self.furthest_response_reached.max(node.first_unlinearized_response);
         let hopeless =
             if is_done { None } else { self.find_unsatisfiable_response(&node, &linearized_ahead) };
         let node_id = match hopeless {
             Some(response_index) => {
-                self.furthest_unsatisfiable_response =
-                    self.furthest_unsatisfiable_response.max(response_index);
+                self.furthest_response_pruned_by_lookahead =
+                    self.furthest_response_pruned_by_lookahead.max(response_index);
                 None
             }
             None => {
                 if indeterminate_class != NO_INDEX {
-                    node.used_indeterminate_multiset_id = self
+                    node.linearized_indeterminate_ops_id = self
                         .configuration_tree
-                        .multiset_insert(indeterminate_class, node.used_indeterminate_multiset_id);
+                        .multiset_insert(indeterminate_class, node.linearized_indeterminate_ops_id);
                 }
                 self.configuration_tree.add_unless_dominated(
                     node,
@@ -632,17 +621,17 @@ impl<M: Model> LinearizabilitySearch<M> {
         let too_much = || {
             self.call_classes
                 .has_add_only_updates
-                .then(|| self.find_response_with_excess_elements(node, linearized_ahead))
+                .then(|| self.find_response_lacking_added_elements(node, linearized_ahead))
                 .flatten()
         };
-        self.find_too_early_dequeue(node, linearized_ahead)
-            .or_else(|| self.find_op_with_unsatisfiable_dependency(node, linearized_ahead))
+        self.find_dequeue_violating_fifo_order(node, linearized_ahead)
+            .or_else(|| self.find_op_with_unsatisfiable_precondition(node, linearized_ahead))
             .or_else(too_much)
     }
 
     /// Finds a pending operation that is illegal in `node`'s state and that no other operation can make legal before it
     /// completes. Returns its response index.
-    fn find_op_with_unsatisfiable_dependency(
+    fn find_op_with_unsatisfiable_precondition(
         &self,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
@@ -652,21 +641,21 @@ impl<M: Model> LinearizabilitySearch<M> {
         let left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let updates = pending_ops_cursor.pending_updates.iter().filter(left);
         let needy_doers =
-            if call_classes.updates_require_dependency_tokens { Some(updates.clone()) } else { None };
+            if call_classes.has_updates_with_preconditions { Some(updates.clone()) } else { None };
         let mut needy =
             pending_ops_cursor.pending_reads.iter().filter(left).chain(needy_doers.into_iter().flatten());
         let found = needy.find(|response_index| {
-            let needed = call_classes.class_properties(class(response_index)).required_dependency_token;
+            let needed = call_classes.class_properties(class(response_index)).required_precondition_id;
             needed != NO_INDEX
-                && !call_classes.has_token_provider_between(
+                && !call_classes.has_precondition_provider_between(
                     needed,
                     node.first_unlinearized_response,
                     **response_index,
                 )
                 && !updates.clone().any(|other| {
-                    other != *response_index && call_classes.provides_dependency_token(class(other), needed)
+                    other != *response_index && call_classes.may_provide_precondition(class(other), needed)
                 })
-                && call_classes.indeterminate_classes_providing_token(needed).next().is_none()
+                && call_classes.indeterminate_providers_of_precondition(needed).next().is_none()
                 && !call_classes.is_call_legal(node.state_id, class(response_index))
         });
         found.copied()
@@ -675,7 +664,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Finds an upcoming response that cannot be satisfied because the state already contains too much, and the operations that
     /// can precede it only add more. An example is a read of a grow-only set that lacks an element already added. Returns the
     /// response's index.
-    fn find_response_with_excess_elements(
+    fn find_response_lacking_added_elements(
         &self,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
@@ -695,18 +684,18 @@ impl<M: Model> LinearizabilitySearch<M> {
             .back()
             .map_or(0, |last| last + 1)
             .max(node.first_unlinearized_response + LOOKAHEAD_RESPONSE_COUNT as u32)
-            .min(self.required_response_count());
+            .min(self.response_count_to_linearize());
         let looks = if call_classes.order_of_adds_affects_state {
             call_classes.next_read_response_index(last)
         } else {
             None
         };
         (node.first_unlinearized_response..last)
-            .chain(looks.filter(|next| *next < self.required_response_count()))
+            .chain(looks.filter(|next| *next < self.response_count_to_linearize()))
             .take_while(|next| {
                 self.first_non_additive_invocation_time > *next
                     && !call_classes.has_non_additive_op_between(node.first_unlinearized_response, *next)
             })
-            .find(|next| left(next) && !call_classes.can_additive_calls_enable(node.state_id, class(*next)))
+            .find(|next| left(next) && !call_classes.may_become_legal_by_adding(node.state_id, class(*next)))
     }
 }

@@ -19,12 +19,12 @@ impl DequeueTimeWindow {
         node.last_enqueued.is_some_and(|last| {
             let is_there = last.dequeue_response_index >= node.first_unlinearized_response
                 && linearized_ahead.binary_search(&last.dequeue_response_index).is_err();
-            let is_plain = self.is_dequeuer_unambiguous && last.has_only_one_possible_dequeuer
+            let is_plain = self.is_unknown_dequeue_ruled_out && last.has_only_one_possible_dequeuer
                 || self.latest_dequeue_response == NO_INDEX && last.dequeue_response_index == NO_INDEX;
             is_there
                 && is_plain
                 && self.is_element_unique
-                && invoked_at <= last.response_blocking_at_enqueue
+                && invoked_at <= last.first_unlinearized_response_at_enqueue
                 && (self.latest_dequeue_response, op) < (last.dequeue_response_index, last.enqueue_op)
         })
     }
@@ -40,26 +40,26 @@ impl<M: Model> LinearizabilitySearch<M> {
         linearized_ahead: &[u32],
     ) -> Option<DequeueTimeWindow> {
         let calls = &self.call_classes;
-        let offers = |class: u32| calls.class_properties(class).provided_dependency_token;
+        let offers = |class: u32| calls.class_properties(class).provided_precondition_id;
         let token = offers(class);
-        if !calls.is_fifo_queue || !calls.is_concrete_dependency_token(token) {
+        if !calls.is_fifo_queue || !calls.is_specific_precondition(token) {
             return None;
         }
         let linearized_ahead =
             linearized_ahead.iter().map(|answer| self.responses[*answer as usize].call_class);
         let others = linearized_ahead
-            .chain(self.configuration_tree.multiset_call_classes(node.used_indeterminate_multiset_id))
+            .chain(self.configuration_tree.multiset_call_classes(node.linearized_indeterminate_ops_id))
             .filter(|class| offers(*class) == token)
             .count();
         Some(calls.dequeue_time_bounds(
             token,
-            others + calls.count_token_providers_completed_before(token, node.first_unlinearized_response),
+            others + calls.count_precondition_providers_before(token, node.first_unlinearized_response),
         ))
     }
 
     /// Finds a pending enqueue that `node` has left too late: its element must be dequeued before the elements ahead of it can
     /// be. Returns the response index of that dequeue.
-    pub(super) fn find_too_early_dequeue(
+    pub(super) fn find_dequeue_violating_fifo_order(
         &self,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],

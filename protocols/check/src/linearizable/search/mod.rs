@@ -43,7 +43,7 @@ use std::mem::size_of;
 use crate::history::Outcome;
 use crate::models::Model;
 
-use calls::CallClassTable;
+use calls::InternedCallTable;
 use explore::PendingOpsCursor;
 use tree::{ConfigurationTree, SuccessorExpansionState};
 use violating_prefix::ViolatingPrefixSearch;
@@ -72,10 +72,10 @@ enum InvocationOrCompletion {
 
 #[derive(Clone, Debug)]
 struct InvokedOperation {
-    /// The class of the call as it was invoked: see [`CallClassTable`].
+    /// The class of the call as it was invoked: see [`InternedCallTable`].
     invoked_call_class: u32,
     /// The class of the call once its outcome is known, or [`NO_INDEX`] if it had no effect.
-    call_class_after_outcome: u32,
+    completed_call_class: u32,
     /// The operation's invocation time, measured as the number of responses that came before the invocation.
     invoked_at: u32,
     /// The index of its response, or [`NO_INDEX`] if it has none.
@@ -87,7 +87,7 @@ struct InvokedOperation {
 #[derive(Clone, Debug)]
 struct CompletedOperation {
     op_number: u32,
-    /// The ID of the operation's call, including its result, in the [`CallClassTable`].
+    /// The ID of the operation's call, including its result, in the [`InternedCallTable`].
     call_class: u32,
     /// The operation's invocation time, measured as the number of responses that came before the invocation.
     invoked_at: u32,
@@ -100,7 +100,7 @@ struct CompletedOperation {
 /// The linearizability search for one object. Operations are numbered from 0 in invocation order.
 #[derive(Clone, Debug)]
 pub struct LinearizabilitySearch<M: Model> {
-    call_classes: CallClassTable<M>,
+    call_classes: InternedCallTable<M>,
     events: Vec<InvocationOrCompletion>,
     /// How many events the search has processed.
     processed_event_count: u32,
@@ -113,36 +113,36 @@ pub struct LinearizabilitySearch<M: Model> {
     responses: Vec<CompletedOperation>,
     /// For each invocation time (counted in responses), the head of the linked list of responses whose operations were invoked
     /// then, or [`NO_INDEX`].
-    response_list_by_invocation_time: Vec<u32>,
+    first_response_by_invocation_time: Vec<u32>,
     /// The earliest invocation time of an indeterminate operation that does more than add to the state, or [`NO_INDEX`] if there
     /// is none.
     first_non_additive_invocation_time: u32,
     /// The possible initial states.
-    initial_states: Vec<u32>,
+    initial_state_ids: Vec<u32>,
     /// The index of the first response whose result no initial state or operation invoked before it could have produced, or
     /// [`NO_INDEX`].
-    first_unexplainable_response: u32,
+    first_thin_air_response: u32,
     pending_ops_cursor: PendingOpsCursor,
     configuration_tree: ConfigurationTree,
     /// The IDs of the configurations on the path from a root to the end of the most recently found linearization.
     last_linearization_path: Vec<u32>,
     /// The length of the prefix of `last_linearization_path` that backtracking has not yet revisited.
-    unrevisited_path_len: usize,
+    path_len_left_to_backtrack: usize,
     /// The configurations still to expand, as (first unlinearized response, configuration ID), so that the one that got furthest
     /// is on top.
-    frontier_by_progress: BinaryHeap<(u32, u32)>,
+    frontier_by_linearized_prefix: BinaryHeap<(u32, u32)>,
     /// The configurations still to expand, ordered by progress minus a penalty for indeterminate operations. It is only built
     /// once a search runs long.
-    frontier_by_penalized_progress: Option<BinaryHeap<(i64, u32)>>,
+    frontier_preferring_determinate_ops: Option<BinaryHeap<(i64, u32)>>,
     /// The number of attempts to linearize an operation since the current batch of events was added.
-    candidates_tried: u64,
+    linearization_attempt_count: u64,
     /// The ID of a configuration that has linearized all required responses, once one is found.
     accepting_configuration: Option<u32>,
     /// How far the search has got in the current batch of events: the highest `first_unlinearized_response` of any configuration.
-    furthest_blocking_response: u32,
+    furthest_response_reached: u32,
     /// The highest index of a response for which a configuration was pruned, because looking ahead showed that the response could
     /// not be satisfied.
-    furthest_unsatisfiable_response: u32,
+    furthest_response_pruned_by_lookahead: u32,
     scratch_response_indices: Vec<u32>,
     /// Whether a violation must be traced to the first event that makes the history non-linearizable. It is false for
     /// [`Self::new_offline`].
@@ -156,9 +156,9 @@ pub struct LinearizabilitySearch<M: Model> {
 impl<M: Model> LinearizabilitySearch<M> {
     /// A search over an empty history.
     pub fn new(model: M) -> Self {
-        let mut call_classes = CallClassTable::new(model);
+        let mut call_classes = InternedCallTable::new(model);
         Self {
-            initial_states: vec![call_classes.intern_initial_state()],
+            initial_state_ids: vec![call_classes.intern_initial_state()],
             call_classes,
             events: Vec::new(),
             processed_event_count: 0,
@@ -167,19 +167,19 @@ impl<M: Model> LinearizabilitySearch<M> {
             first_undecided_completion_position: u64::MAX,
             invoked_ops: Vec::new(),
             responses: Vec::new(),
-            response_list_by_invocation_time: vec![NO_INDEX],
+            first_response_by_invocation_time: vec![NO_INDEX],
             first_non_additive_invocation_time: NO_INDEX,
-            first_unexplainable_response: NO_INDEX,
+            first_thin_air_response: NO_INDEX,
             pending_ops_cursor: PendingOpsCursor::default(),
             configuration_tree: ConfigurationTree::default(),
             last_linearization_path: Vec::new(),
-            unrevisited_path_len: 0,
-            frontier_by_progress: BinaryHeap::new(),
-            frontier_by_penalized_progress: None,
-            candidates_tried: 0,
+            path_len_left_to_backtrack: 0,
+            frontier_by_linearized_prefix: BinaryHeap::new(),
+            frontier_preferring_determinate_ops: None,
+            linearization_attempt_count: 0,
             accepting_configuration: None,
-            furthest_blocking_response: 0,
-            furthest_unsatisfiable_response: 0,
+            furthest_response_reached: 0,
+            furthest_response_pruned_by_lookahead: 0,
             scratch_response_indices: Vec::new(),
             should_locate_violating_event: true,
             max_memory_bytes: u64::MAX,
@@ -214,7 +214,8 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Replaces the initial state by a set of possible initial states.
     #[must_use]
     pub fn with_initial_states(mut self, states: Vec<M::State>) -> Self {
-        self.initial_states = states.into_iter().map(|state| self.call_classes.intern_state(state)).collect();
+        self.initial_state_ids =
+            states.into_iter().map(|state| self.call_classes.intern_state(state)).collect();
         self
     }
 
@@ -252,18 +253,18 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// The position before which the history is known to be linearizable.
-    pub fn linearizable_until_position(&self) -> u64 {
+    pub fn end_of_known_linearizable_prefix(&self) -> u64 {
         if let Some(position) = self.violation_position {
             return position;
         }
         match &self.prefix_search {
-            Some(exact) => self.next_completion_position(exact.known_linearizable_len()),
+            Some(exact) => self.next_completion_history_position(exact.known_linearizable_len()),
             None => self.first_undecided_completion_position,
         }
     }
 
     /// Position of the first completion after the first `event_count` events.
-    fn next_completion_position(&self, event_count: u32) -> u64 {
+    fn next_completion_history_position(&self, event_count: u32) -> u64 {
         let completed = |event: &InvocationOrCompletion| match event {
             InvocationOrCompletion::Completion { position, .. } => Some(*position),
             InvocationOrCompletion::Invocation { .. } => None,
@@ -301,15 +302,15 @@ impl<M: Model> LinearizabilitySearch<M> {
                     u64::from(self.processed_event_count - self.linearizable_event_count) / 8,
                 );
             } else if let Some(last) = self.accepting_configuration.take() {
-                if self.first_unexplainable_response == NO_INDEX {
+                if self.first_thin_air_response == NO_INDEX {
                     self.record_linearization(last);
                 } else {
-                    self.record_or_locate_violation();
+                    self.handle_non_linearizable_batch();
                 }
             } else if let Some(tried) = self.expand_next_configuration() {
-                *budget = budget.saturating_sub(tried + self.extra_steps_for_pending_ops());
+                *budget = budget.saturating_sub(tried + self.step_cost_of_pending_ops());
             } else {
-                self.record_or_locate_violation();
+                self.handle_non_linearizable_batch();
             }
         }
     }
@@ -322,14 +323,12 @@ impl<M: Model> LinearizabilitySearch<M> {
         for number in &self.last_linearization_path {
             let node = self.configuration_tree.node(*number);
             let mut overwritten = Vec::new();
-            if node.is_hidden_by_blind_write {
+            if node.is_last_op_overwritten {
                 overwritten.push(node.last_linearized_op);
             } else if node.last_linearized_op != NO_INDEX {
                 if self
                     .call_classes
-                    .class_properties(
-                        self.invoked_ops[node.last_linearized_op as usize].call_class_after_outcome,
-                    )
+                    .class_properties(self.invoked_ops[node.last_linearized_op as usize].completed_call_class)
                     .is_blind_write
                 {
                     overwriting = order.len();
@@ -368,7 +367,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                     }
                     self.invoked_ops.push(InvokedOperation {
                         invoked_call_class: call_class,
-                        call_class_after_outcome: call_class,
+                        completed_call_class: call_class,
                         invoked_at: self.responses.len() as u32,
                         response_index: NO_INDEX,
                     });
@@ -385,7 +384,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                         self.call_classes.remove_indeterminate_op(invoked_call_class, op_number);
                     }
                     changed_response = changed_response.min(invoked_at);
-                    self.invoked_ops[op_number as usize].call_class_after_outcome = call_class;
+                    self.invoked_ops[op_number as usize].completed_call_class = call_class;
                     if call_class != NO_INDEX {
                         self.add_response(op_number, number);
                     }
@@ -394,7 +393,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         }
         self.processed_event_count = self.events.len() as u32;
-        for (op_number, InvokedOperation { call_class_after_outcome: call_class, response_index, .. }) in
+        for (op_number, InvokedOperation { completed_call_class: call_class, response_index, .. }) in
             self.invoked_ops.iter().enumerate().skip(known as usize)
         {
             if *response_index == NO_INDEX && *call_class != NO_INDEX {
@@ -403,7 +402,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         let non_additive = self
             .call_classes
-            .indeterminate_classes_providing_token(NO_INDEX)
+            .indeterminate_providers_of_precondition(NO_INDEX)
             .map(|call_class| self.call_classes.class_properties(call_class))
             .filter(|call_class| !call_class.only_adds_to_state);
         let invoked_at = non_additive
@@ -414,33 +413,32 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     fn add_response(&mut self, op_number: u32, completion_event_index: u32) {
-        let InvokedOperation { call_class_after_outcome, invoked_at, .. } =
-            self.invoked_ops[op_number as usize];
+        let InvokedOperation { completed_call_class, invoked_at, .. } = self.invoked_ops[op_number as usize];
         let number = self.responses.len() as u32;
         self.rewind_pending_cursor(invoked_at);
         let next_with_same_invocation_time =
-            std::mem::replace(&mut self.response_list_by_invocation_time[invoked_at as usize], number);
+            std::mem::replace(&mut self.first_response_by_invocation_time[invoked_at as usize], number);
         self.invoked_ops[op_number as usize].response_index = number;
-        self.call_classes.record_response(call_class_after_outcome, invoked_at, number);
+        self.call_classes.record_response(completed_call_class, invoked_at, number);
         self.responses.push(CompletedOperation {
             op_number,
-            call_class: call_class_after_outcome,
+            call_class: completed_call_class,
             invoked_at,
             next_with_same_invocation_time,
             completion_event_index,
         });
-        if self.first_unexplainable_response == NO_INDEX
-            && self.call_classes.is_thin_air_result(call_class_after_outcome, &self.initial_states)
+        if self.first_thin_air_response == NO_INDEX
+            && self.call_classes.is_thin_air_result(completed_call_class, &self.initial_state_ids)
         {
-            self.first_unexplainable_response = number;
+            self.first_thin_air_response = number;
         }
-        self.response_list_by_invocation_time.push(NO_INDEX);
+        self.first_response_by_invocation_time.push(NO_INDEX);
     }
 
     /// The number of responses that a configuration must linearize to end the search: all of them, or only those before
-    /// `first_unexplainable_response`.
-    fn required_response_count(&self) -> u32 {
-        self.first_unexplainable_response.min(self.responses.len() as u32)
+    /// `first_thin_air_response`.
+    fn response_count_to_linearize(&self) -> u32 {
+        self.first_thin_air_response.min(self.responses.len() as u32)
     }
 
     /// Resumes the search after new events. It keeps the part of the last linearization before response `changed_response`, the
@@ -453,14 +451,14 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         let last = self.last_linearization_path.last().copied();
         self.configuration_tree.discard_configurations_after(last);
-        self.frontier_by_progress.clear();
-        (self.frontier_by_penalized_progress, self.candidates_tried) = (None, 0);
-        self.unrevisited_path_len = self.last_linearization_path.len();
-        (self.furthest_blocking_response, self.furthest_unsatisfiable_response) = (0, 0);
+        self.frontier_by_linearized_prefix.clear();
+        (self.frontier_preferring_determinate_ops, self.linearization_attempt_count) = (None, 0);
+        self.path_len_left_to_backtrack = self.last_linearization_path.len();
+        (self.furthest_response_reached, self.furthest_response_pruned_by_lookahead) = (0, 0);
         match last {
             Some(last)
                 if self.configuration_tree.node(last).first_unlinearized_response
-                    == self.required_response_count() =>
+                    == self.response_count_to_linearize() =>
             {
                 self.accepting_configuration = Some(last)
             }
@@ -473,19 +471,20 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// penalty for indeterminate operations if `penalize_indeterminate` is set. When none is queued, it backtracks along the last
     /// linearization found.
     fn next_configuration_or_backtrack(&mut self, penalize_indeterminate: bool) -> Option<u32> {
-        while self.frontier_by_progress.is_empty() && self.unrevisited_path_len > 0 {
-            self.unrevisited_path_len -= 1;
-            let number = self.last_linearization_path[self.unrevisited_path_len];
+        while self.frontier_by_linearized_prefix.is_empty() && self.path_len_left_to_backtrack > 0 {
+            self.path_len_left_to_backtrack -= 1;
+            let number = self.last_linearization_path[self.path_len_left_to_backtrack];
             let node = &mut self.configuration_tree.nodes[number as usize];
             // New dequeues may have been invoked in the meantime.
             (node.expansion_state, node.earliest_dequeue_time, node.last_enqueued) =
                 (SuccessorExpansionState::Unexpanded, 0, None);
-            if self.configuration_tree.memoize_unless_dominated(number, &self.call_classes, &self.responses) {
+            if self.configuration_tree.try_memoize_configuration(number, &self.call_classes, &self.responses)
+            {
                 self.push_to_frontier(number);
             }
         }
-        let furthest = self.frontier_by_progress.peek()?.1;
-        let next = match &self.frontier_by_penalized_progress {
+        let furthest = self.frontier_by_linearized_prefix.peek()?.1;
+        let next = match &self.frontier_preferring_determinate_ops {
             Some(most_frugal) if penalize_indeterminate => {
                 most_frugal.peek().map_or(furthest, |(_, number)| *number)
             }
@@ -494,9 +493,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         // It stays in the frontier until all its successors have been tried.
         if self.configuration_tree.node(next).expansion_state != SuccessorExpansionState::Unexpanded {
             if furthest == next {
-                self.frontier_by_progress.pop();
+                self.frontier_by_linearized_prefix.pop();
             }
-            if let Some(most_frugal) = &mut self.frontier_by_penalized_progress
+            if let Some(most_frugal) = &mut self.frontier_preferring_determinate_ops
                 && most_frugal.peek().is_some_and(|(_, number)| *number == next)
             {
                 most_frugal.pop();
@@ -508,7 +507,8 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Records the linearization of all processed events that ends in configuration `final_node`.
     fn record_linearization(&mut self, final_node: u32) {
         self.linearizable_event_count = self.processed_event_count;
-        self.first_undecided_completion_position = self.next_completion_position(self.processed_event_count);
+        self.first_undecided_completion_position =
+            self.next_completion_history_position(self.processed_event_count);
         let mut order = Vec::new();
         let mut next = final_node;
         let shared = loop {

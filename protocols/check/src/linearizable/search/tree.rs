@@ -2,7 +2,7 @@
 
 use smallvec::SmallVec;
 
-use super::calls::{CallClassTable, HASH_ENTRY_OVERHEAD_BYTES};
+use super::calls::{HASH_ENTRY_OVERHEAD_BYTES, InternedCallTable};
 use super::{CompletedOperation, NO_INDEX};
 use crate::intern::{InternMap, InternSet};
 use crate::models::Model;
@@ -25,23 +25,23 @@ pub(super) struct SearchConfiguration {
     pub last_linearized_op: u32,
     /// Whether `last_linearized_op` was placed retroactively just before the last blind write, which overwrites it, so that it
     /// has no effect on the current state.
-    pub is_hidden_by_blind_write: bool,
+    pub is_last_op_overwritten: bool,
     /// The first response whose operation has not been linearized.
     pub first_unlinearized_response: u32,
     pub state_id: u32,
     /// The indexes of the responses after `first_unlinearized_response` whose operations are already linearized. They are stored,
-    /// sorted, at this (start, end) range of [`ConfigurationTree::early_linearized_responses`].
-    pub early_linearized_range: (u32, u32),
-    /// The indeterminate operations linearized so far, as an index into [`ConfigurationTree::indeterminate_multisets`], or
+    /// sorted, at this (start, end) range of [`ConfigurationTree::responses_linearized_out_of_order`].
+    pub out_of_order_responses_range: (u32, u32),
+    /// The indeterminate operations linearized so far, as an index into [`ConfigurationTree::indeterminate_op_multisets`], or
     /// [`NO_INDEX`] for none.
-    pub used_indeterminate_multiset_id: u32,
+    pub linearized_indeterminate_ops_id: u32,
     /// The time, counted in responses, of the last blind write (one that ignores the previous state), or 0 if there was none. A
     /// write invoked before this time can still be placed just before that write, which then overwrites it.
     pub last_blind_write_time: u32,
     /// The operation linearized last, as long as no read has observed its effect; otherwise [`NO_INDEX`]. A blind write may be
-    /// stored as `ANY_BLIND_WRITE_SENTINEL`. The search uses it to skip successors that would only reorder or overwrite that
+    /// stored as `LAST_OP_ANY_BLIND_WRITE`. The search uses it to skip successors that would only reorder or overwrite that
     /// operation.
-    pub last_op_if_unobserved: u32,
+    pub last_op_not_yet_read: u32,
     /// For a FIFO queue, the earliest time at which an element enqueued now can be dequeued.
     pub earliest_dequeue_time: u32,
     /// For a FIFO queue, the element enqueued last.
@@ -63,13 +63,13 @@ pub(super) struct LastEnqueuedElement {
     /// The operation that enqueued the element.
     pub enqueue_op: u32,
     /// When the element was enqueued, as the index of the first response that had not been linearized then.
-    pub response_blocking_at_enqueue: u32,
+    pub first_unlinearized_response_at_enqueue: u32,
 }
 
 /// A multiset of linearized indeterminate operations, as a linked list sorted by descending class. Operations of one
 /// class are used in invocation order, so the class identifies the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct IndeterminateMultiset {
+struct IndeterminateOpMultiset {
     head_call_class: u32,
     tail_multiset_id: u32,
     op_count: u32,
@@ -81,13 +81,13 @@ impl SearchConfiguration {
         Self {
             parent_node_id: NO_INDEX,
             last_linearized_op: NO_INDEX,
-            is_hidden_by_blind_write: false,
+            is_last_op_overwritten: false,
             first_unlinearized_response: 0,
             state_id,
-            early_linearized_range: (0, 0),
-            used_indeterminate_multiset_id: NO_INDEX,
+            out_of_order_responses_range: (0, 0),
+            linearized_indeterminate_ops_id: NO_INDEX,
             last_blind_write_time: 0,
-            last_op_if_unobserved: NO_INDEX,
+            last_op_not_yet_read: NO_INDEX,
             earliest_dequeue_time: 0,
             last_enqueued: None,
             expansion_state: SuccessorExpansionState::Unexpanded,
@@ -103,8 +103,8 @@ type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
 #[derive(Clone, Debug, Default)]
 pub(super) struct ConfigurationTree {
     pub nodes: Vec<SearchConfiguration>,
-    early_linearized_responses: Vec<u32>,
-    indeterminate_multisets: InternSet<IndeterminateMultiset>,
+    responses_linearized_out_of_order: Vec<u32>,
+    indeterminate_op_multisets: InternSet<IndeterminateOpMultiset>,
     /// For each memo key, the ID of the first configuration with that key. It heads a circular list of the others.
     memo_table: InternMap<ConfigurationMemoKey, u32>,
 }
@@ -113,9 +113,9 @@ impl ConfigurationTree {
     /// Approximate memory use, in bytes.
     pub(super) fn used_bytes(&self) -> u64 {
         let nodes = self.nodes.len() * size_of::<SearchConfiguration>()
-            + self.early_linearized_responses.len() * size_of::<u32>();
-        let multiset = self.indeterminate_multisets.len()
-            * (size_of::<IndeterminateMultiset>() + HASH_ENTRY_OVERHEAD_BYTES);
+            + self.responses_linearized_out_of_order.len() * size_of::<u32>();
+        let multiset = self.indeterminate_op_multisets.len()
+            * (size_of::<IndeterminateOpMultiset>() + HASH_ENTRY_OVERHEAD_BYTES);
         (nodes
             + multiset
             + self.memo_table.len() * (size_of::<ConfigurationMemoKey>() + HASH_ENTRY_OVERHEAD_BYTES))
@@ -130,52 +130,52 @@ impl ConfigurationTree {
         Some(self.nodes.get(node.parent_node_id as usize)?.state_id)
     }
 
-    pub(super) fn early_linearized_responses(&self, node: &SearchConfiguration) -> &[u32] {
-        &self.early_linearized_responses
-            [node.early_linearized_range.0 as usize..node.early_linearized_range.1 as usize]
+    pub(super) fn responses_linearized_out_of_order(&self, node: &SearchConfiguration) -> &[u32] {
+        &self.responses_linearized_out_of_order
+            [node.out_of_order_responses_range.0 as usize..node.out_of_order_responses_range.1 as usize]
     }
 
     /// Adds an indeterminate operation of `class` to the multiset `multiset`. Returns the new multiset.
     pub(super) fn multiset_insert(&mut self, class: u32, multiset: u32) -> u32 {
-        let others = match self.indeterminate_multisets.get_index(multiset as usize).copied() {
+        let others = match self.indeterminate_op_multisets.get_index(multiset as usize).copied() {
             Some(last) if last.head_call_class > class => {
                 let others = self.multiset_insert(class, last.tail_multiset_id);
-                return self.intern_multiset(last.head_call_class, others);
+                return self.prepend_to_multiset(last.head_call_class, others);
             }
             _ => multiset,
         };
-        self.intern_multiset(class, others)
+        self.prepend_to_multiset(class, others)
     }
 
     /// Returns the ID of the multiset made by adding `head_call_class` to the front of multiset `tail_multiset_id`, interning it
     /// if it is new.
-    fn intern_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
+    fn prepend_to_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
         let op_count = self.indeterminate_multiset_size(tail_multiset_id) + 1;
-        self.indeterminate_multisets
-            .insert_full(IndeterminateMultiset { head_call_class, tail_multiset_id, op_count })
+        self.indeterminate_op_multisets
+            .insert_full(IndeterminateOpMultiset { head_call_class, tail_multiset_id, op_count })
             .0 as u32
     }
 
     /// The number of indeterminate operations in the multiset with ID `multiset`.
     pub(super) fn indeterminate_multiset_size(&self, multiset: u32) -> u32 {
-        self.indeterminate_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.op_count)
+        self.indeterminate_op_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.op_count)
     }
 
     /// The call class of each indeterminate operation in the multiset with ID `multiset`, in descending order.
     pub(super) fn multiset_call_classes(&self, mut multiset: u32) -> impl Iterator<Item = u32> {
         std::iter::from_fn(move || {
-            let IndeterminateMultiset { head_call_class, tail_multiset_id, .. } =
-                *self.indeterminate_multisets.get_index(multiset as usize)?;
+            let IndeterminateOpMultiset { head_call_class, tail_multiset_id, .. } =
+                *self.indeterminate_op_multisets.get_index(multiset as usize)?;
             multiset = tail_multiset_id;
             Some(head_call_class)
         })
     }
 
     /// How often `class` occurs in the multiset `multiset`.
-    pub(super) fn count_class_in_multiset(&self, class: u32, mut multiset: u32) -> usize {
+    pub(super) fn count_occurrences_in_multiset(&self, class: u32, mut multiset: u32) -> usize {
         let mut count = 0;
         while let Some(one) = self
-            .indeterminate_multisets
+            .indeterminate_op_multisets
             .get_index(multiset as usize)
             .filter(|one| one.head_call_class >= class)
         {
@@ -189,8 +189,8 @@ impl ConfigurationTree {
     fn is_submultiset(&self, mut subset: u32, mut superset: u32) -> bool {
         while subset != superset {
             let (Some(one), Some(other)) = (
-                self.indeterminate_multisets.get_index(subset as usize),
-                self.indeterminate_multisets.get_index(superset as usize),
+                self.indeterminate_op_multisets.get_index(subset as usize),
+                self.indeterminate_op_multisets.get_index(superset as usize),
             ) else {
                 return subset == NO_INDEX;
             };
@@ -209,40 +209,42 @@ impl ConfigurationTree {
         &mut self,
         mut node: SearchConfiguration,
         linearized_ahead: &[u32],
-        calls: &CallClassTable<M>,
+        calls: &InternedCallTable<M>,
         responses: &[CompletedOperation],
     ) -> Option<u32> {
-        let length = self.early_linearized_responses.len();
+        let length = self.responses_linearized_out_of_order.len();
         let before = self
             .nodes
             .get(node.parent_node_id as usize)
-            .map_or((0, 0), |before| before.early_linearized_range);
+            .map_or((0, 0), |before| before.out_of_order_responses_range);
         // Usually this is the parent's list minus the responses just passed, so the storage can be shared.
         let same = before.1 - (linearized_ahead.len() as u32).min(before.1 - before.0);
-        node.early_linearized_range =
-            if self.early_linearized_responses[same as usize..before.1 as usize] == *linearized_ahead {
-                (same, before.1)
-            } else {
-                let start = self.early_linearized_responses.len() as u32;
-                self.early_linearized_responses.extend_from_slice(linearized_ahead);
-                (start, self.early_linearized_responses.len() as u32)
-            };
+        node.out_of_order_responses_range = if self.responses_linearized_out_of_order
+            [same as usize..before.1 as usize]
+            == *linearized_ahead
+        {
+            (same, before.1)
+        } else {
+            let start = self.responses_linearized_out_of_order.len() as u32;
+            self.responses_linearized_out_of_order.extend_from_slice(linearized_ahead);
+            (start, self.responses_linearized_out_of_order.len() as u32)
+        };
         self.nodes.push(node);
         let node_id = self.nodes.len() as u32 - 1;
-        let is_new = self.memoize_unless_dominated(node_id, calls, responses);
+        let is_new = self.try_memoize_configuration(node_id, calls, responses);
         if !is_new {
             self.nodes.pop();
-            self.early_linearized_responses.truncate(length);
+            self.responses_linearized_out_of_order.truncate(length);
         }
         is_new.then_some(node_id)
     }
 
     /// Adds configuration `node_id` to the memo table, unless one that is already there makes it redundant: see
-    /// [`Self::is_dominated`]. Returns true if it was added.
-    pub(super) fn memoize_unless_dominated<M: Model>(
+    /// [`Self::is_subsumed_by_memoized_configuration`]. Returns true if it was added.
+    pub(super) fn try_memoize_configuration<M: Model>(
         &mut self,
         node_id: u32,
-        calls: &CallClassTable<M>,
+        calls: &InternedCallTable<M>,
         responses: &[CompletedOperation],
     ) -> bool {
         let is_update =
@@ -251,10 +253,10 @@ impl ConfigurationTree {
         let name: ConfigurationMemoKey = (
             node.first_unlinearized_response,
             node.state_id,
-            self.early_linearized_responses(node).iter().filter(is_update).copied().collect(),
+            self.responses_linearized_out_of_order(node).iter().filter(is_update).copied().collect(),
         );
         let first = self.memo_table.get(&name).copied();
-        if first.is_some_and(|first| self.is_dominated(node_id, first)) {
+        if first.is_some_and(|first| self.is_subsumed_by_memoized_configuration(node_id, first)) {
             return false;
         }
         // Insert after the head, so that the table entry stays valid.
@@ -272,25 +274,31 @@ impl ConfigurationTree {
 
     /// Whether configuration `node_id` need not be explored, because another one with the same memo key can do everything that it
     /// can. `memo_list_member` is any member of the circular list of configurations with that key.
-    pub(super) fn is_dominated(&self, node_id: u32, memo_list_member: u32) -> bool {
+    pub(super) fn is_subsumed_by_memoized_configuration(&self, node_id: u32, memo_list_member: u32) -> bool {
         let node = self.node(node_id);
         let mut next = memo_list_member;
         loop {
             let other = self.node(next);
-            let mut theirs = self.early_linearized_responses(other).iter();
+            let mut theirs = self.responses_linearized_out_of_order(other).iter();
             if next != node_id
-                && (other.last_op_if_unobserved == NO_INDEX
-                    || other.last_op_if_unobserved == node.last_op_if_unobserved
+                && (other.last_op_not_yet_read == NO_INDEX
+                    || other.last_op_not_yet_read == node.last_op_not_yet_read
                         && self.parent_state(other) == self.parent_state(node))
                 && other.last_blind_write_time >= node.last_blind_write_time
                 && other.last_enqueued.is_none_or(|last| {
                     node.last_enqueued.is_some_and(|its| {
-                        last.response_blocking_at_enqueue <= its.response_blocking_at_enqueue
+                        last.first_unlinearized_response_at_enqueue
+                            <= its.first_unlinearized_response_at_enqueue
                     })
                 })
-                && self.early_linearized_responses(node).iter().all(|mine| theirs.any(|its| its == mine))
                 && self
-                    .is_submultiset(other.used_indeterminate_multiset_id, node.used_indeterminate_multiset_id)
+                    .responses_linearized_out_of_order(node)
+                    .iter()
+                    .all(|mine| theirs.any(|its| its == mine))
+                && self.is_submultiset(
+                    other.linearized_indeterminate_ops_id,
+                    node.linearized_indeterminate_ops_id,
+                )
             {
                 return true;
             }
@@ -305,16 +313,18 @@ impl ConfigurationTree {
     pub(super) fn newly_linearized_reads<M: Model>(
         &self,
         node_id: u32,
-        calls: &CallClassTable<M>,
+        calls: &InternedCallTable<M>,
         responses: &[CompletedOperation],
     ) -> impl Iterator<Item = u32> {
         let node = self.node(node_id);
         let (blocked, before) = match self.nodes.get(node.parent_node_id as usize) {
-            Some(before) => (before.first_unlinearized_response, self.early_linearized_responses(before)),
+            Some(before) => {
+                (before.first_unlinearized_response, self.responses_linearized_out_of_order(before))
+            }
             None => (0, &[][..]),
         };
         let all = (blocked..node.first_unlinearized_response)
-            .chain(self.early_linearized_responses(node).iter().copied());
+            .chain(self.responses_linearized_out_of_order(node).iter().copied());
         all.filter(|answer| {
             calls.class_properties(responses[*answer as usize].call_class).is_read_only
                 && before.binary_search(answer).is_err()
@@ -327,8 +337,8 @@ impl ConfigurationTree {
         self.memo_table = InternMap::default();
         self.nodes.truncate(last_kept_id.map_or(0, |last_kept_id| last_kept_id as usize + 1));
         if self.nodes.is_empty() {
-            self.early_linearized_responses.clear();
-            self.indeterminate_multisets.clear();
+            self.responses_linearized_out_of_order.clear();
+            self.indeterminate_op_multisets.clear();
         }
     }
 }

@@ -16,7 +16,7 @@ pub(super) struct ViolatingPrefixSearch<M: Model> {
     violating_prefix_len: u32,
     /// How many events the next prefix to check adds to the longest one known to be linearizable. It doubles after each success,
     /// but at most half of the undecided range is added.
-    trial_step_size: u32,
+    events_added_per_trial: u32,
     /// The prefix that is being checked now, as its length in events and the search over it.
     running_trial: Option<(u32, LinearizabilitySearch<M>)>,
 }
@@ -55,29 +55,30 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Handles a batch of events that turned out not to be linearizable. Records the position of the violation if it is already
     /// known, or else starts searching shorter prefixes for the exact event.
-    pub(super) fn record_or_locate_violation(&mut self) {
+    pub(super) fn handle_non_linearizable_batch(&mut self) {
         // Everything before the furthest blocking response is linearizable.
         let blocked = self
             .responses
-            .get(self.furthest_blocking_response as usize)
+            .get(self.furthest_response_reached as usize)
             .map_or(self.processed_event_count, |answer| answer.completion_event_index);
         let linearizable_prefix_len = blocked.max(self.linearizable_event_count);
         if !self.should_locate_violating_event {
             let last = self
                 .responses
-                .get(self.furthest_blocking_response.max(self.furthest_unsatisfiable_response) as usize);
-            self.violation_position = Some(self.last_completion_position(
+                .get(self.furthest_response_reached.max(self.furthest_response_pruned_by_lookahead) as usize);
+            self.violation_position = Some(self.last_completion_history_position(
                 last.map_or(self.processed_event_count, |answer| answer.completion_event_index + 1),
             ));
-        } else if self.furthest_unsatisfiable_response <= self.furthest_blocking_response
-            && self.is_failure_independent_of_hindsight(linearizable_prefix_len)
+        } else if self.furthest_response_pruned_by_lookahead <= self.furthest_response_reached
+            && self.fails_regardless_of_later_outcomes(linearizable_prefix_len)
         {
-            self.violation_position = Some(self.last_completion_position(linearizable_prefix_len + 1));
+            self.violation_position =
+                Some(self.last_completion_history_position(linearizable_prefix_len + 1));
         } else {
             self.prefix_search = Some(Box::new(ViolatingPrefixSearch {
                 linearizable_prefix_len,
                 violating_prefix_len: self.processed_event_count,
-                trial_step_size: 1,
+                events_added_per_trial: 1,
                 running_trial: None,
             }));
         }
@@ -86,12 +87,11 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Whether the search would also have failed without knowing the outcomes reported from event index `event` onwards. That is
     /// so if each update that was pending where the search got stuck took effect exactly as invoked. Events added after the batch
     /// are ignored, because the failed search did not see them.
-    fn is_failure_independent_of_hindsight(&self, event: u32) -> bool {
+    fn fails_regardless_of_later_outcomes(&self, event: u32) -> bool {
         self.events[event as usize..self.processed_event_count as usize].iter().all(|event| match *event {
             InvocationOrCompletion::Completion { op_number, call_class, .. } => {
                 let asked = self.invoked_ops[op_number as usize].invoked_call_class;
-                let early =
-                    self.invoked_ops[op_number as usize].invoked_at <= self.furthest_blocking_response;
+                let early = self.invoked_ops[op_number as usize].invoked_at <= self.furthest_response_reached;
                 !early
                     || call_class == asked
                     || asked != NO_INDEX && self.call_classes.class_properties(asked).is_read_only
@@ -107,15 +107,19 @@ impl<M: Model> LinearizabilitySearch<M> {
         mut prefix_search: Box<ViolatingPrefixSearch<M>>,
         budget: &mut u64,
     ) {
-        let ViolatingPrefixSearch { linearizable_prefix_len, violating_prefix_len, trial_step_size, .. } =
-            *prefix_search;
+        let ViolatingPrefixSearch {
+            linearizable_prefix_len,
+            violating_prefix_len,
+            events_added_per_trial,
+            ..
+        } = *prefix_search;
         if violating_prefix_len - linearizable_prefix_len <= 1 {
-            self.violation_position = Some(self.last_completion_position(violating_prefix_len));
+            self.violation_position = Some(self.last_completion_history_position(violating_prefix_len));
             return;
         }
         let (event_count, mut trial) = prefix_search.running_trial.take().unwrap_or_else(|| {
             let event_count = linearizable_prefix_len
-                + trial_step_size.min((violating_prefix_len - linearizable_prefix_len) / 2).max(1);
+                + events_added_per_trial.min((violating_prefix_len - linearizable_prefix_len) / 2).max(1);
             *budget = budget.saturating_sub(u64::from(event_count) / 8);
             (event_count, self.new_search_over_prefix(event_count))
         });
@@ -125,8 +129,8 @@ impl<M: Model> LinearizabilitySearch<M> {
                 prefix_search.running_trial = Some((event_count, trial))
             }
             LinearizabilitySearchStatus::Holds => {
-                (prefix_search.linearizable_prefix_len, prefix_search.trial_step_size) =
-                    (event_count, trial_step_size * 2)
+                (prefix_search.linearizable_prefix_len, prefix_search.events_added_per_trial) =
+                    (event_count, events_added_per_trial * 2)
             }
             LinearizabilitySearchStatus::Broken { .. } => prefix_search.violating_prefix_len = event_count,
         }
@@ -134,7 +138,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// Position of the last completion among the first `event_count` events.
-    fn last_completion_position(&self, event_count: u32) -> u64 {
+    fn last_completion_history_position(&self, event_count: u32) -> u64 {
         let completed = |event: &InvocationOrCompletion| match event {
             InvocationOrCompletion::Completion { position, .. } => Some(*position),
             InvocationOrCompletion::Invocation { .. } => None,

@@ -2,11 +2,11 @@
 
 use super::super::invariants::Invariant;
 use super::{Fact, WhiteboardScene, produced_value};
-use crate::whiteboard_helpers::is_violation_focused;
+use crate::whiteboard_helpers::is_showing_violation_of;
 use sim::{ActorId, Time};
 
 /// How many of a log's newest records are searched for a duplicate.
-const DUPLICATE_SEARCH_WINDOW: u64 = 200;
+const MAX_RECORDS_SCANNED_FOR_DUPLICATES: u64 = 200;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum AnomalyKind {
@@ -32,7 +32,7 @@ impl WhiteboardScene<'_> {
     /// violation is too old to be shown, finds any recent lost or reprocessed record.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
         let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.focus_time();
-        let is = |invariant: Invariant| is_violation_focused(self.trace_so_far, invariant.name());
+        let is = |invariant: Invariant| is_showing_violation_of(self.trace_so_far, invariant.name());
         if is(Invariant::NoRecordSkipped) {
             self.find_skipped_record()
         } else if is(Invariant::RecordsAppendedOnce) {
@@ -112,7 +112,7 @@ impl WhiteboardScene<'_> {
         let (records, _) = self.log_and_watermark(self.leader_of(partition)?, partition);
         // Each producer's latest request, and its offset.
         let mut latest = [(0, 0); 13];
-        (records.end_offset().saturating_sub(DUPLICATE_SEARCH_WINDOW)..records.end_offset()).find_map(|offset| {
+        (records.end_offset().saturating_sub(MAX_RECORDS_SCANNED_FOR_DUPLICATES)..records.end_offset()).find_map(|offset| {
             let record = records.get(offset).filter(|record| record.by.0.is_client())?;
             let (client, request) = record.by;
             let (before, first) = std::mem::replace(latest.get_mut(usize::from(client.number()))?, (request, offset));

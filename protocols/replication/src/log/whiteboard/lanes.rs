@@ -31,7 +31,7 @@ fn group_generation_bar(number: u64, members: &str) -> Option<DiagramItem> {
 impl WhiteboardScene<'_> {
     fn timeline_period(&self) -> (Time, Time) {
         let seconds = if self.cluster.settings.consumers == 0 { 3 } else { 2 };
-        let (from, to) = self.trace_so_far.time_window(Span::secs(seconds));
+        let (from, to) = self.trace_so_far.timeline_window(Span::secs(seconds));
         // What directly follows a violation helps to explain it.
         (from, to.max(self.trace_so_far.now().min(to + Span::millis(400))))
     }
@@ -53,7 +53,10 @@ impl WhiteboardScene<'_> {
         for (at, _, fact) in &self.recent_facts {
             match fact {
                 Fact::Generation { generation, members } => {
-                    builder.replace_bar(*at, group_generation_bar(*generation, &join_and(members.iter())));
+                    builder.replace_bar(
+                        *at,
+                        group_generation_bar(*generation, &join_as_prose_list(members.iter())),
+                    );
                 }
                 Fact::Silent { node } => {
                     builder.replace_bar(*at, Some(DiagramItem::new("rebalance", InTransition)));
@@ -69,7 +72,7 @@ impl WhiteboardScene<'_> {
         }
         let group = &self.coordinator_state.group;
         if builder.open_bar.is_none() && group.generation > 0 {
-            let bar = group_generation_bar(group.generation, &join_and(group.members.keys()));
+            let bar = group_generation_bar(group.generation, &join_as_prose_list(group.members.keys()));
             builder.replace_bar(period.0, bar);
         }
         builder.replace_bar(self.trace_so_far.now(), None);
@@ -117,7 +120,8 @@ impl WhiteboardScene<'_> {
             && !consumer.tasks.is_empty()
             && !self.recent_facts.iter().any(|(.., fact)| is_rebalance(fact))
         {
-            let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
+            let partitions =
+                join_as_prose_list(consumer.tasks.keys().map(|partition| format!("p{partition}")));
             builder.open_bar = Some((period.0, DiagramItem::new(&format!("reads {partitions}"), Leader)));
         }
         builder.replace_bar(self.trace_so_far.now(), None);
@@ -166,7 +170,9 @@ impl WhiteboardScene<'_> {
                 Fact::Cut { partition, .. } if (*partition, *actor) == (shown_partition, id) => {
                     builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
-                Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown_partition, id) => {
+                Fact::Appended { value, offset, partition }
+                    if (*partition, *actor) == (shown_partition, id) =>
+                {
                     let Some(kind) = self.anomaly_at(shown_partition, *offset) else { continue };
                     let style = if matches!(kind, DuplicateOfOffset(_)) { Violation } else { Plain };
                     builder.lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));

@@ -9,7 +9,7 @@ use super::metadata::ClusterMetadata;
 use super::records::{PartitionLog, Record, RecordContent};
 use super::view::{coordinator_state, current_metadata};
 use super::{Actor, Fact, KafkaLogLab};
-use crate::whiteboard_helpers::{describe_focused_violation, lookback_period};
+use crate::whiteboard_helpers::{anomaly_search_period, describe_shown_violation};
 use anomaly::AnomalyKind::{AckedRecordLost, DuplicateOfOffset, ReprocessedAt, SkippedBy};
 use anomaly::{Anomaly, AnomalyKind};
 use sim::prelude::drawing::*;
@@ -35,16 +35,22 @@ struct WhiteboardScene<'a> {
 pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let is_routine =
         |it: &Fact| matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. });
-    let recent_facts = past.facts(lookback_period(past)).filter(|(.., it)| !is_routine(it)).collect();
+    let recent_facts = past.facts(anomaly_search_period(past)).filter(|(.., it)| !is_routine(it)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
-    let mut scene =
-        WhiteboardScene { cluster, trace_so_far: past, metadata, coordinator_state, recent_facts, anomaly: None };
+    let mut scene = WhiteboardScene {
+        cluster,
+        trace_so_far: past,
+        metadata,
+        coordinator_state,
+        recent_facts,
+        anomaly: None,
+    };
     scene.anomaly = scene.find_anomaly();
 
     let first = scene.anomaly.as_ref().map_or(1, |anomaly| anomaly.partition);
     let mut partition = scene.draw_partition_panel(first);
     let explanation = scene.anomaly.as_ref().map(|it| it.explanation.clone());
-    if let Some(note) = explanation.or_else(|| describe_focused_violation(past)) {
+    if let Some(note) = explanation.or_else(|| describe_shown_violation(past)) {
         partition.notes = vec![DiagramItem::new(&note, Violation)];
     }
     let kind = scene.anomaly.as_ref().map(|it| it.kind);
