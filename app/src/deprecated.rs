@@ -782,7 +782,7 @@ macro_rules! aliases {
         fn name(variation: &ComparisonVariation, variant_lab: &'static dyn Lab) -> String => compared_run_title;
         impl SideBySideComparison {
             fn change(&self) -> &ComparisonVariation => variation;
-            fn other(&self) -> &Playback => variant_playback;
+            fn other(&self) -> &Playback => compared_run_playback;
             fn left_out(&self) -> usize => unsupported_command_count;
             fn inside(&self) -> Option<&FirstDifferenceBetweenRuns> => first_trace_difference;
             fn seen(&self) -> Option<&FirstDifferenceBetweenRuns> => first_client_difference;

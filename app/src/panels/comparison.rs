@@ -154,7 +154,7 @@ fn show_active_comparison(
     }
     let [left, right] = comparison.run_titles();
     show_run_guarantees(ui, &format!("{left} (left)"), &state.playback);
-    show_run_guarantees(ui, &format!("{right} (right)"), comparison.variant_playback());
+    show_run_guarantees(ui, &format!("{right} (right)"), comparison.compared_run_playback());
 }
 
 /// Shows one run's name and the status of each of its guarantees.
@@ -181,7 +181,7 @@ fn show_first_difference(
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
         let event = match comparison.variation() {
             ComparisonVariation::Setting(_) => {
-                comparison.variant_playback().actor_roles().label_ids_with_actor_kinds(event)
+                comparison.compared_run_playback().actor_roles().label_ids_with_actor_kinds(event)
             }
             ComparisonVariation::Lab(_) => event.clone(),
         };

@@ -157,7 +157,7 @@ fn show_failure_rate_chart(
     let (rect, response) = ui.allocate_exact_size(vec2(ui.available_width(), CHART_HEIGHT), Sense::click());
     let plot_area =
         Rect::from_min_max(rect.min + vec2(LEFT_MARGIN, 6.0), rect.max - vec2(8.0, BOTTOM_MARGIN));
-    let end = analysis.plan().first_violation_time().seconds().max(1e-9);
+    let end = analysis.plan().base_run_violation_time().seconds().max(1e-9);
     let x = |at: Time| plot_area.left() + plot_area.width() * (at.seconds() / end).within(0.0, 1.0) as f32;
     let y = |share: f64| plot_area.bottom() - plot_area.height() * share as f32;
     let small = theme::mono_font(TextSize::Small);
@@ -172,8 +172,11 @@ fn show_failure_rate_chart(
         let at = pos2(plot_area.left() - 6.0 - galley.size().x, y(share) - galley.size().y / 2.0);
         shapes.push(Shape::galley(at, galley, palette.faint));
     }
-    let galley =
-        ui.painter().layout_no_wrap(analysis.plan().first_violation_time().to_string(), small, palette.faint);
+    let galley = ui.painter().layout_no_wrap(
+        analysis.plan().base_run_violation_time().to_string(),
+        small,
+        palette.faint,
+    );
     shapes.push(Shape::galley(
         pos2(plot_area.right() - galley.size().x, plot_area.bottom() + 3.0),
         galley,
@@ -208,7 +211,7 @@ fn show_failure_rate_chart(
         );
     }
     let now = state.playback.shown_moment().at;
-    if state.forecast_matches_current_run() && now <= analysis.plan().first_violation_time() {
+    if state.forecast_matches_current_run() && now <= analysis.plan().base_run_violation_time() {
         shapes.push(Shape::vline(x(now), plot_area.y_range(), Stroke::new(spacing::LINE_WIDTH, palette.act)));
     }
     ui.painter().extend(shapes);

@@ -32,7 +32,7 @@ impl App {
             (&mut panel_states.comparison_canvas, &mut panel_states.comparison_lower_panes),
         ];
         for (side_index, (canvas, lower)) in canvases.into_iter().enumerate() {
-            let playback = if side_index == 0 { &state.playback } else { comparison.variant_playback() };
+            let playback = if side_index == 0 { &state.playback } else { comparison.compared_run_playback() };
             let (rect, name) = (sides[side_index], &names[side_index]);
             let head = Rect::from_min_size(rect.min, vec2(rect.width(), fault_status_row_height(ui)));
             let pictured =
@@ -94,7 +94,7 @@ impl App {
         let (above, below) = area.split_top_bottom_at_fraction(0.5);
         let sides = [
             (above, &state.playback, &mut panel_states.lower_panes),
-            (below, comparison.variant_playback(), &mut panel_states.comparison_lower_panes),
+            (below, comparison.compared_run_playback(), &mut panel_states.comparison_lower_panes),
         ];
         for (side_index, ((rect, playback, lower), name)) in
             sides.into_iter().zip(comparison.run_titles()).enumerate()

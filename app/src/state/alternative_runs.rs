@@ -134,7 +134,7 @@ impl State {
         if run.chaos == sim::chaos::ChaosLevel::None {
             run.end = self.playback.run().end.max(run.end);
         }
-        let at = RunPosition::end_of(plan.first_violation_time());
+        let at = RunPosition::end_of(plan.base_run_violation_time());
         // If the original run still exists as a branch, switch to it.
         let same = |branch: &run::TimelineBranch| {
             branch.run.simulator_setup().commands == run.simulator_setup().commands

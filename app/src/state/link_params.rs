@@ -370,7 +370,7 @@ mod tests {
         let asked = |state: &State| state.assignment.as_ref().map(|open| open.definition().clone());
         assert!(asked(&other).is_some() && asked(&other) == asked(&state));
         let beside =
-            |state: &State| state.beside.as_ref().map(|beside| beside.variant_playback().run().clone());
+            |state: &State| state.beside.as_ref().map(|beside| beside.compared_run_playback().run().clone());
         assert!(beside(&other).is_some() && beside(&other) == beside(&state));
         // An older version opens the first run and ignores the parameters that it does not know.
         assert!(Run::from_link(&state.url_fragment().unwrap(), catalog::LABS).is_ok());

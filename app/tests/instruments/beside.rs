@@ -31,7 +31,7 @@ fn a_compared_lab_gets_the_same_faults() {
         state
             .beside
             .as_ref()
-            .is_some_and(|beside| beside.variant_playback().shown_moment().at == Time::millis(2_000))
+            .is_some_and(|beside| beside.compared_run_playback().shown_moment().at == Time::millis(2_000))
     });
     window.run();
     assert_eq!(window.get_all_by_label("Cluster").count(), 2);
@@ -44,7 +44,7 @@ fn a_compared_lab_gets_the_same_faults() {
     window.run_steps(3);
     window.run();
     let beside = window.state().state().beside.as_ref().expect("it stands");
-    let other = beside.variant_playback().view().actor(ActorId::node(2)).expect("it has a second node");
+    let other = beside.compared_run_playback().view().actor(ActorId::node(2)).expect("it has a second node");
     assert_eq!(other.status, ActorStatus::Down, "the same fault there");
     window.get_by_role_and_label(Role::Button, "Play").click();
     window.run_steps(6);
@@ -52,7 +52,7 @@ fn a_compared_lab_gets_the_same_faults() {
     window.run_steps(6);
     window.run();
     let state = window.state().state();
-    let there = state.beside.as_ref().map(|beside| beside.variant_playback().shown_moment().at);
+    let there = state.beside.as_ref().map(|beside| beside.compared_run_playback().shown_moment().at);
     assert_eq!(there, Some(state.playback.shown_moment().at), "both play together");
     window.get_by_role_and_label(Role::Button, "Stop comparing").click();
     window.run();

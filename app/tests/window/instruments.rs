@@ -195,7 +195,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     let state = window.state().state();
     let fate = state.failure_forecast().expect("it was asked for").estimator();
     assert!(fate.is_done() && fate.finished_continuation_count() == fate.plan().continuation_count());
-    assert!(fate.plan().first_violation_time() == broken && fate.plan().fork_points().len() > 10);
+    assert!(fate.plan().base_run_violation_time() == broken && fate.plan().fork_points().len() > 10);
     assert!(state.forecast_matches_current_run());
     window.get_by_label_contains("of replays that fail");
     // A replay that avoids the failure opens as a playable branch.

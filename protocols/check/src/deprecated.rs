@@ -343,7 +343,7 @@ macro_rules! aliases {
         struct Explaining => LiveCounterexampleSearch;
         impl LiveCheckers {
             fn with(model: DataModelName, requested: &[Guarantee], options: &ConsistencyOptions) -> Option<Self> => with_options;
-            fn keeps_time(&self) -> bool => uses_timestamps;
+            fn keeps_time(&self) -> bool => needs_event_timestamps;
             fn tell_time(&mut self, position: u64, nanos: u64) => record_timestamp;
             fn invoke(&mut self, position: u64, invocation: Invocation) -> Result<(), RejectedEventError> => record_invocation;
             fn complete(&mut self, position: u64, id: u64, outcome: Outcome, output: Values) -> Result<(), RejectedEventError> => record_completion;

@@ -164,7 +164,7 @@ fn staleness_is_measured_by_the_clock() {
         };
         let mut judges =
             LiveCheckers::with_options(DataModelName::Register, &[G::BoundedStaleness], &setting).unwrap();
-        assert!(judges.uses_timestamps());
+        assert!(judges.needs_event_timestamps());
         let mut at = 0;
         let mut tell = |judges: &mut LiveCheckers, nanos| {
             judges.record_timestamp(at, nanos);

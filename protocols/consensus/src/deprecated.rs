@@ -282,7 +282,7 @@ macro_rules! aliases {
         struct Slot => SlotVotes;
         struct Waiting => PendingRequest;
         impl Replica {
-            fn is_left_out(&self) -> bool => is_excluded_from_group;
+            fn is_left_out(&self) -> bool => is_outside_replica_group;
             fn disk(&self) -> &Durable => durable_state;
             fn slots(&self) -> &SortedMap<SequenceNumber, SlotVotes> => votes_by_slot;
             fn executed(&self) -> SequenceNumber => last_executed;

@@ -31,7 +31,7 @@ macro_rules! aliases {
             fn oldest(&self) -> Option<(ItemKey, u32)> => oldest_call_key_with_attempts;
             fn keys(&self) -> impl Iterator<Item = ItemKey> => open_call_keys;
             fn budget(&self) -> &RetryBudget => retry_budget;
-            fn gates(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> => callee_guards;
+            fn gates(&self) -> impl Iterator<Item = (ActorId, &CalleeOverloadGuard)> => callee_overload_guards;
             fn begin(&mut self, origin: CallPurpose, key: ItemKey, time_limit: Span, context: &mut Context<'_>) -> Option<FinishedCall> => start_call;
             fn on_attempt_over(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> => on_attempt_timeout;
             fn on_retry(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> => on_backoff_elapsed;

@@ -72,7 +72,7 @@ pub fn feed_step_to_checkers(
     let Some((event, step)) = trace.history.get(step_index) else { return Ok(()) };
     let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = *step;
     let Some(operation) = find_operation(trace, id) else { return Ok(()) };
-    if checkers.uses_timestamps() {
+    if checkers.needs_event_timestamps() {
         checkers.record_timestamp(step_index as u64, trace.event(*event).map_or(0, |record| record.at.0));
     }
     match step {

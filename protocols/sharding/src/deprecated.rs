@@ -119,13 +119,13 @@ macro_rules! aliases {
         struct Keeper => MetadataService;
         impl MetadataService {
             fn map(&self) -> &ShardMap => shard_map;
-            fn heat(&self) -> &SortedMap<u16, u32> => load_by_position;
+            fn heat(&self) -> &SortedMap<u16, u32> => requests_by_key_position;
             fn asked(&self, shard: &Shard) -> u32 => shard_load;
         }
     } };
     (store::server) => { sim::renamed! {
         impl Server {
-            fn written(&self) -> &DurableShards => working_state;
+            fn written(&self) -> &DurableShards => state_including_unsynced;
             fn rate(&self) -> u64 => requests_per_second;
         }
     } };

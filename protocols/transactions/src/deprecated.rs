@@ -41,7 +41,7 @@ macro_rules! aliases {
         impl RejectionReason { Late => TimedOut; }
     } };
     (bank::views_and_metrics) => { sim::renamed! {
-        fn logs<'a, P: Protocol>(cluster: &'a Cluster<'_, P>, log: LogAndDurableCountFn<P>) -> impl Iterator<Item = (ActorId, &'a P::Durable, u64)> => node_logs;
+        fn logs<'a, P: Protocol>(cluster: &'a Cluster<'_, P>, log: ActorLogAccessor<P>) -> impl Iterator<Item = (ActorId, &'a P::Durable, u64)> => node_logs;
         fn answers(trace: &Trace, end: Time) -> (ResponseStats, f64) => stats_and_reject_percent;
     } };
     (bank::write_ahead_log) => { sim::renamed! {

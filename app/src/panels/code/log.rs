@@ -69,10 +69,10 @@ impl LogPane {
     /// has been searched.
     fn index_next_batch(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
-        if self.indexed_trace_version != playback.indexed_trace_version()
+        if self.indexed_trace_version != playback.trace_version()
             || self.scanned_trace_fact_count > facts.len()
         {
-            *self = LogPane { indexed_trace_version: playback.indexed_trace_version(), ..LogPane::default() };
+            *self = LogPane { indexed_trace_version: playback.trace_version(), ..LogPane::default() };
         }
         let end = facts.len().min(self.scanned_trace_fact_count + MAX_TRACE_FACTS_PER_FRAME);
         let is_entry = |fact_index: &usize| {

@@ -53,7 +53,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let balances: SortedMap<_, _> = settings.node_ids().map(|node| (node, settings.opening)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
-        let (nodes, expected_total_money) = (settings.node_ids().collect(), settings.expected_total_money());
+        let (nodes, expected_total_money) = (settings.node_ids().collect(), settings.total_money());
         Self { nodes, expected_total_money, past_balances, balances, ..Self::default() }
     }
 

@@ -26,7 +26,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         view.badge = "Byzantine".to_owned();
     }
     let number = replica.view();
-    if replica.is_excluded_from_group() {
+    if replica.is_outside_replica_group() {
         view.role = Some(ShownRole::new(RoleCategory::Learner, "left out", number.0));
         view.headline = "Excluded from the replica group".to_owned();
         return;

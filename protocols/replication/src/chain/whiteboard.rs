@@ -45,7 +45,7 @@ fn mark_lost_write_on_timeline<'a>(
         requests.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but it is not in the log of the current {role}, {first}."
         ));
-        requests.mark_lost_write_on_timeline(client, at);
+        requests.mark_lost_write(client, at);
         Some((*wrote, &**text))
     })
 }

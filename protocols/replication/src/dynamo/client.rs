@@ -279,7 +279,7 @@ fn on_write_acked(
         return client.complete_request(id, OperationOutcome::Ok, None, coordinator, context);
     }
     // A probe skips its think time, and reads its write back after the probe delay.
-    context.complete_operation(id, OperationOutcome::Ok, None, Some(by));
+    context.complete_operation(id, OperationOutcome::Ok, None, Some(coordinator));
     context.cancel_timer(Timer::ClientRetry);
     context.cancel_timer(Timer::ClientGiveUp);
     context.set_timer(Timer::ReadBackOwnWrite, context.settings().lag);

@@ -7,7 +7,7 @@
 
 use super::Invariant::*;
 use super::node::ring_from_members;
-use super::overwritten_values::{AckedOverwrite, OverwrittenValueTracker};
+use super::replaced_values::{AckedOverwrite, OverwrittenValueTracker};
 use super::ring::key_ring_position;
 use super::{Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node};
 use super::{QuorumGuarantees, ResponseVersionInfo, Ring, Settings, VectorClock, VersionSet};

@@ -226,7 +226,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 /// users now see. A single word is returned as it is, because it may be a record's value.
 pub(super) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
     if text.contains(' ') {
-        DisplayNames::new(DISPLAY_NAMES).modernize_legacy_label(text)
+        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
     } else {
         Cow::Borrowed(text)
     }

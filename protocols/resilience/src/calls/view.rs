@@ -48,7 +48,7 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
 fn fill_outbound_calls_view(caller: &OutboundCallManager, view: &mut ActorView) {
     view.add_field("retries", "retries made", caller.retry_budget().retry_count(), "retries");
     view.add_field("budget", "retry budget left", caller.retry_budget().retries_left(), "unaffordable");
-    for (callee, gate) in caller.callee_guards() {
+    for (callee, gate) in caller.callee_overload_guards() {
         let state = format!("{callee} {}", gate.breaker_state().label());
         view.add_field("breaker", "circuit breaker", state, "breaker");
     }

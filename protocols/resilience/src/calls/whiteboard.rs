@@ -204,7 +204,8 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
                 (None, _) => DiagramItem::new("down", ItemStyle::Down),
                 (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
                 (_, OverloadGuardKind::AdaptiveThrottle) => {
-                    let gate = caller.and_then(|it| it.callee_guards().find(|(to, _)| *to == callee));
+                    let gate =
+                        caller.and_then(|it| it.callee_overload_guards().find(|(to, _)| *to == callee));
                     let percent = gate.map_or(0, |(_, gate)| gate.throttle_probability_basis_points() / 100);
                     let style = if percent > 0 { ItemStyle::InTransition } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("drops {percent} %"), style)

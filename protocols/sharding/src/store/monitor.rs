@@ -121,7 +121,7 @@ impl Monitor {
 
     /// Records the ranges that a server now owns, and checks that no other server owns any part of them.
     fn update_ownership(&mut self, actor: ActorId, server: &Server, report: &mut MonitorReport) {
-        let shards = server.working_state().serving_shards();
+        let shards = server.state_including_unsynced().serving_shards();
         let owned: OwnedRanges = shards.map(|held| (held.low_position, held.high_position)).collect();
         for (other, theirs) in self.owned_ranges_by_server.iter().filter(|(other, _)| **other != actor) {
             let both = owned.iter().find_map(|mine| {

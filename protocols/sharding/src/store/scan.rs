@@ -9,7 +9,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
     let mut violations = Vec::new();
     for position in 0..cluster.settings.key_position_count() {
         let owners = cluster.running(Actor::server).filter(|(_, server)| {
-            server.working_state().shards.values().any(|held| held.serves_key_position(position))
+            server.state_including_unsynced().shards.values().any(|held| held.serves_key_position(position))
         });
         let servers: Vec<ActorId> = owners.map(|(id, _)| id).collect();
         if servers.len() > 1 {

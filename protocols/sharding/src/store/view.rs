@@ -39,7 +39,7 @@ fn fill_metadata_service_view(service: &MetadataService, view: &mut ActorView) {
     view.add_field("members", "members", join_with(&map.members, " "), "joined");
     view.add_field("shards", "shards", map.shards.len(), "epoch");
     view.add_field("moving", "shards to move or split", unsettled, "moving");
-    let total: u32 = service.load_by_position().values().sum();
+    let total: u32 = service.requests_by_key_position().values().sum();
     if let Some(load) = map.shards.iter().map(|shard| service.shard_load(shard)).max().filter(|_| total > 0) {
         view.add_field(
             "hottest",
@@ -51,7 +51,7 @@ fn fill_metadata_service_view(service: &MetadataService, view: &mut ActorView) {
 }
 
 fn fill_server_view(server: &Server, view: &mut ActorView) {
-    let (written, rate) = (server.working_state(), server.requests_per_second());
+    let (written, rate) = (server.state_including_unsynced(), server.requests_per_second());
     let (keeps, handing) = (written.serving_shards().count(), written.pending_handoff_count());
     view.role = Some(fact::server_role(written.max_served_epoch()));
     view.badge = pluralize(keeps as u64, "shard");
@@ -105,7 +105,7 @@ fn shards_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePane
         let cell = |shard| match state {
             Some(Actor::Keeper(_)) => shard_map_cell(shard),
             Some(Actor::Client(client)) => client_routing_cell(client, shard),
-            Some(Actor::Server(server)) => server_cell(*id, server.working_state(), shard),
+            Some(Actor::Server(server)) => server_cell(*id, server.state_including_unsynced(), shard),
             None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).emphasised(Emphasis::Faint),
             None => server_cell(*id, durable, shard).emphasised(Emphasis::Faint),
         };

@@ -58,7 +58,7 @@ impl WhiteboardInputs<'_> {
 
     /// Returns a server's shard state: from its memory while it is running, or from its disk while it is down.
     fn stored_state_of(&self, server: ActorId) -> Option<&DurableShards> {
-        self.cluster.latest_durable_state(server, |actor| Some(actor.server()?.working_state()))
+        self.cluster.latest_durable_state(server, |actor| Some(actor.server()?.state_including_unsynced()))
     }
 
     fn is_serving(&self, server: ActorId, shard: &Shard) -> bool {
@@ -113,7 +113,7 @@ impl WhiteboardInputs<'_> {
         let (mut rows, mut notes) = (Vec::new(), Vec::new());
         self.add_shard_map_rows(&mut rows, &mut notes);
         if let Some(Actor::Keeper(keeper)) = self.cluster.actor_state(Settings::METADATA_SERVICE) {
-            let total = keeper.load_by_position().values().sum::<u32>().max(1);
+            let total = keeper.requests_by_key_position().values().sum::<u32>().max(1);
             let mut cell = |(index, shard): (usize, &Shard)| {
                 let share = keeper.shard_load(shard) * 100 / total;
                 let mut style = if share > settings.hot { ItemStyle::Leader } else { ItemStyle::Faint };

@@ -53,7 +53,7 @@ fn build_command_validator<'a, P: Protocol>(
         display_names: crate::protocol::display_names_for::<P>(),
         role_ids: P::roles(),
         timer_ids: P::timers(),
-        timers_of_user_program: P::timers_of_user_program,
+        timers_of_user_program: P::program_timers,
         reason_client_cannot_send: |parameters, client| {
             P::reason_client_cannot_request(&P::settings(parameters), client)
         },

@@ -208,7 +208,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     fn next_candidates(&mut self, node_id: u32) -> Vec<LinearizationCandidate> {
         self.move_cursor_to_response(self.configuration_tree.node(node_id).first_unlinearized_response + 1);
         let node = self.configuration_tree.node(node_id);
-        let linearized_ahead = self.configuration_tree.early_linearized_responses(node);
+        let linearized_ahead = self.configuration_tree.responses_linearized_out_of_order(node);
         let Self { pending_ops_cursor, responses, call_classes, .. } = &*self;
         let goal = &responses[node.first_unlinearized_response as usize];
         let is_left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
@@ -384,7 +384,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             *self.configuration_tree.node(node_id);
         let after = self.call_classes.apply_call(state_id, class);
         let linearized_ahead =
-            self.configuration_tree.early_linearized_responses(self.configuration_tree.node(node_id));
+            self.configuration_tree.responses_linearized_out_of_order(self.configuration_tree.node(node_id));
         let next = self
             .responses
             .iter()
@@ -464,7 +464,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             if let Some(turn) = self.dequeue_window_if_enqueued(
                 candidate.call_class,
                 before,
-                self.configuration_tree.early_linearized_responses(before),
+                self.configuration_tree.responses_linearized_out_of_order(before),
             ) {
                 if turn.latest_dequeue_response < node.earliest_dequeue_time {
                     self.furthest_response_pruned_by_lookahead =
@@ -475,7 +475,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                     op_number,
                     begun,
                     before,
-                    self.configuration_tree.early_linearized_responses(before),
+                    self.configuration_tree.responses_linearized_out_of_order(before),
                 ) {
                     return None;
                 }
@@ -519,7 +519,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         let mut began = 0;
         if let Some(before) = self.configuration_tree.nodes.get(node.parent_node_id as usize) {
             began = before.first_unlinearized_response;
-            linearized_ahead.extend_from_slice(self.configuration_tree.early_linearized_responses(before));
+            linearized_ahead
+                .extend_from_slice(self.configuration_tree.responses_linearized_out_of_order(before));
         }
         if response_index != NO_INDEX {
             linearized_ahead
