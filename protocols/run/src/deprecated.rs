@@ -331,7 +331,7 @@ macro_rules! aliases {
         struct Live => LiveChecker;
         fn setting(lab: &dyn Lab, parameters: &Parameters) -> ConsistencyOptions => checker_time_bounds;
         impl LiveChecker {
-            fn is_promised(&self) -> bool => is_first_checked_guarantee_claimed;
+            fn is_promised(&self) -> bool => is_main_guarantee_claimed;
             fn feed(&mut self, trace: &Trace) => feed_new_history_steps;
             fn rewind(&mut self, trace: &Trace, parameters: &Parameters) => rebuild_after_truncation;
             fn decide(&mut self, max_steps: u64) -> (u64, bool) => run_checkers_within_budget;

@@ -84,7 +84,7 @@ pub(crate) fn guarantee_statuses(
     let lab = run.lab();
     let mut terms =
         offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
-    for guarantee in checker.choose_guarantees_to_check() {
+    for guarantee in checker.checked_guarantees() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != guarantee.name()) {
             let claimed_by_lab = offered_guarantees::placeholder_claim(guarantee.name());
             terms.push(GuaranteeToCheck {

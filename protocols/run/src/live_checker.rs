@@ -124,9 +124,9 @@ pub struct LiveChecker {
     /// The name of the model that the history is checked against.
     model_name: &'static str,
     /// The guarantees checked from the history alone. The first is the main guarantee.
-    choose_guarantees_to_check: Vec<Guarantee>,
+    checked_guarantees: Vec<Guarantee>,
     /// Whether the lab claims the main guarantee.
-    is_first_checked_guarantee_claimed: bool,
+    is_main_guarantee_claimed: bool,
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
     history_steps_fed: usize,
@@ -199,17 +199,17 @@ pub fn checker_time_bounds(lab: &dyn Lab, parameters: &Parameters) -> Consistenc
 impl LiveChecker {
     /// Creates the checkers for an empty history of this lab.
     pub fn new(lab: &'static dyn Lab, parameters: &Parameters) -> Self {
-        let (choose_guarantees_to_check, is_first_checked_guarantee_claimed, setting) =
+        let (checked_guarantees, is_main_guarantee_claimed, setting) =
             choose_guarantees_to_check(lab, parameters);
         let name = lab.model(parameters);
-        let model = name.parse::<DataModelName>().ok().filter(|_| !choose_guarantees_to_check.is_empty());
+        let model = name.parse::<DataModelName>().ok().filter(|_| !checked_guarantees.is_empty());
         let checkers =
-            model.and_then(|model| LiveCheckers::with_options(model, &choose_guarantees_to_check, &setting));
+            model.and_then(|model| LiveCheckers::with_options(model, &checked_guarantees, &setting));
         Self {
             lab,
             model_name: name,
-            choose_guarantees_to_check,
-            is_first_checked_guarantee_claimed,
+            checked_guarantees,
+            is_main_guarantee_claimed,
             checkers,
             history_steps_fed: 0,
             response_count_by_history_index: Vec::new(),
@@ -223,22 +223,22 @@ impl LiveChecker {
 
     /// The main guarantee, which [`Self::main_guarantee_verdict`] reports on.
     pub fn main(&self) -> Guarantee {
-        self.choose_guarantees_to_check.first().copied().unwrap_or(Guarantee::Linearizable)
+        self.checked_guarantees.first().copied().unwrap_or(Guarantee::Linearizable)
     }
 
     /// Whether the lab claims the main guarantee.
-    pub fn is_first_checked_guarantee_claimed(&self) -> bool {
-        self.is_first_checked_guarantee_claimed
+    pub fn is_main_guarantee_claimed(&self) -> bool {
+        self.is_main_guarantee_claimed
     }
 
     /// The guarantees that this checker decides from the history of client operations alone. The first is the main guarantee.
-    pub(crate) fn choose_guarantees_to_check(&self) -> &[Guarantee] {
-        &self.choose_guarantees_to_check
+    pub(crate) fn checked_guarantees(&self) -> &[Guarantee] {
+        &self.checked_guarantees
     }
 
     /// Whether `guarantee` is checked from the history.
     pub(crate) fn is_checking(&self, guarantee: Guarantee) -> bool {
-        self.choose_guarantees_to_check.contains(&guarantee)
+        self.checked_guarantees.contains(&guarantee)
     }
 
     /// Passes the history steps added since the last call to the checkers.
@@ -279,7 +279,7 @@ impl LiveChecker {
             return (max_steps, false);
         };
         let verdicts = |judges: &LiveCheckers| -> Vec<LinearizabilityVerdict> {
-            self.choose_guarantees_to_check.iter().map(|one| judges.verdict_at(*one, u64::MAX)).collect()
+            self.checked_guarantees.iter().map(|one| judges.verdict_at(*one, u64::MAX)).collect()
         };
         let before = verdicts(judges);
         let left = judges.advance(max_steps);
@@ -295,7 +295,7 @@ impl LiveChecker {
             return found;
         };
         if self.current_counterexample_search.is_none() {
-            let unproven = self.choose_guarantees_to_check.iter().find_map(|one| {
+            let unproven = self.checked_guarantees.iter().find_map(|one| {
                 let LinearizabilityVerdict::Broken { at: violation_history_index, .. } =
                     judges.verdict_at(*one, u64::MAX)
                 else {
@@ -352,7 +352,7 @@ impl LiveChecker {
         };
         !self.has_pending_work
             && self.current_counterexample_search.is_none()
-            && self.choose_guarantees_to_check.iter().all(is_settled)
+            && self.checked_guarantees.iter().all(is_settled)
     }
 
     /// Whether the UI should present the verdict on the main guarantee as the lab's overall result. It is false if no checker

@@ -181,7 +181,7 @@ impl RunExecution {
 
     /// Whether the lab claims, under this run's settings, the main guarantee that the history is checked for.
     pub(crate) fn is_main_guarantee_claimed(&self) -> bool {
-        self.checker.is_first_checked_guarantee_claimed()
+        self.checker.is_main_guarantee_claimed()
     }
 
     /// The trace so far.

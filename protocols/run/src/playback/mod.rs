@@ -366,7 +366,7 @@ impl Playback {
     /// Returns the main guarantee, and whether the lab claims it under the run's settings. The main guarantee is the lab's first
     /// that can be checked from the history, and the one that [`Self::first_checked_guarantee_verdict`] reports on.
     pub fn first_checked_guarantee_claim_status(&self) -> (check::names::Guarantee, bool) {
-        (self.checker.main(), self.checker.is_first_checked_guarantee_claimed())
+        (self.checker.main(), self.checker.is_main_guarantee_claimed())
     }
 
     /// Whether the verdict of a history checker serves as this lab's overall result. If not, ignore [`Self::first_checked_guarantee_verdict`] and
