@@ -110,8 +110,8 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
 fn commit_wait_curve_points(latency_index: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][latency_index as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
-    let (uncertainties, waits) =
-        measure_commit_wait_samples(&single_server_experiment().set(&settings).run(Span::secs(30)));
+    let trace = single_server_experiment().set(&settings).run(Span::secs(30));
+    let (uncertainties, waits) = measure_commit_wait_samples(&trace);
     vec![(0, uncertainties.mean(), waits.mean())]
 }
 

@@ -55,22 +55,17 @@ impl LeaseState {
     /// The lease's epoch, if this server holds it and it has not expired.
     pub fn unexpired_lease_epoch(&self, wall: Time, context: &Context<'_>) -> Option<u64> {
         let HeldLease { epoch, until, until_wall } = self.held_lease?;
-        if context.settings().potholes.lease_on_wall {
-            (wall < until_wall).then_some(epoch)
-        } else {
-            (context.monotonic_time() < until).then_some(epoch)
-        }
+        let uses_wall_clock = context.settings().potholes.lease_on_wall;
+        let is_valid = if uses_wall_clock { wall < until_wall } else { context.monotonic_time() < until };
+        is_valid.then_some(epoch)
     }
 
     /// Sets the timer for the next lease request. A renewal is due after a third of the lease duration, and any other request
     /// after a random 5 to 55 % of it.
     fn schedule_lease_request(is_renewal: bool, context: &mut Context<'_>) {
         let duration = context.settings().lease.0;
-        let span = if is_renewal {
-            duration / 3
-        } else {
-            duration / 20 + context.new_rng().random_below(duration / 2)
-        };
+        let mut random_delay = || duration / 20 + context.new_rng().random_below(duration / 2);
+        let span = if is_renewal { duration / 3 } else { random_delay() };
         context.set_timer(Timer::RequestLease, Span(span.max(1)));
     }
 

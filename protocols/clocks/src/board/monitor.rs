@@ -128,15 +128,10 @@ pub struct Monitor {
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let node =
-            TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
+        let (server_count, max_hybrid_clock_lead) = (settings.servers, settings.ahead);
+        let node = TrackedServer { causal_past: CausalPast::new(server_count), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node.clone())).collect();
-        Self {
-            server_count: settings.servers,
-            max_hybrid_clock_lead: settings.ahead,
-            servers,
-            ..Self::default()
-        }
+        Self { server_count, max_hybrid_clock_lead, servers, ..Self::default() }
     }
 
     fn on_fact(&mut self, at: Time, me: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -156,10 +151,9 @@ impl sim::Monitor<MessageBoard> for Monitor {
             Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
 
             Fact::Granted { epoch, holder } => {
-                let has_changed =
-                    self.latest_leaseholder_with_epoch.is_some_and(|(_, before)| before != *holder);
+                let previous = self.latest_leaseholder_with_epoch.replace((*epoch, *holder));
+                let has_changed = previous.is_some_and(|(_, before)| before != *holder);
                 report.goal_reached_if(has_changed, SometimesLeaseholderChange);
-                self.latest_leaseholder_with_epoch = Some((*epoch, *holder));
             }
             Fact::Pinned { epoch, text } => self.check_writer_holds_latest_lease(me, *epoch, text, report),
             _ => {}
@@ -175,8 +169,7 @@ impl sim::Monitor<MessageBoard> for Monitor {
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
         report.goal_reached_if(node.recent_posts.len() < seen, SometimesUnsyncedPostLoss);
         let empty = || CausalPast::new(self.server_count);
-        node.causal_past =
-            node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
+        node.causal_past = node.recent_posts.back().map_or_else(empty, |seen| (*seen.causal_past).clone());
     }
 
     fn reference(&self) -> Option<ActorId> {
@@ -300,9 +293,8 @@ impl Monitor {
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         let Post { id, text, stamps, .. } = post;
-        if let Some((commit, earlier)) =
-            self.max_published_commit_timestamp.as_ref().filter(|it| it.0 >= stamps.commit)
-        {
+        let published = self.max_published_commit_timestamp.as_ref();
+        if let Some((commit, earlier)) = published.filter(|it| it.0 >= stamps.commit) {
             let by = commit.since(stamps.commit);
             let sentence = format!(
                 "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
@@ -323,10 +315,8 @@ impl Monitor {
             report.goal_reached_if(a.lamport != b.lamport, SometimesLamportOrdersConcurrentPosts);
             let is_before = a.interval.ends_before(&b.interval);
             report.goal_reached_if(is_before, SometimesDisjointTrueTimeIntervals);
-            report.goal_reached_if(
-                !is_before && !b.interval.ends_before(&a.interval),
-                SometimesTrueTimeOverlap,
-            );
+            let overlaps = !is_before && !b.interval.ends_before(&a.interval);
+            report.goal_reached_if(overlaps, SometimesTrueTimeOverlap);
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_POSTS_CHECKED_FOR_CONCURRENCY);
     }

@@ -32,16 +32,12 @@ pub(super) fn find_causal_order_violations(
                 violations.push((invariant, sentence));
             };
             if a.stamps.lamport >= b.stamps.lamport {
-                report(
-                    LamportClockRespectsCausality,
-                    "the earlier post does not have a smaller Lamport timestamp",
-                );
+                let problem = "the earlier post does not have a smaller Lamport timestamp";
+                report(LamportClockRespectsCausality, problem);
             }
             if a.stamps.hybrid >= b.stamps.hybrid {
-                report(
-                    HybridClockRespectsCausality,
-                    "the earlier post does not have a smaller hybrid timestamp",
-                );
+                let problem = "the earlier post does not have a smaller hybrid timestamp";
+                report(HybridClockRespectsCausality, problem);
             }
             if settings.sort_key(a) >= settings.sort_key(b) {
                 report(CausalOrderRespected, "the message board does not list the earlier post first");

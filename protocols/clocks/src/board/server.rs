@@ -190,19 +190,19 @@ impl Server {
         }
     }
 
-    fn on_read(&self, client: ActorId, request_number: u64, context: &mut Context<'_>) {
+    fn on_read(&self, client: ActorId, number: u64, context: &mut Context<'_>) {
         let newest = self.last_post_in_sort_order(context.settings()).cloned();
         context.rule("read", || match &newest {
             Some(post) => format!("returns “{}”, which sorts last", post.text),
             None => "returns nothing, because the board is empty".to_owned(),
         });
-        context.send(client, Message::Reply { number: request_number, answer: Response::Last(newest) });
+        context.send(client, Message::Reply { number, answer: Response::Last(newest) });
     }
 
     fn on_pin_post_request(
         &mut self,
         client: ActorId,
-        request_number: u64,
+        number: u64,
         text: Arc<str>,
         context: &mut Context<'_>,
     ) {
@@ -214,11 +214,11 @@ impl Server {
         });
         let Some(epoch) = lease else {
             let answer = Response::NotMine(self.lease_state.known_leaseholder());
-            return context.send(client, Message::Reply { number: request_number, answer });
+            return context.send(client, Message::Reply { number, answer });
         };
         context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
         self.last_pinned_post = Some((epoch, text));
-        context.send(client, Message::Reply { number: request_number, answer: Response::Pinned(epoch) });
+        context.send(client, Message::Reply { number, answer: Response::Pinned(epoch) });
     }
 
     /// The post that sorts last on the board.
@@ -286,8 +286,8 @@ impl Server {
                 });
                 context.report_fact(Fact::Declined { client, ahead });
                 context.write(LogEntry::Refused { client, request });
-                self.last_outcome_by_client
-                    .insert(client, PostRequestOutcome { number: request, post: None });
+                let outcome = PostRequestOutcome { number: request, post: None };
+                self.last_outcome_by_client.insert(client, outcome);
                 return send_rejection_once_durable(client, request, context);
             }
             self.merge_timestamps(seen, wall);
@@ -322,9 +322,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         context.report_fact(Fact::Recognised { client, number: request });
         let last = self.last_outcome_by_client.get(&client);
         let Some(known) = last.filter(|known| known.number == request) else { return };
-        let Some(post) = &known.post else {
-            return send_rejection_once_durable(client, request, context);
-        };
+        let Some(post) = &known.post else { return send_rejection_once_durable(client, request, context) };
         if !self.unpublished_posts.iter().any(|pending| pending.post.id == post.id) {
             let answer = Response::Posted(Arc::clone(post));
             context.send(client, Message::Reply { number: request, answer });
@@ -336,7 +334,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     fn publish_ready_posts(&mut self, context: &mut Context<'_>) {
         while let Some(UnpublishedPost { post, sync: None }) = self.unpublished_posts.front() {
             let (rate, commit) = (context.settings().rate, post.stamps.commit);
-            if !context.settings().potholes.no_commit_wait {
+            let waited = !context.settings().potholes.no_commit_wait;
+            if waited {
                 let Some(now) = self.truetime_now(context) else { return };
                 if let Some(wait) = TrueTime::remaining_commit_wait(now, commit, rate) {
                     context.rule("commit-wait", || {
@@ -351,7 +350,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
             }
             let Some(UnpublishedPost { post, .. }) = self.unpublished_posts.pop_front() else { return };
             context.write(LogEntry::Told(post.id.number));
-            let (text, waited) = (Arc::clone(&post.text), !context.settings().potholes.no_commit_wait);
+            let text = Arc::clone(&post.text);
             context.rule("commit-wait", || {
                 let wait = if waited { "after" } else { "without" };
                 format!("publishes “{text}” {wait} waiting until {commit} has certainly passed")
@@ -449,10 +448,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
 
     /// The estimated number of nanoseconds by which the wall clock is behind the time server.
     fn nanos_behind_time_server(&self, context: &Context<'_>) -> i64 {
-        let monotonic = context.monotonic_time();
-        let Some(likely) = self.truetime.estimated_current_time(monotonic, context.settings().rate) else {
-            return 0;
-        };
+        let (monotonic, rate) = (context.monotonic_time(), context.settings().rate);
+        let Some(likely) = self.truetime.estimated_current_time(monotonic, rate) else { return 0 };
         signed_difference_nanos(likely, self.wall_clock.non_monotonic_reading(context.wall_time(), monotonic))
     }
 
@@ -486,15 +483,11 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     }
 }
 
-/// Rejects the client's request `request_number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
+/// Rejects the client's request `number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
 /// durable, so that a retry can never be accepted afterwards.
-fn send_rejection_once_durable(client: ActorId, request_number: u64, context: &mut Context<'_>) {
+fn send_rejection_once_durable(client: ActorId, number: u64, context: &mut Context<'_>) {
     let sync = context.sync();
-    context.send_after_sync(
-        sync,
-        client,
-        Message::Reply { number: request_number, answer: Response::TimestampTooFarAhead },
-    );
+    context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });
 }
 
 crate::deprecated::aliases!(board::server);

@@ -221,12 +221,9 @@ impl Requests for LockClient {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         use LockCredential::Token;
-        let is_redlock = context.settings().lock == LockAlgorithm::Redlock;
-        let is_too_late = || {
-            let settings = context.settings();
-            settings.safety_relies_on_timing()
-                && !self.lease_outlasts(settings.max_store_request_delay(), context)
-        };
+        let settings = context.settings();
+        let is_redlock = settings.lock == LockAlgorithm::Redlock;
+        let has_time = || self.lease_outlasts(settings.max_store_request_delay(), context);
         let ask = match self.step {
             AcquiringLock if is_redlock => {
                 return Some(self.release_lock_for_retry("too few have answered", context));
@@ -241,7 +238,7 @@ impl Requests for LockClient {
             }
             ReadingList => StoreRequest::Read,
             // Without fencing, a late retry could be applied after the next holder's write.
-            WritingList if is_retry && is_too_late() => return None,
+            WritingList if is_retry && settings.safety_relies_on_timing() && !has_time() => return None,
             WritingList => {
                 let day = open.request.day;
                 let list = open.request.put.as_ref().map(|value| self.list.with_entry(day, value));

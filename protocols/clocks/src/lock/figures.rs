@@ -44,10 +44,8 @@ const TWO_HOLDER_REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
 fn lost_write_curve_points(case_index: u32) -> Vec<CurvePoint> {
     let (_, fencing) = TOKEN_CHECK_SCENARIOS[case_index as usize];
     let settings = Settings::of(Experiment::new(&super::LAB).set(fencing).parameters());
-    let losing = TWO_HOLDER_REQUEST_INTERLEAVINGS
-        .iter()
-        .filter(|order| interleaving_loses_write(order, &settings))
-        .count();
+    let orders = TWO_HOLDER_REQUEST_INTERLEAVINGS.iter();
+    let losing = orders.filter(|order| interleaving_loses_write(order, &settings)).count();
     vec![(0, f64::from(case_index), losing as f64)]
 }
 

@@ -65,8 +65,8 @@ const NON_BYZANTINE_FAULT_CLASS_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {
     let is_timed = settings.safety_relies_on_timing();
-    &TOLERATED_FAULTS
-        [..if is_timed { UNFENCED_TOLERATED_FAULT_COUNT } else { NON_BYZANTINE_FAULT_CLASS_COUNT }]
+    let count = if is_timed { UNFENCED_TOLERATED_FAULT_COUNT } else { NON_BYZANTINE_FAULT_CLASS_COUNT };
+    &TOLERATED_FAULTS[..count]
 }
 
 /// The guarantees that the lab claims. Without fencing, only timing keeps two holders apart, so nothing is

@@ -41,9 +41,8 @@ impl sim::Monitor<DistributedLock> for Monitor {
             }
             Fact::Expired { .. } => _ = self.holder_by_lock_node.remove(&id),
             Fact::Freed { by, .. } => {
-                let Some(holder) = self.holder_by_lock_node.remove(&id).filter(|holder| holder != by) else {
-                    return;
-                };
+                let holder = self.holder_by_lock_node.remove(&id);
+                let Some(holder) = holder.filter(|holder| holder != by) else { return };
                 let sentence =
                     format!("{id} released {holder}'s lock at the request of another client, {by}");
                 report.violation(OnlyHolderReleases, sentence);

@@ -47,11 +47,8 @@ impl ShoppingList {
     /// Formats the list as `mon milk, wed tea`, or `nothing` if it is empty.
     pub fn format_entries(&self) -> String {
         let entries = SHOPPING_LIST_DAYS.iter().zip(self.0.iter());
-        join_or_fallback(
-            entries.filter_map(|(day, line)| Some(format!("{day} {}", line.as_ref()?))),
-            ", ",
-            "nothing",
-        )
+        let filled = entries.filter_map(|(day, line)| Some(format!("{day} {}", line.as_ref()?)));
+        join_or_fallback(filled, ", ", "nothing")
     }
 }
 

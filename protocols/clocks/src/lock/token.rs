@@ -65,8 +65,7 @@ impl Macaroon {
     /// Whether the signature matches the ID and caveats. A real system must compare signatures in constant
     /// time.
     pub fn has_valid_signature(&self) -> bool {
-        let token =
-            self.caveats.iter().fold(Macaroon::new(self.id), |token, caveat| token.with_caveat(*caveat));
+        let token = self.caveats.iter().copied().fold(Self::new(self.id), Self::with_caveat);
         token.signature == self.signature
     }
 

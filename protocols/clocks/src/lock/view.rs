@@ -121,11 +121,9 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             Actor::Store(_) => return None,
             Actor::Service(service) => {
                 let granted = service.current_grant().map(|it| of(it.lock, it.client, it.until, clock));
-                let blocked = format_time_left(service.grants_blocked_until(), clock).map(|left| {
-                    let blocked =
-                        TableEntry::new("blocked").with_tooltip("no client can acquire the lock yet");
-                    [blocked, TableEntry::new(left)]
-                });
+                let label = TableEntry::new("blocked").with_tooltip("no client can acquire the lock yet");
+                let blocked_for = format_time_left(service.grants_blocked_until(), clock);
+                let blocked = blocked_for.map(|left| [label, TableEntry::new(left)]);
                 (granted.or(blocked).unwrap_or_else(free), TableEntry::new(describe_wait_queue(service)))
             }
             Actor::Voter(voter) => {

@@ -103,34 +103,34 @@ impl BankBranch {
     fn on_request(
         &mut self,
         client: ActorId,
-        request_number: u64,
+        number: u64,
         request: &ClientRequest,
         context: &mut Context<'_>,
     ) {
         let last = self.last_request_by_client.get(&client);
-        if let Some((newest, answer)) = last.filter(|(newest, _)| request_number <= *newest) {
-            context.report_fact(Fact::Recognised { client, number: request_number });
-            if let Some(answer) = answer.filter(|_| request_number == *newest) {
-                context.send(client, Message::Reply { number: request_number, answer });
+        if let Some((newest, answer)) = last.filter(|(newest, _)| number <= *newest) {
+            context.report_fact(Fact::Recognised { client, number });
+            if let Some(answer) = answer.filter(|_| number == *newest) {
+                context.send(client, Message::Reply { number, answer });
             }
             return;
         }
-        self.last_request_by_client.insert(client, (request_number, None));
+        self.last_request_by_client.insert(client, (number, None));
         match request {
             ClientRequest::Send { coins, to } => {
                 let answer = self.transfer_money(*coins, *to, context);
-                self.reply(client, request_number, answer, context);
+                self.reply(client, number, answer, context);
             }
-            ClientRequest::Snapshot => self.initiate_snapshot(client, request_number, context),
+            ClientRequest::Snapshot => self.initiate_snapshot(client, number, context),
         }
     }
 
-    fn reply(&mut self, client: ActorId, request_number: u64, answer: Response, context: &mut Context<'_>) {
+    fn reply(&mut self, client: ActorId, number: u64, answer: Response, context: &mut Context<'_>) {
         let last = self.last_request_by_client.get_mut(&client);
-        if let Some((_, saved)) = last.filter(|(newest, _)| *newest == request_number) {
+        if let Some((_, saved)) = last.filter(|(newest, _)| *newest == number) {
             *saved = Some(answer);
         }
-        context.send(client, Message::Reply { number: request_number, answer });
+        context.send(client, Message::Reply { number, answer });
     }
 
     fn transfer_money(&mut self, coins: u64, to: ActorId, context: &mut Context<'_>) -> Response {
@@ -176,13 +176,7 @@ impl BankBranch {
         }
     }
 
-    fn on_packet(
-        &mut self,
-        from: ActorId,
-        sequence: u64,
-        payload: ChannelPayload,
-        context: &mut Context<'_>,
-    ) {
+    fn on_packet(&mut self, from: ActorId, sequence: u64, cargo: ChannelPayload, context: &mut Context<'_>) {
         let unordered = context.settings().potholes.unordered;
         let Some(inward) = self.incoming_channels.get_mut(&from) else { return };
         let (taken, upto) = (inward.accept_for_delivery(sequence, unordered), inward.delivered_up_to());
@@ -201,7 +195,7 @@ impl BankBranch {
                 format!("delivers message {sequence} from {from}, although message {} is missing", upto + 1)
             });
         }
-        match payload {
+        match cargo {
             Money { coins } => self.on_money_received(from, coins, context),
             Marker(snapshot) => self.on_marker(from, snapshot, context),
             Look(snapshot) => {
@@ -341,13 +335,8 @@ impl BankBranch {
         }
         let Some(recording) = self.recordings.remove(&snapshot) else { return };
         if snapshot.by == context.me() {
-            let in_flight = recording.channels.values().sum();
-            return self.on_local_snapshot_report(
-                snapshot.by,
-                snapshot,
-                (recording.account, in_flight),
-                context,
-            );
+            let amounts = (recording.account, recording.channels.values().sum());
+            return self.on_local_snapshot_report(snapshot.by, snapshot, amounts, context);
         }
         let (account, channels) = (recording.account, recording.channels.into_iter().collect());
         self.send_on_channel(snapshot.by, Part { snapshot, account, channels }, context);

@@ -28,9 +28,7 @@ fn snapshot_durations_ms(trace: &Trace) -> Samples {
     for (at, node, fact) in trace.facts_of_type() {
         match fact {
             Fact::Begins { .. } => _ = begun.insert(node, at),
-            Fact::Taken { .. } => {
-                times.push(begun.get(&node).map_or(0.0, |since| at.since(*since).milliseconds()))
-            }
+            Fact::Taken { .. } => times.push(begun.get(&node).map_or(0.0, |it| at.since(*it).milliseconds())),
             _ => {}
         }
     }

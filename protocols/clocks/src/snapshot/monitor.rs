@@ -105,29 +105,23 @@ impl Monitor {
         if snapshots.len() >= MAX_OPEN_SNAPSHOTS && !snapshots.contains_key(&snapshot) {
             snapshots.pop_first();
         }
-        let new = || TrackedSnapshot {
-            balance_changes_before_start: self.balance_change_count,
-            ..TrackedSnapshot::default()
-        };
+        let balance_changes_before_start = self.balance_change_count;
+        let new = || TrackedSnapshot { balance_changes_before_start, ..TrackedSnapshot::default() };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
         tracked.recorded_balances.insert(node, coins);
-        for other in &self.nodes {
-            tracked
-                .money_sent_before_cut
-                .insert((node, *other), amount_for_channel(&self.cumulative_money_sent, node, *other));
-            tracked
-                .money_received_before_cut
-                .insert((*other, node), amount_for_channel(&self.cumulative_money_received, *other, node));
+        for &other in &self.nodes {
+            let sent = amount_for_channel(&self.cumulative_money_sent, node, other);
+            let received = amount_for_channel(&self.cumulative_money_received, other, node);
+            tracked.money_sent_before_cut.insert((node, other), sent);
+            tracked.money_received_before_cut.insert((other, node), received);
         }
     }
 
     fn check_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
         report.goal_reached(SometimesSnapshotCompletion);
-        report.goal_reached_if(
-            tracked.money_recorded_in_flight.values().any(|coins| *coins > 0),
-            SometimesInFlightMoney,
-        );
+        let has_money_in_flight = tracked.money_recorded_in_flight.values().any(|coins| *coins > 0);
+        report.goal_reached_if(has_money_in_flight, SometimesInFlightMoney);
         for from in &self.nodes {
             for to in self.nodes.iter().filter(|to| *to != from) {
                 let sent = amount_for_channel(&tracked.money_sent_before_cut, *from, *to);

@@ -7,9 +7,9 @@ use sim::Parameters;
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let potholes = Settings::read(parameters).potholes;
     let mut notes = Vec::new();
-    for (planted_bug, on) in
-        [("ignore_channels", potholes.forget_channels), ("late_markers", potholes.late_markers)]
-    {
+    let marker_bugs =
+        [("ignore_channels", potholes.forget_channels), ("late_markers", potholes.late_markers)];
+    for (planted_bug, on) in marker_bugs {
         if on && potholes.just_ask {
             notes.push(format!("{planted_bug}=on has no effect, because no_markers=on sends no markers."));
         }

@@ -65,8 +65,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
 impl SnapshotCut {
     fn new(past: &TraceSoFar<'_>, period: (Time, Time), id: Option<SnapshotId>, branches: usize) -> Self {
         let (recorded_balances, in_flight_coins_by_receiver) = (vec![None; branches], vec![0; branches]);
-        let mut cut =
-            SnapshotCut { id, recorded_balances, in_flight_coins_by_receiver, ..SnapshotCut::default() };
+        let mut cut = Self { id, recorded_balances, in_flight_coins_by_receiver, ..Self::default() };
         // The transfers before this index have all arrived.
         let mut settled = 0;
         for (at, actor, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| actor.is_node()) {
@@ -82,25 +81,19 @@ impl SnapshotCut {
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
                     cut.recorded_total_coins = Some(accounts + channels)
                 }
-                Fact::Paid { coins, to } => {
-                    let (sender_index, receiver_index, endpoints_after_cut) =
-                        (me, branch_index(to), [has_recorded, true]);
-                    let (sent_at, received_at) = (at, None);
-                    cut.transfers.push(Transfer {
-                        sender_index,
-                        receiver_index,
-                        coins,
-                        sent_at,
-                        received_at,
-                        endpoints_after_cut,
-                    });
-                }
+                Fact::Paid { coins, to } => cut.transfers.push(Transfer {
+                    sender_index: me,
+                    receiver_index: branch_index(to),
+                    coins,
+                    sent_at: at,
+                    received_at: None,
+                    endpoints_after_cut: [has_recorded, true],
+                }),
                 Fact::Got { coins, from } => {
                     let mut open = cut.transfers[settled..].iter_mut().filter(|it| it.received_at.is_none());
                     let key = (branch_index(from), me, coins);
-                    if let Some(transfer) =
-                        open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key)
-                    {
+                    let arrived = open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key);
+                    if let Some(transfer) = arrived {
                         (transfer.received_at, transfer.endpoints_after_cut[1]) = (Some(at), has_recorded);
                     }
                     settled +=
@@ -159,9 +152,8 @@ impl SnapshotCut {
     fn recorded_state_panel(&self, expected: u64) -> Panel {
         let mut grid = Grid::with_columns("", ["balance", "in flight"]);
         let cell = |coins: u64, style| DiagramItem::new(&coins.to_string(), style);
-        for ((number, balance), channel) in
-            (1..).zip(&self.recorded_balances).zip(&self.in_flight_coins_by_receiver)
-        {
+        let balances = (1..).zip(&self.recorded_balances);
+        for ((number, balance), channel) in balances.zip(&self.in_flight_coins_by_receiver) {
             let branch = ActorId::node(number);
             let style = if *channel > 0 { InTransition } else { Faint };
             let cells = balance.iter().flat_map(|(_, coins)| [cell(*coins, Leader), cell(*channel, style)]);

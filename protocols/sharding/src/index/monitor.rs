@@ -55,8 +55,8 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
             Fact::OutOfService => {
                 report.goal_reached(SometimesStorageOutage);
                 self.in_service_storage_servers.retain(|serving| *serving != id);
-                report
-                    .goal_reached_if(self.in_service_storage_servers.is_empty(), SometimesTotalStorageOutage);
+                let is_total = self.in_service_storage_servers.is_empty();
+                report.goal_reached_if(is_total, SometimesTotalStorageOutage);
             }
             _ => {}
         }

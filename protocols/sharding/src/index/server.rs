@@ -98,9 +98,8 @@ impl IndexServer {
 
     /// Persists a new restart command, and ignores duplicates.
     fn on_restart_command(&mut self, number: u64, context: &mut Context<'_>) {
-        let last = self
-            .restart_command_awaiting_fsync
-            .map_or(self.last_executed_restart_number, |(_, number)| number);
+        let unsynced = self.restart_command_awaiting_fsync;
+        let last = unsynced.map_or(self.last_executed_restart_number, |(_, number)| number);
         if number <= last {
             return context.rule("restart", || format!("ignores a duplicate of restart command {number}"));
         }
@@ -110,9 +109,8 @@ impl IndexServer {
 
     /// Executes the restart command once it is durable.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
-        let Some((_, number)) = self.restart_command_awaiting_fsync.take_if(|(id, _)| *id == sync) else {
-            return;
-        };
+        let synced = self.restart_command_awaiting_fsync.take_if(|(id, _)| *id == sync);
+        let Some((_, number)) = synced else { return };
         self.last_executed_restart_number = number;
         self.start_loading(true, context);
         self.send_status_report(context);

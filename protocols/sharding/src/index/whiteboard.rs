@@ -20,13 +20,13 @@ pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'
     Whiteboard { panels: vec![load, servers_panel(cluster), outages] }
 }
 
-/// Draws the chart of lookups sent and answered in time per second, against the capacity of the index servers. `violated_property_id` is the
+/// Draws the chart of lookups sent and answered in time per second, against the capacity of the index servers. `violated` is the
 /// ID of the violated guarantee or invariant to highlight, or empty.
 fn lookup_load_panel(
     settings: &Settings,
     past: &TraceSoFar<'_>,
     (from, to): (Time, Time),
-    violated_property_id: &str,
+    violated: &str,
 ) -> Panel {
     let capacity = f64::from(settings.index) / settings.cost.seconds();
     let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
@@ -45,7 +45,7 @@ fn lookup_load_panel(
             latest = counts;
         }
     }
-    let is_overloaded = violated_property_id == "progress" && f64::from(latest.0) > capacity;
+    let is_overloaded = violated == "progress" && f64::from(latest.0) > capacity;
     let mut chart = Chart::new("time (s)", "per second");
     chart.x_axis.range = Some((from.seconds(), to.seconds()));
     let style = if is_overloaded { Violation } else { LOAD_SERIES_STYLE };
@@ -113,14 +113,9 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, Faint)
 }
 
-/// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated_property_id`
+/// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated`
 /// is the ID of the violated guarantee or invariant to highlight, or empty.
-fn outages_panel(
-    settings: &Settings,
-    past: &TraceSoFar<'_>,
-    period: (Time, Time),
-    violated_property_id: &str,
-) -> Panel {
+fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated: &str) -> Panel {
     let (focus, loading) = (past.focus_time(), TimelineActorState::Role(fact::LOADING_ROLE));
     let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
@@ -128,7 +123,7 @@ fn outages_panel(
         let mut lane = past.lane_with_downtime(&format!("index server {id}"), id, period);
         for (from, to, _) in past.actor_states(id, period).into_iter().filter(|it| it.2 == loading) {
             let is_at_focus = from <= focus + Span::millis(50) && focus <= to;
-            let overlaps = violated_property_id == Invariant::OneRestartAtATime.name() && is_at_focus;
+            let overlaps = violated == Invariant::OneRestartAtATime.name() && is_at_focus;
             restarting.extend(overlaps.then_some(id));
             let style = if overlaps { Violation } else { InTransition };
             lane.add_bar(from, to, DiagramItem::new("restarting", style));
@@ -139,7 +134,7 @@ fn outages_panel(
         let servers = join_as_prose_list(&restarting);
         note = Some(format!("The operator console restarted {servers} together, instead of one at a time."));
     }
-    let served_late = violated_property_id == Invariant::ServesOnlyWithValidLease.name();
+    let served_late = violated == Invariant::ServesOnlyWithValidLease.name();
     let mut at_focus = past.facts::<Fact>((focus, focus)).filter(|_| served_late);
     let offender = at_focus.find_map(|(_, id, fact)| matches!(fact, Fact::Served { .. }).then_some(id));
     if let Some(id) = offender.or(settings.storage_server_ids().next()).filter(|_| !settings.on_path) {
@@ -151,9 +146,9 @@ fn outages_panel(
         lanes.lanes.push(lane);
     }
     past.add_partition_bars(&mut lanes);
-    lanes.lanes.push(client_lane(past, period, violated_property_id == "progress"));
+    lanes.lanes.push(client_lane(past, period, violated == "progress"));
     let mut panel = Panel::new("Outages", Diagram::Lanes(lanes));
-    if violated_property_id == "progress" {
+    if violated == "progress" {
         note = Some("Client requests keep failing, although all faults have healed.".to_owned());
     }
     panel.notes.extend(note.map(|note| DiagramItem::new(&note, Violation)));

@@ -40,18 +40,12 @@ impl MetadataService {
     pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
         let shard_map =
             durable.shard_map.clone().unwrap_or_else(|| context.settings().initial_shard_map().into());
-        let (
-            unsynced_writes,
-            latest_load_report_by_server,
-            requests_by_key_position,
-            request_count_by_server,
-        ) = Default::default();
         let keeper = Self {
             shard_map,
-            unsynced_writes,
-            latest_load_report_by_server,
-            requests_by_key_position,
-            request_count_by_server,
+            unsynced_writes: UnsyncedWrites::default(),
+            latest_load_report_by_server: SortedMap::new(),
+            requests_by_key_position: SortedMap::new(),
+            request_count_by_server: SortedMap::new(),
         };
         keeper.report_shard_map_epoch(context);
         context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
@@ -167,11 +161,8 @@ impl MetadataService {
         let mut map = ShardMap::clone(&self.shard_map);
         match shard.task {
             Reconfiguration::Moving { to, .. } if map.try_complete_move(id, from, epoch) => {
-                context.report_fact(Fact::Moved {
-                    shard: context.settings().shard_id_with_range(&shard),
-                    to,
-                    epoch,
-                });
+                let shard = context.settings().shard_id_with_range(&shard);
+                context.report_fact(Fact::Moved { shard, to, epoch });
                 context.rule("commit", || format!("makes {to} the owner of shard {id}, because {to} has confirmed the move for epoch {epoch}"));
             }
             Reconfiguration::Splitting { at: split_position, upper, .. } => {
@@ -289,8 +280,7 @@ impl MetadataService {
     /// The key at which to split `shard` so that its load is divided as evenly as possible. The upper half starts at that key.
     fn best_split_position(&self, shard: &Shard) -> u16 {
         let all = self.shard_load(shard);
-        let loads = (shard.low + 1..shard.high)
-            .map(|position| (position, self.request_count_in_range(shard.low, position)));
+        let loads = (shard.low + 1..shard.high).map(|at| (at, self.request_count_in_range(shard.low, at)));
         loads.min_by_key(|&(_, below)| below.max(all - below)).map_or(shard.low, |(position, _)| position)
     }
 

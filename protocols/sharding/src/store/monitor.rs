@@ -3,6 +3,7 @@
 //! [`Monitor`] tracks the ranges that each server owns (read from its state whenever a fact signals a change), the planned
 //! placement, and how long a range has been hot. A crashed server's ranges are unknown until it restarts.
 
+use super::Invariant::*;
 use super::fact::{Fact, ShardIdWithRange};
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Actor, Invariant, Server, Settings, ShardingLab};
@@ -75,9 +76,7 @@ impl sim::Monitor<ShardingLab> for Monitor {
                     self.update_ownership(actor, server, report);
                 }
             }
-            _ if matches!(fact, Fact::GaveUp { .. }) => {
-                report.goal_reached(Invariant::SometimesClientGivesUp)
-            }
+            _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(SometimesClientGivesUp),
             _ => {}
         }
     }
@@ -90,7 +89,7 @@ impl sim::Monitor<ShardingLab> for Monitor {
                 self.hot_range = None;
                 let moving = |shard: &Shard| matches!(shard.task, Reconfiguration::Moving { .. });
                 let has_moves = keeper.shard_map().shards.iter().any(moving);
-                report.goal_reached_if(has_moves, Invariant::SometimesShardMoveCrashRecovery);
+                report.goal_reached_if(has_moves, SometimesShardMoveCrashRecovery);
             }
             _ => {}
         }
@@ -130,7 +129,7 @@ impl Monitor {
             });
             if let Some(position) = both.map(|position| self.describe_key_position(position)) {
                 let sentence = format!("servers {actor} and {other} both own {position}");
-                report.violation(Invariant::SingleOwnerPerKey, sentence);
+                report.violation(SingleOwnerPerKey, sentence);
             }
         }
         Arc::make_mut(&mut self.owned_ranges_by_server).insert(actor, owned);
@@ -139,10 +138,10 @@ impl Monitor {
     fn on_server_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Serving { client, text, position, again } => {
-                report.goal_reached_if(*again, Invariant::SometimesWriteDeduplication);
+                report.goal_reached_if(*again, SometimesWriteDeduplication);
                 let mut owned = self.owned_ranges_by_server.get(&actor).into_iter().flatten();
                 let owns = owned.any(|(low, high)| (low..high).contains(&position));
-                report.violation_if(!owns, Invariant::ServesOnlyOwnedShards, || {
+                report.violation_if(!owns, ServesOnlyOwnedShards, || {
                     format!(
                         "server {actor} served the request “{text}” from client {client}, although it \
                          does not own that key"
@@ -150,17 +149,16 @@ impl Monitor {
                 });
             }
             Fact::NotHere { asked, mine, .. } if asked < mine => {
-                report.goal_reached(Invariant::SometimesStaleMapRejection)
+                report.goal_reached(SometimesStaleMapRejection)
             }
             _ => {}
         }
     }
 
     fn on_metadata_fact(&mut self, at: Time, fact: &Fact, map: &ShardMap, report: &mut MonitorReport) {
-        use Invariant::{JoinMovesOnlyNecessaryShards, LeaveMovesOnlyNecessaryShards};
         match fact {
             Fact::Joined { node, .. } => {
-                report.goal_reached(Invariant::SometimesServerJoin);
+                report.goal_reached(SometimesServerJoin);
                 let needless = self.count_planned_owner_changes(map, |_, new| new != *node);
                 report.violation_if(self.expects_minimal_moves_on_join && needless > 0, JoinMovesOnlyNecessaryShards, || {
                     let shards = pluralize(needless as u64, "shard");
@@ -168,7 +166,7 @@ impl Monitor {
                 });
             }
             Fact::Left { node, .. } => {
-                report.goal_reached(Invariant::SometimesServerLeave);
+                report.goal_reached(SometimesServerLeave);
                 let needless = self.count_planned_owner_changes(map, |old, _| old != *node);
                 report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, LeaveMovesOnlyNecessaryShards, || {
                     let shards = pluralize(needless as u64, "shard");
@@ -184,7 +182,7 @@ impl Monitor {
                     let (epoch, position) = (map.epoch, self.describe_key_position(position));
                     let sentence =
                         format!("the shard map for epoch {epoch} does not cover {position} exactly once");
-                    report.violation(Invariant::MapCoversAllKeys, sentence);
+                    report.violation(MapCoversAllKeys, sentence);
                 }
                 self.planned_owners = Arc::new(planned_owners(map));
             }
@@ -218,7 +216,7 @@ impl Monitor {
         let same = self.hot_range.filter(|it| it.shard == hot_shard.id && it.epoch == epoch);
         let hot_since = same.filter(|it| at.since(it.last_reported_at) <= gap).map_or(at, |it| it.hot_since);
         self.hot_range = Some(HotRange { shard: hot_shard.id, epoch, hot_since, last_reported_at: at });
-        report.violation_if(at.since(hot_since) > within, Invariant::HotRangeEventuallySplit, || {
+        report.violation_if(at.since(hot_since) > within, HotRangeEventuallySplit, || {
             format!(
                 "shard {hot_shard} receives {load_percent} % of all requests and has been hot since {hot_since} \
                  without being split"

@@ -134,11 +134,10 @@ impl Server {
             let answer = ServerResponse::WrongServer { epoch: mine };
             return context.send(client, Message::Reply { number: request_id, answer });
         };
+        let last_write = stored.last_request_by_client.get(&client).copied().unwrap_or(0);
         let (answer, last) = match &ask.value_to_put {
             None => (ServerResponse::Found(stored.values_by_key.get(&key).cloned()), 0),
-            Some(_) => {
-                (ServerResponse::WriteStored, *stored.last_request_by_client.get(&client).unwrap_or(&0))
-            }
+            Some(_) => (ServerResponse::WriteStored, last_write),
         };
         if last > request_id {
             return context.rule("serve", || {
@@ -252,9 +251,8 @@ impl Server {
         if stored.epoch < epoch {
             let record = DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch: epoch };
             self.write_disk_record(record, context);
-            let (lower, upper_shard) =
-                (self.shard_id_with_range(shard, context), self.shard_id_with_range(upper_shard, context));
-            context.report_fact(Fact::Cut { lower, upper: upper_shard });
+            let [lower, upper] = [shard, upper_shard].map(|id| self.shard_id_with_range(id, context));
+            context.report_fact(Fact::Cut { lower, upper });
             context
                 .rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
         }

@@ -10,6 +10,7 @@ use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::placement::{PlacementScheme, assign_shards};
 use sim::kit::inspector::*;
+use sim::view::Emphasis::{Divergent, Faint, InTransition, Leader, Plain};
 use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView};
 use std::sync::Arc;
 
@@ -41,12 +42,8 @@ fn fill_metadata_service_view(service: &MetadataService, view: &mut ActorView) {
     view.add_field("moving", "shards to move or split", unsettled, "moving");
     let total: u32 = service.requests_by_key_position().values().sum();
     if let Some(load) = map.shards.iter().map(|shard| service.shard_load(shard)).max().filter(|_| total > 0) {
-        view.add_field(
-            "hottest",
-            "hottest shard",
-            format!("{} % of all requests", load * 100 / total),
-            "hot",
-        );
+        let share = format!("{} % of all requests", load * 100 / total);
+        view.add_field("hottest", "hottest shard", share, "hot");
     }
 }
 
@@ -106,8 +103,8 @@ fn shards_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePane
             Some(Actor::Keeper(_)) => shard_map_cell(shard),
             Some(Actor::Client(client)) => client_routing_cell(client, shard),
             Some(Actor::Server(server)) => server_cell(*id, server.state_including_unsynced(), shard),
-            None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).emphasised(Emphasis::Faint),
-            None => server_cell(*id, durable, shard).emphasised(Emphasis::Faint),
+            None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).emphasised(Faint),
+            None => server_cell(*id, durable, shard).emphasised(Faint),
         };
         let is_shown = state.is_some() || *id == Settings::METADATA_SERVICE || !durable.shards.is_empty();
         is_shown.then(|| TableRow::for_actor(*id, map.shards.iter().map(cell)))
@@ -121,10 +118,10 @@ fn shards_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePane
 /// A table cell for a shard's entry in the authoritative map.
 fn shard_map_cell(shard: &Shard) -> TableEntry {
     let (text, tone) = match shard.task {
-        Reconfiguration::Idle if shard.owner == shard.wanted => (shard.owner.to_string(), Emphasis::Plain),
-        Reconfiguration::Idle => (format!("{}, next {}", shard.owner, shard.wanted), Emphasis::InTransition),
-        Reconfiguration::Moving { to, .. } => (format!("{} → {to}", shard.owner), Emphasis::InTransition),
-        Reconfiguration::Splitting { .. } => (format!("{}, splitting", shard.owner), Emphasis::InTransition),
+        Reconfiguration::Idle if shard.owner == shard.wanted => (shard.owner.to_string(), Plain),
+        Reconfiguration::Idle => (format!("{}, next {}", shard.owner, shard.wanted), InTransition),
+        Reconfiguration::Moving { to, .. } => (format!("{} → {to}", shard.owner), InTransition),
+        Reconfiguration::Splitting { .. } => (format!("{}, splitting", shard.owner), InTransition),
     };
     let detail = format!("shard {} is on server {} as of epoch {}", shard.id, shard.owner, shard.epoch);
     TableEntry::new(text).emphasised(tone).with_version(shard.epoch).with_tooltip(detail)
@@ -138,8 +135,7 @@ fn client_routing_cell(client: &Client<ClientState>, shard: &Shard) -> TableEntr
     };
     let detail =
         format!("shard {id} at epoch {epoch}, according to the client's map from epoch {}", map.epoch);
-    let tone =
-        if (owner, epoch) == (shard.owner, shard.epoch) { Emphasis::Faint } else { Emphasis::Divergent };
+    let tone = if (owner, epoch) == (shard.owner, shard.epoch) { Faint } else { Divergent };
     TableEntry::new(owner.to_string()).emphasised(tone).with_version(epoch).with_tooltip(detail)
 }
 
@@ -151,15 +147,15 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
     let Some(held) = durable.shards.values().filter(here).max_by_key(|held| held.epoch) else {
         let Some(gone) = durable.stored_shard(shard.id) else { return TableEntry::default() };
         let detail = format!("handed off in epoch {}", gone.epoch);
-        return TableEntry::new("gone").emphasised(Emphasis::Faint).with_tooltip(detail);
+        return TableEntry::new("gone").emphasised(Faint).with_tooltip(detail);
     };
     let values = held.values_by_key.range(low..high).map(|(key, value)| format!("k{key}={value}"));
     let detail = format!("epoch {}: {}", held.epoch, join_or_fallback(values, " ", "empty"));
     let (text, tone) = match (held.status, format!("@{}", held.epoch)) {
-        (ShardStatus::HandingOff { new_owner }, _) => (format!("→ {new_owner}"), Emphasis::InTransition),
-        (_, epoch) if shard.owner == id => (epoch, Emphasis::Leader),
-        (_, epoch) if shard.is_moving_to(id) => (epoch, Emphasis::InTransition),
-        (_, epoch) => (epoch, Emphasis::Divergent),
+        (ShardStatus::HandingOff { new_owner }, _) => (format!("→ {new_owner}"), InTransition),
+        (_, epoch) if shard.owner == id => (epoch, Leader),
+        (_, epoch) if shard.is_moving_to(id) => (epoch, InTransition),
+        (_, epoch) => (epoch, Divergent),
     };
     TableEntry::new(text).emphasised(tone).with_version(held.epoch).with_tooltip(detail)
 }
@@ -177,7 +173,7 @@ fn load_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel 
             let name = cluster.settings.range_name(shard.low, shard.high);
             detail += &format!(", including about {hot:.0} for shard {name}");
         }
-        let parts = [(hot, Emphasis::Leader), (rate - hot, Emphasis::Plain)];
+        let parts = [(hot, Leader), (rate - hot, Plain)];
         Bar::stacked(Some(id), &id.to_string(), parts, &detail)
     };
     let bars: Vec<Bar> = cluster.running(Actor::server).map(bar).collect();
@@ -208,10 +204,10 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
         let entry = |(old, new): &(u32, u32)| {
             let cell = TableEntry::new(format!("n{new}"));
             if old == new {
-                return cell.emphasised(Emphasis::Plain).with_tooltip(String::new());
+                return cell.emphasised(Plain).with_tooltip(String::new());
             }
             let is_needless = after.contains(old) && before.contains(new);
-            let tone = if is_needless { Emphasis::Divergent } else { Emphasis::InTransition };
+            let tone = if is_needless { Divergent } else { InTransition };
             cell.emphasised(tone).with_tooltip(format!("moved from n{old}"))
         };
         let label = format!("{}{chosen}: {moved} moved", scheme.name());

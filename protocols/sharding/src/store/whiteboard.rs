@@ -3,6 +3,7 @@
 use super::{Actor, DurableShards, Fact, Invariant, Settings, Shard, ShardMap, ShardStatus, ShardingLab};
 use super::{client, view};
 use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The length of virtual time that a shard's ownership timeline normally shows.
 const TIMELINE_SPAN: Span = Span::secs(4);
@@ -22,12 +23,8 @@ struct WhiteboardInputs<'a> {
 
 pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
-    let scene = WhiteboardInputs {
-        cluster,
-        trace_so_far: past,
-        map: view::authoritative_map(cluster),
-        violated_guarantee,
-    };
+    let map = view::authoritative_map(cluster);
+    let scene = WhiteboardInputs { cluster, trace_so_far: past, map, violated_guarantee };
     let focus = scene.focused_shard_index().unwrap_or(0);
     let mut panels = vec![scene.draw_shards_panel(focus)];
     if cluster.settings.uses_hash_ring() && violated_guarantee.is_empty() {
@@ -44,7 +41,7 @@ fn server_colour(server: ActorId) -> ItemStyle {
 }
 
 fn labelled_row(heading: &str, cells: impl Iterator<Item = Option<DiagramItem>>) -> GridRow {
-    GridRow { cells: cells.collect(), ..GridRow::new(DiagramItem::new(heading, ItemStyle::Plain)) }
+    GridRow { cells: cells.collect(), ..GridRow::new(DiagramItem::new(heading, Plain)) }
 }
 
 impl WhiteboardInputs<'_> {
@@ -78,11 +75,10 @@ impl WhiteboardInputs<'_> {
         let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, self.trace_so_far.focus_time())).rev();
         let culprit =
             facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwnerPerKey));
+        let served_unowned = self.is_violated(ServesOnlyOwnedShards);
         let index_of = |id| shards.iter().position(|shard| shard.id == id);
         let latest = facts.find_map(|(_, actor, fact)| match fact {
-            Fact::Serving { position, .. } if self.is_violated(ServesOnlyOwnedShards) => {
-                containing(*position)
-            }
+            Fact::Serving { position, .. } if served_unowned => containing(*position),
             Fact::Took { shard, .. } | Fact::HandsOver { shard, .. } if Some(actor) == culprit => {
                 index_of(shard.id)
             }
@@ -116,9 +112,9 @@ impl WhiteboardInputs<'_> {
             let total = keeper.requests_by_key_position().values().sum::<u32>().max(1);
             let mut cell = |(index, shard): (usize, &Shard)| {
                 let share = keeper.shard_load(shard) * 100 / total;
-                let mut style = if share > settings.hot { ItemStyle::Leader } else { ItemStyle::Faint };
+                let mut style = if share > settings.hot { Leader } else { Faint };
                 if index == focused_index && self.is_violated(Invariant::HotRangeEventuallySplit) {
-                    style = ItemStyle::Violation;
+                    style = Violation;
                     let (name, hot) = (self.shard_name(shard), settings.hot);
                     let text = format!(
                         "Hot shard: {name} receives {share} % of all requests, but it is never split (the threshold is {hot} %)."
@@ -134,7 +130,7 @@ impl WhiteboardInputs<'_> {
             let mut row = labelled_row(&format!("server {server}"), cells);
             row.heading = row.heading.selecting(server);
             if self.cluster.actor_state(server).is_none() {
-                row.heading.style = ItemStyle::Down;
+                row.heading.style = Down;
                 row.heading.text.push_str(if map.members.contains(&server) { " (down)" } else { " (spare)" });
             }
             rows.push(row);
@@ -144,17 +140,14 @@ impl WhiteboardInputs<'_> {
         let column_headings =
             map.shards.iter().map(|it| settings.range_name(it.low, it.low).to_string()).collect();
         let corner = if settings.is_range_partitioned() { "shard's first key" } else { "hash bucket" };
-        let fit = if self.violated_guarantee.is_empty() {
-            MAX_SHARD_COLUMNS
-        } else {
-            MAX_SHARD_COLUMNS_BESIDE_TIMELINE
-        };
+        let is_safe = self.violated_guarantee.is_empty();
+        let fit = if is_safe { MAX_SHARD_COLUMNS } else { MAX_SHARD_COLUMNS_BESIDE_TIMELINE };
         let focused_column = (map.shards.len() > fit).then_some(focused_index);
         let grid =
             Grid { corner_label: corner.into(), column_headings, rows, focused_column, ..Grid::default() };
         let mut panel = Panel::new("Shards and their servers", Diagram::Grid(grid));
         let legend = "“e1” means that the server has owned the shard since epoch 1. An arrow is a handoff.";
-        panel.notes = if notes.is_empty() { vec![DiagramItem::new(legend, ItemStyle::Faint)] } else { notes };
+        panel.notes = if notes.is_empty() { vec![DiagramItem::new(legend, Faint)] } else { notes };
         panel
     }
 
@@ -177,14 +170,14 @@ impl WhiteboardInputs<'_> {
                 self.cluster.settings.effective_placement_scheme().name(),
                 pluralize(moves.len() as u64, "shard")
             );
-            let style = if is_violation { ItemStyle::Violation } else { ItemStyle::Faint };
+            let style = if is_violation { Violation } else { Faint };
             notes.extend((needless > 0).then(|| DiagramItem::new(&text, style)));
         }
         let cell = |(index, shard): (usize, &Shard)| {
             let style = match moves.get(index) {
-                Some((_, true)) if is_violation => ItemStyle::Violation,
+                Some((_, true)) if is_violation => Violation,
                 _ if shard.is_settled_on_planned_owner() => server_colour(shard.wanted),
-                _ => ItemStyle::Pending,
+                _ => Pending,
             };
             let (name, Shard { wanted, epoch, owner, .. }) = (self.shard_name(shard), shard);
             let detail =
@@ -203,17 +196,15 @@ impl WhiteboardInputs<'_> {
         let mut copies = copies.filter(|it| it.status != ShardStatus::Deleted);
         let Some(held) = copies.find(|it| (it.low_position..it.high_position).contains(&shard.low)) else {
             let detail = "The shard is moving to this server.";
-            return shard
-                .is_moving_to(server)
-                .then(|| DiagramItem::new("", ItemStyle::Pending).tooltip(detail));
+            return shard.is_moving_to(server).then(|| DiagramItem::new("", Pending).tooltip(detail));
         };
         let is_up = |server| self.cluster.actor_state(server).is_some();
         let is_rival = |other| other != server && is_up(other) && self.is_serving(other, shard);
         let (epoch, mut servers) = (held.epoch, self.cluster.settings.server_ids());
         let (text, style) = match held.status {
-            ShardStatus::HandingOff { new_owner } => (format!("→{new_owner}"), ItemStyle::Pending),
-            _ if !is_up(server) => (format!("e{epoch}"), ItemStyle::Down),
-            _ if servers.any(is_rival) => (format!("e{epoch}"), ItemStyle::Violation),
+            ShardStatus::HandingOff { new_owner } => (format!("→{new_owner}"), Pending),
+            _ if !is_up(server) => (format!("e{epoch}"), Down),
+            _ if servers.any(is_rival) => (format!("e{epoch}"), Violation),
             _ => (format!("e{epoch}"), server_colour(server)),
         };
         let values = pluralize(held.values_by_key.len() as u64, "value");
@@ -225,12 +216,12 @@ impl WhiteboardInputs<'_> {
     fn stale_clients_cell(&self, shard: &Shard) -> Option<DiagramItem> {
         let stale = self.cluster.actors.iter().filter_map(|(id, state, _)| {
             let Some(Actor::Client(client)) = state else { return None };
-            (client.memory.cached_shard_map().shard_at_position(shard.low)?.epoch != shard.epoch)
-                .then_some(*id)
+            let cached = client.memory.cached_shard_map().shard_at_position(shard.low)?;
+            (cached.epoch != shard.epoch).then_some(*id)
         });
         let stale = Some(Vec::from_iter(stale)).filter(|stale| !stale.is_empty())?;
         let detail = format!("This entry is stale at {}.", join_as_prose_list(&stale));
-        Some(DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending).tooltip(&detail))
+        Some(DiagramItem::new(&stale.len().to_string(), Pending).tooltip(&detail))
     }
 
     /// Returns the `(start, end)` periods between `from` and now during which `server` was serving `shard`.
@@ -238,9 +229,8 @@ impl WhiteboardInputs<'_> {
         let now = self.trace_so_far.now();
         let keeps_serving = self.cluster.settings.potholes.serve_while_moving;
         let (mut tenures, mut since, mut is_first, mut is_handing) = (Vec::new(), None, true, false);
-        for (at, _, fact) in
-            self.trace_so_far.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server)
-        {
+        let facts = self.trace_so_far.facts::<Fact>((from, now));
+        for (at, _, fact) in facts.filter(|(_, actor, _)| *actor == server) {
             match fact {
                 Fact::Took { shard: it, .. } | Fact::Cut { upper: it, .. } if it.id == shard.id => {
                     since = Some(at)
@@ -276,13 +266,13 @@ impl WhiteboardInputs<'_> {
             for (from, to) in &tenures {
                 let is_contested = has_two_owners && (*from..=*to).contains(&focus);
                 owners.extend(is_contested.then_some(server));
-                let style = if is_contested { ItemStyle::Violation } else { server_colour(server) };
+                let style = if is_contested { Violation } else { server_colour(server) };
                 lane.add_bar(*from, *to, DiagramItem::new("owner", style));
             }
             note = self.add_request_markers(&mut lane, server, shard, period).or(note);
             let answered = proof.iter().filter(|it| it.answered_by == Some(server));
             for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
-                let mark = DiagramItem::new(&operation.result_label(), ItemStyle::Violation);
+                let mark = DiagramItem::new(&operation.result_label(), Violation);
                 lane.points.push((operation.invoked, mark));
                 note = Some(format!("No single copy of {} could have given these responses.", operation.key));
             }
@@ -300,8 +290,8 @@ impl WhiteboardInputs<'_> {
         }
         let panel = Panel::new(&format!("Ownership of shard {name}"), Diagram::Lanes(lanes));
         match note {
-            Some(note) => panel.with_note(&note, ItemStyle::Violation),
-            None => panel.with_note("Dots are requests that the server served.", ItemStyle::Faint),
+            Some(note) => panel.with_note(&note, Violation),
+            None => panel.with_note("Dots are requests that the server served.", Faint),
         }
     }
 
@@ -325,10 +315,10 @@ impl WhiteboardInputs<'_> {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));
-                lane.points.push((at, DiagramItem::new(&format!("serves “{text}”"), ItemStyle::Violation)));
+                lane.points.push((at, DiagramItem::new(&format!("serves “{text}”"), Violation)));
             } else if lane.points.last().is_none_or(|(last, _)| at.since(*last) > Span::millis(80)) {
                 let detail = format!("{server} serves “{text}”");
-                lane.points.push((at, DiagramItem::new("", ItemStyle::Faint).tooltip(&detail)));
+                lane.points.push((at, DiagramItem::new("", Faint).tooltip(&detail)));
             }
         }
         note
@@ -342,7 +332,7 @@ impl WhiteboardInputs<'_> {
             Fact::Took { shard: it, from, .. } if it.id == shard.id => Some(LaneArrow {
                 from: (lane(*from)?, at),
                 to: (lane(to)?, at),
-                item: DiagramItem::new("handoff", ItemStyle::InTransition),
+                item: DiagramItem::new("handoff", InTransition),
             }),
             _ => None,
         };
