@@ -221,10 +221,9 @@ impl OutboundCallManager {
         generation.as_ref()?;
         self.record_outcome_in_overload_guard(from, generation, false, context);
         if self.try_schedule_retry(call_id, context) {
-            None
-        } else {
-            self.fail_if_no_attempts_remain(call_id, context)
+            return None;
         }
+        self.fail_if_no_attempts_remain(call_id, context)
     }
 
     /// Handles an attempt's timeout, and returns the call's result if that ends the call.
@@ -239,10 +238,9 @@ impl OutboundCallManager {
         }
         let keeps_waiting = self.try_schedule_retry(call_id, context) || !for_cache;
         if keeps_waiting {
-            None
-        } else {
-            self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)
+            return None;
         }
+        self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)
     }
 
     /// Sends the retry whose backoff has elapsed. Returns the call's result if the retry is blocked and that ends the call.
@@ -328,14 +326,10 @@ impl OutboundCallManager {
     }
 
     /// Fails the call with its last error, unless an attempt is still in flight or a retry is pending.
-    fn fail_if_no_attempts_remain(
-        &mut self,
-        call_id: u64,
-        context: &mut Context<'_>,
-    ) -> Option<FinishedCall> {
-        let call = self.open_calls.get(&call_id)?;
+    fn fail_if_no_attempts_remain(&mut self, id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
+        let call = self.open_calls.get(&id)?;
         let is_exhausted = call.attempts_in_flight.is_empty() && !call.is_backing_off;
-        if is_exhausted { self.finish_call(call_id, call.last_error, context) } else { None }
+        if is_exhausted { self.finish_call(id, call.last_error, context) } else { None }
     }
 
     fn finish_call(
@@ -377,9 +371,8 @@ impl OutboundCallManager {
 
     /// The state of the circuit breaker for `callee`.
     pub fn breaker_state(&self, callee: ActorId) -> BreakerState {
-        self.callee_overload_guards
-            .get(&callee)
-            .map_or(BreakerState::Closed, CalleeOverloadGuard::breaker_state)
+        let guard = self.callee_overload_guards.get(&callee);
+        guard.map_or(BreakerState::Closed, CalleeOverloadGuard::breaker_state)
     }
 }
 

@@ -136,10 +136,8 @@ impl Client {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
         context.set_timer(Timer::SurgeEnd, duration);
-        schedule_background_calls(
-            Span(context.settings().period.0 / u64::from(self.load_surge_factor)),
-            context,
-        );
+        let period = Span(context.settings().period.0 / u64::from(self.load_surge_factor));
+        schedule_background_calls(period, context);
     }
 
     fn on_call_finished(&mut self, result: Option<FinishedCall>, context: &mut Context<'_>) {

@@ -213,12 +213,11 @@ enum OptimisticLockingRequest {
 }
 
 /// Simulates `client_count` clients that all update the same row once under optimistic concurrency control, backing off after each
-/// conflict as `strategy_index` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
+/// conflict as `strategy` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
 /// succeeded.
-fn count_optimistic_locking_requests(strategy_index: usize, client_count: u32, seed: u64) -> u64 {
+fn count_optimistic_locking_requests(strategy: usize, client_count: u32, seed: u64) -> u64 {
     use OptimisticLockingRequest::{Read, WriteIfVersion};
-    let mut draw =
-        KeyedRng::new(seed, RandomPurpose::Workload, strategy_index as u64, u64::from(client_count), 0);
+    let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy as u64, u64::from(client_count), 0);
     let first_read = |client| Reverse((network_delay_micros(&mut draw), client, Read));
     let mut moves: BinaryHeap<_> = (0..client_count).map(first_read).collect();
     let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); client_count as usize];
@@ -234,7 +233,7 @@ fn count_optimistic_locking_requests(strategy_index: usize, client_count: u32, s
             WriteIfVersion(_) => {
                 let (attempt, before) = &mut tries[client as usize];
                 *attempt += 1;
-                let wait = backoff_micros(strategy_index, *attempt, before, &mut draw);
+                let wait = backoff_micros(strategy, *attempt, before, &mut draw);
                 let arrives = now + network_delay_micros(&mut draw) + wait + network_delay_micros(&mut draw);
                 moves.push(Reverse((arrives, client, Read)));
             }
@@ -249,24 +248,19 @@ fn network_delay_micros(rng: &mut KeyedRng) -> u64 {
     (10_000 + sum).saturating_sub(12_000)
 }
 
-/// Returns the wait in microseconds after `attempt` failed writes. `strategy_index` is 0 for no backoff, 1 for exponential backoff, and
-/// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous_wait_micros`, the last wait.
-fn backoff_micros(
-    strategy_index: usize,
-    attempt: u32,
-    previous_wait_micros: &mut u64,
-    rng: &mut KeyedRng,
-) -> u64 {
+/// Returns the wait in microseconds after `attempt` failed writes. `strategy` is 0 for no backoff, 1 for exponential backoff, and
+/// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous_micros`, the last wait.
+fn backoff_micros(strategy: usize, attempt: u32, previous_micros: &mut u64, rng: &mut KeyedRng) -> u64 {
     let ceiling = (BACKOFF_BASE_MICROS << attempt.min(20)).min(BACKOFF_CAP_MICROS);
-    match strategy_index {
+    match strategy {
         0 => 0,
         1 => ceiling,
         2 => ceiling / 2 + rng.random_below(ceiling / 2),
         3 => rng.random_below(ceiling),
         _ => {
-            *previous_wait_micros =
-                rng.random_between(BACKOFF_BASE_MICROS, *previous_wait_micros * 3).min(BACKOFF_CAP_MICROS);
-            *previous_wait_micros
+            *previous_micros =
+                rng.random_between(BACKOFF_BASE_MICROS, *previous_micros * 3).min(BACKOFF_CAP_MICROS);
+            *previous_micros
         }
     }
 }

@@ -4,7 +4,7 @@
 //! cache being emptied. Only calls that started after that point count. The check runs under all settings; the lab's claims say
 //! whether goodput is also guaranteed.
 
-use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, OverloadLab, Settings, Tier};
+use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, Node, OverloadLab, Settings, Tier};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
@@ -67,7 +67,9 @@ impl sim::Monitor<OverloadLab> for Monitor {
         match fact {
             Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
             Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
-            Fact::Queue { waiting, held } => self.check_queueing_limits(id, state, waiting + held, report),
+            Fact::Queue { waiting, held } if let Some(node) = state.and_then(Actor::node) => {
+                self.check_queueing_limits(id, node, waiting + held, report);
+            }
             Fact::Fetches { .. } => check_concurrent_store_reads(id, state, report),
             Fact::Retries { .. } | Fact::HedgedRequestSent => self.check_retry_budget(id, state, report),
             Fact::ServedLate { whom } => {
@@ -98,14 +100,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
 impl Monitor {
     /// Reports a violation if `backlog`, the number of requests waiting at node `id`, exceeds its queue limit, or if the request
     /// that it is serving was queued for longer than the client's deadline. The store is not checked.
-    fn check_queueing_limits(
-        &self,
-        id: ActorId,
-        state: Option<&Actor>,
-        backlog: u32,
-        report: &mut MonitorReport,
-    ) {
-        let Some(node) = state.and_then(Actor::node) else { return };
+    fn check_queueing_limits(&self, id: ActorId, node: &Node, backlog: u32, report: &mut MonitorReport) {
         let limit = match node.tier() {
             Tier::FrontEnd => self.front_end_queue_limit,
             Tier::Service => self.service_queue_limit,
@@ -159,10 +154,9 @@ impl Monitor {
     /// Records the outcome of a client's call that ended at `at` and took `latency`. Reports a violation if fewer than 80 % of
     /// recent calls succeed even though the system has had time to recover from the last fault, surge or cache loss.
     fn on_call_ended(&mut self, at: Time, latency: Span, is_success: bool, report: &mut MonitorReport) {
-        self.recent_outcomes_including_faults.record(is_success);
-        let is_below = |percent| {
-            self.recent_outcomes_including_faults.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES)
-        };
+        let recent = &mut self.recent_outcomes_including_faults;
+        recent.record(is_success);
+        let is_below = |percent| recent.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES);
         if is_below(25) {
             self.has_goodput_collapsed = true;
         } else if self.has_goodput_collapsed && !is_below(90) {

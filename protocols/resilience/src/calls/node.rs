@@ -123,12 +123,8 @@ impl Node {
             Message::Request { call, attempt, key, left } => {
                 let job = build_received_request(from, call, attempt, key, left, context);
                 let policy = self.tier.request_processing_config(context.settings());
-                self.request_processor.enqueue_or_shed(
-                    job,
-                    self.requests_awaiting_callee_count(),
-                    &policy,
-                    context,
-                );
+                let awaiting_callee = self.requests_awaiting_callee_count();
+                self.request_processor.enqueue_or_shed(job, awaiting_callee, &policy, context);
             }
             Message::Reply { call, attempt, key, answer } => {
                 // A response that is too late for its call can still fill the cache, unless coalescing is off.
@@ -174,8 +170,8 @@ impl Node {
 
     /// Starts on the next queued request if idle, and reports changes in queue length and busy state.
     fn serve_next_request(&mut self, context: &mut Context<'_>) {
-        self.request_processor
-            .serve_next_if_idle(&self.tier.request_processing_config(context.settings()), context);
+        let policy = self.tier.request_processing_config(context.settings());
+        self.request_processor.serve_next_if_idle(&policy, context);
         self.request_processor.report_backlog_if_changed(self.requests_awaiting_callee_count(), context);
         if self.tier == Tier::Service {
             self.request_processor.report_busy_state(context);
@@ -228,12 +224,8 @@ impl Node {
         request: ReceivedRequest,
         context: &mut Context<'_>,
     ) -> Option<FinishedCall> {
-        self.outbound_calls.start_call(
-            CallPurpose::Job(request),
-            request.key,
-            request.time_left(context),
-            context,
-        )
+        let time_left = request.time_left(context);
+        self.outbound_calls.start_call(CallPurpose::Job(request), request.key, time_left, context)
     }
 
     /// Starts store reads for the keys that missed the cache, oldest first, until the limit on concurrent reads (the bulkhead) is

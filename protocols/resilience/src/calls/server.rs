@@ -151,16 +151,11 @@ impl RequestProcessor {
         }
     }
 
-    /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `request`, which still needs `work_left` in total, and sets the
+    /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `job`, which still needs `left` in total, and sets the
     /// timer that ends this time slice.
-    fn process_for_one_time_slice(
-        &mut self,
-        request: ReceivedRequest,
-        work_left: Span,
-        context: &mut Context<'_>,
-    ) {
-        let slice = work_left.min(WORK_SLICE_DURATION);
-        self.current_request_with_work_left = Some((request, work_left - slice));
+    fn process_for_one_time_slice(&mut self, job: ReceivedRequest, left: Span, context: &mut Context<'_>) {
+        let slice = left.min(WORK_SLICE_DURATION);
+        self.current_request_with_work_left = Some((job, left - slice));
         context.simulate_processing_time(slice);
         context.set_timer(Timer::WorkSliceDone, Span::ZERO);
     }
@@ -224,14 +219,8 @@ pub fn build_received_request(
     context: &Context<'_>,
 ) -> ReceivedRequest {
     let arrived = context.monotonic_time();
-    ReceivedRequest {
-        from,
-        call: call_id,
-        attempt,
-        key,
-        due: arrived + time_left.unwrap_or(DEFAULT_DEADLINE),
-        arrived,
-    }
+    let due = arrived + time_left.unwrap_or(DEFAULT_DEADLINE);
+    ReceivedRequest { from, call: call_id, attempt, key, due, arrived }
 }
 
 #[cfg(test)]

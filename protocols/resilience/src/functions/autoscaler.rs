@@ -60,12 +60,8 @@ impl Autoscaler {
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
         let recent_concurrency_hundredths = [u64::from(wanted) * settings.target].into();
-        Self {
-            wanted,
-            recent_desired_counts: [wanted].into(),
-            recent_concurrency_hundredths,
-            ..Self::default()
-        }
+        let recent_desired_counts = [wanted].into();
+        Self { wanted, recent_desired_counts, recent_concurrency_hundredths, ..Self::default() }
     }
 
     /// Records that the number of concurrent requests is `count` from `now` on.

@@ -44,11 +44,8 @@ impl open_loop::Request for ShopRequest {
         OpenLoopTimers { arrival: Timer::NextRequest, retry: Timer::Again, give_up: Timer::GiveUp };
 
     fn load(&Settings { load, period, timeout, give_up, .. }: &Settings) -> OpenLoopPacing {
-        OpenLoopPacing {
-            mean_arrival_interval: load.then_some(period),
-            retry_timeout: timeout,
-            deadline: give_up,
-        }
+        let mean_arrival_interval = load.then_some(period);
+        OpenLoopPacing { mean_arrival_interval, retry_timeout: timeout, deadline: give_up }
     }
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {

@@ -71,10 +71,8 @@ fn poison_batch_delivery_counts(failure_mode_index: u32) -> Vec<CurvePoint> {
         .commands(["1ms order c1 milk"; 9])
         .command("1ms order c1 bad")
         .measure(Span::secs(40), measure);
-    vec![
-        (0, f64::from(failure_mode_index), measures.given),
-        (0, f64::from(failure_mode_index + 2), measures.set_aside),
-    ]
+    let bar = f64::from(failure_mode_index);
+    vec![(0, bar, measures.given), (0, bar + 2.0, measures.set_aside)]
 }
 
 /// Returns two chart points that show how many instances the autoscaler asks for after the load doubles: one if it counts

@@ -37,10 +37,8 @@ impl sim::Monitor<ServerlessLab> for Monitor {
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
             Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
-            Fact::Scales { .. }
-                if let Some(sentence) = scaling_violation_message(&self.settings, id, fact) =>
-            {
-                report.violation(Invariant::InstanceCountTracksLoad, sentence);
+            Fact::Scales { .. } if let Some(text) = scaling_violation_message(&self.settings, id, fact) => {
+                report.violation(Invariant::InstanceCountTracksLoad, text);
             }
             _ => {}
         }

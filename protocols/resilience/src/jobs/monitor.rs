@@ -23,6 +23,12 @@ struct OpenJob {
     latest_activity_index_with_worker: Option<(u32, ActorId)>,
 }
 
+impl OpenJob {
+    fn new(started_at: Time, deliveries: u32) -> Self {
+        Self { started_at, deliveries, latest_activity_index_with_worker: None }
+    }
+}
+
 /// A workflow's side effects at the external services.
 #[derive(Clone, Copy, Debug, Default)]
 struct JobSideEffects {
@@ -75,10 +81,7 @@ impl sim::Monitor<JobsLab> for Monitor {
                 if job.is_poison() {
                     self.last_poison_job_at = at;
                 }
-                self.open_jobs.insert(
-                    *job,
-                    OpenJob { started_at: at, deliveries: 0, latest_activity_index_with_worker: None },
-                );
+                self.open_jobs.insert(*job, OpenJob::new(at, 0));
                 self.clear_dead_letter_mark(*job);
             }
             Fact::Gives { job, times, .. } => self.update_open_job(job, |open| open.deliveries = *times),
@@ -127,11 +130,7 @@ impl sim::Monitor<JobsLab> for Monitor {
         match state {
             Some(Actor::Service(service)) => {
                 let recovered = service.store().open_jobs().map(|(id, job)| {
-                    let new = OpenJob {
-                        started_at: at,
-                        deliveries: job.given,
-                        latest_activity_index_with_worker: None,
-                    };
+                    let new = OpenJob::new(at, job.given);
                     (id, self.open_jobs.get(&id).copied().unwrap_or(new))
                 });
                 self.open_jobs = recovered.collect();
@@ -242,11 +241,9 @@ impl Monitor {
     fn check_duplicate_email(&mut self, at: Time, job: JobId, email: Activity, report: &mut MonitorReport) {
         let Some(open) = self.open_jobs.get(&job) else { return };
         let Some(healed_since) = self.health.healthy_since() else { return };
-        let last_disturbance = healed_since.max(self.last_poison_job_at);
+        let disturbed_at = healed_since.max(self.last_poison_job_at);
         // A disturbance excuses duplicates until the recovery time has passed. Time zero means that there has been none.
-        if last_disturbance == Time::ZERO
-            || last_disturbance + self.max_job_completion_time <= open.started_at
-        {
+        if disturbed_at == Time::ZERO || disturbed_at + self.max_job_completion_time <= open.started_at {
             let ago = at.since(open.started_at).rounded();
             let sentence = format!(
                 "the activity “{email}” ran more than once within {ago} of the start of workflow “{job}”, \
@@ -261,9 +258,8 @@ impl Monitor {
     fn check_stuck_jobs(&mut self, at: Time, report: &mut MonitorReport) {
         self.last_stuck_check_at = at;
         let Some(healed_since) = self.health.healthy_since() else { return };
-        let is_due = |open: &OpenJob, since| {
-            open.started_at.max(healed_since).max(since) + self.max_job_completion_time < at
-        };
+        let time_limit = self.max_job_completion_time;
+        let is_due = |open: &OpenJob, since| open.started_at.max(healed_since).max(since) + time_limit < at;
         // A poison workflow past its delivery limit keeps crashing workers, so those crashes must not extend the deadline.
         let jobs = || self.open_jobs.iter();
         let poison = jobs().find(|(job, open)| job.is_poison() && open.deliveries > self.max_deliveries);

@@ -7,6 +7,7 @@
 use super::job::{Activity, Job, JobId, PendingTask, WorkflowOutcome};
 use super::settings::{ReplayMismatchPolicy, RetryPolicy};
 use super::{Context, DiskWrite, DurableJobStore, Event, Fact, Message, ReplayOutcome, Timer};
+use PendingTask::{NoTask, ReplayWorkflow, Step, WaitForTimer};
 use TaskState::{Acknowledged, BackingOff, Queued, Sleeping, With};
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -77,7 +78,7 @@ impl WorkflowService {
     /// Resumes a workflow that was open when the service went down.
     fn resume_job(&mut self, id: JobId, job: &Job, context: &mut Context<'_>) {
         match (job.pending_task(), job.to) {
-            (PendingTask::WaitForTimer, _) => {
+            (WaitForTimer, _) => {
                 // Cap the wait at one full sleep, in case the wall clock was set back.
                 let left = job.due.since(context.wall_time()).min(context.settings().pause);
                 if left == Span::ZERO {
@@ -171,9 +172,7 @@ impl WorkflowService {
                 }
             }
             Message::Acknowledge { job, at }
-                if self
-                    .pending_task_at_index(job, at)
-                    .is_some_and(|task| task != PendingTask::WaitForTimer) =>
+                if self.pending_task_at_index(job, at).is_some_and(|task| task != WaitForTimer) =>
             {
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
@@ -190,7 +189,7 @@ impl WorkflowService {
             }
             Message::Next { job, at, next, free } => {
                 self.prefer_newly_freed_worker(from, free, context);
-                if self.pending_task_at_index(job, at) != Some(PendingTask::ReplayWorkflow) {
+                if self.pending_task_at_index(job, at) != Some(ReplayWorkflow) {
                     context.rule("decide", || {
                         format!("ignores {from}'s replay of “{job}” because that task is no longer pending")
                     });
@@ -200,7 +199,7 @@ impl WorkflowService {
             }
             Message::Report { job, at, answer, free } => {
                 self.prefer_newly_freed_worker(from, free, context);
-                let Some(PendingTask::Step(call)) = self.pending_task_at_index(job, at) else {
+                let Some(Step(call)) = self.pending_task_at_index(job, at) else {
                     context.rule("record", || {
                         let step = at + 1;
                         format!(
@@ -230,7 +229,7 @@ impl WorkflowService {
     /// `activity_index`.
     fn is_activity_assigned_to(&self, worker: ActorId, job: JobId, activity_index: u32) -> bool {
         self.task_state(job) == Some(With(worker))
-            && matches!(self.pending_task_at_index(job, activity_index), Some(PendingTask::Step(_)))
+            && matches!(self.pending_task_at_index(job, activity_index), Some(Step(_)))
     }
 
     fn record_worker_capacity(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
@@ -339,7 +338,7 @@ impl WorkflowService {
     /// that limit applies only to a workflow's first task.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
-        let is_first_task = self.pending_task_at_index(job, 0) == Some(PendingTask::ReplayWorkflow);
+        let is_first_task = self.pending_task_at_index(job, 0) == Some(ReplayWorkflow);
         let is_limited = is_first_task || context.settings().retries == RetryPolicy::Limited;
         let limit = context.settings().deliveries;
         context.report_fact(Fact::Silent { job, from });
@@ -371,13 +370,13 @@ impl WorkflowService {
             let Some(job) = self.store.job(id).cloned() else { continue };
             let (at, task) = (job.completed_activity_count(), job.pending_task());
             let message = match task {
-                PendingTask::ReplayWorkflow => {
+                ReplayWorkflow => {
                     let newest = context.settings().potholes.deploy_over;
                     let version = if newest { self.store.workflow_code_version() } else { job.version };
                     Message::Run { job: id, at, version, steps: job.completed_activities().collect() }
                 }
-                PendingTask::Step(call) => Message::Do { job: id, at, call },
-                PendingTask::WaitForTimer | PendingTask::NoTask => continue,
+                Step(call) => Message::Do { job: id, at, call },
+                WaitForTimer | NoTask => continue,
             };
             let (timeout, times) = (context.settings().effective_visibility_timeout(), job.given + 1);
             context.rule("deliver", || {

@@ -129,9 +129,10 @@ impl DurableJobStore {
     }
 
     pub fn apply(&mut self, write: &DiskWrite) {
+        use DiskWrite::*;
         match *write {
-            DiskWrite::Deploy => self.code_deployment_count += 1,
-            DiskWrite::Begin { job, by } => {
+            Deploy => self.code_deployment_count += 1,
+            Begin { job, by } => {
                 match by {
                     Some((client, _)) => drop(self.latest_job_by_client.insert(client, job)),
                     None => self.poison_job_count += 1,
@@ -142,25 +143,21 @@ impl DurableJobStore {
                 self.jobs.insert(job, Arc::new(begun));
                 self.evict_ended_job();
             }
-            DiskWrite::Give(id, to) => {
-                self.update_job(id, |job| (job.given, job.to) = (job.given + 1, Some(to)))
-            }
-            DiskWrite::GiveBack(id) => self.update_job(id, |job| job.given = 0),
-            DiskWrite::Acknowledge(id, by) => {
-                self.update_job(id, |job| (job.to, job.acknowledged) = (Some(by), true))
-            }
-            DiskWrite::Ask(id, call) => self.append_completed_workflow_task(id, StepQueued(call)),
-            DiskWrite::Wait(id, due) => {
+            Give(id, to) => self.update_job(id, |job| (job.given, job.to) = (job.given + 1, Some(to))),
+            GiveBack(id) => self.update_job(id, |job| job.given = 0),
+            Acknowledge(id, by) => self.update_job(id, |job| (job.to, job.acknowledged) = (Some(by), true)),
+            Ask(id, call) => self.append_completed_workflow_task(id, StepQueued(call)),
+            Wait(id, due) => {
                 self.append_completed_workflow_task(id, TimerSet);
                 self.update_job(id, |job| job.due = due);
             }
-            DiskWrite::Record(id, answer) => {
+            Record(id, answer) => {
                 self.append_history(id, &[ActivityStarted, StepDone(answer), WorkflowTaskScheduled])
             }
-            DiskWrite::Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
-            DiskWrite::End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
-            DiskWrite::End(id, end) => self.append_completed_workflow_task(id, Ended(end)),
-            DiskWrite::Book(key, call) => {
+            Fire(id) => self.append_history(id, &[TimerFired, WorkflowTaskScheduled]),
+            End(id, end @ WorkflowOutcome::TaskTimedOut) => self.append_history(id, &[Ended(end)]),
+            End(id, end) => self.append_completed_workflow_task(id, Ended(end)),
+            Book(key, call) => {
                 let page = self.ledger.entry(key.job.ledger_page()).or_default();
                 Arc::make_mut(page).push(LedgerEntry { key, call });
             }

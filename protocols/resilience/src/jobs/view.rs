@@ -85,13 +85,10 @@ pub(super) fn state_panels(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
     vec![jobs_panel(cluster), payments_panel(cluster)]
 }
 
-/// Returns the store that holds the payment service's ledger if `is_payment_service`, and otherwise the email service's. It is read from
+/// Returns the store that holds the payment service's ledger if `pays`, and otherwise the email service's. It is read from
 /// the node's memory, or from its disk while the node is down.
-fn external_service_store<'a>(
-    cluster: &Cluster<'a, JobsLab>,
-    is_payment_service: bool,
-) -> Option<&'a DurableJobStore> {
-    cluster.latest_durable_state(cluster.settings.external_service_node(is_payment_service), Actor::store)
+fn external_service_store<'a>(cluster: &Cluster<'a, JobsLab>, pays: bool) -> Option<&'a DurableJobStore> {
+    cluster.latest_durable_state(cluster.settings.external_service_node(pays), Actor::store)
 }
 
 /// How often an activity has really taken effect, according to the external service's ledger.
@@ -121,17 +118,15 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         let detail = format!("{}; the history has {events} in total", format_activities(&steps));
         let history = TableEntry::new(join_with(names, ", ")).with_tooltip(detail);
         let status = job_status_entry(cluster, id, job);
-        let payments =
-            match (execution_count(cluster, id, Activity::Pay), job.is_scheduled_payment_completed()) {
-                (0, _) => TableEntry::default(),
-                (1, Some(true)) => TableEntry::new("1"),
-                (1, _) => {
-                    pending_entry("1", "the payment was made, but the workflow service has not recorded it")
-                }
-                (more, _) => {
-                    error_highlighted_entry(more.to_string(), "the order was paid for more than once")
-                }
-            };
+        let payment_count = execution_count(cluster, id, Activity::Pay);
+        let payments = match (payment_count, job.is_scheduled_payment_completed()) {
+            (0, _) => TableEntry::default(),
+            (1, Some(true)) => TableEntry::new("1"),
+            (1, _) => {
+                pending_entry("1", "the payment was made, but the workflow service has not recorded it")
+            }
+            (more, _) => error_highlighted_entry(more.to_string(), "the order was paid for more than once"),
+        };
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let total: u32 = sent.sum();

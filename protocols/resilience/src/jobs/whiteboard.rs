@@ -7,6 +7,7 @@ use super::service::TaskState;
 use super::view::execution_count;
 use super::{Actor, DurableJobStore, Fact, Invariant, JobsLab, WORKFLOW_SERVICE_NODE};
 use crate::charts::{ChartTimeWindow, violation_style_if};
+use ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 use WorkflowProblem::*;
 use sim::kit::capitalized;
 use sim::prelude::drawing::*;
@@ -52,14 +53,13 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts = &ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>();
     let empty = DurableJobStore::default();
     let store = cluster.latest_durable_state(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
-    let (focused_job, focused_job_problem_at) = (JobId(0), past.now());
     let mut scene = WorkflowWhiteboard {
         cluster,
         facts,
         store,
-        focused_job,
+        focused_job: JobId(0),
         focused_job_problem: None,
-        focused_job_problem_at,
+        focused_job_problem_at: past.now(),
     };
     let is_empty = scene.choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
@@ -79,7 +79,7 @@ fn activity_cell(call: Activity, remark: &str, style: ItemStyle) -> Option<Diagr
 }
 
 fn grid_row(heading: &str, cells: Vec<Option<DiagramItem>>) -> GridRow {
-    GridRow { cells, ..GridRow::new(DiagramItem::new(heading, ItemStyle::Plain)) }
+    GridRow { cells, ..GridRow::new(DiagramItem::new(heading, Plain)) }
 }
 
 impl WorkflowWhiteboard<'_> {
@@ -141,7 +141,7 @@ impl WorkflowWhiteboard<'_> {
     /// Returns the grid row that shows a workflow's history: its completed activities, followed by its pending task if it is
     /// still open.
     fn history_row(&self, id: JobId) -> GridRow {
-        let recorded = |(call, answer)| activity_cell(call, &format!("{answer}"), ItemStyle::Plain);
+        let recorded = |(call, answer)| activity_cell(call, &format!("{answer}"), Plain);
         let mut cells: Vec<_> = self.completed_activities(id).into_iter().map(recorded).collect();
         let job = self.store.job(id);
         let status = match job.map(|job| job.outcome()) {
@@ -151,11 +151,10 @@ impl WorkflowWhiteboard<'_> {
             None => "ended",
         };
         if let Some(job) = job.filter(|job| job.outcome().is_none()) {
+            let problem = self.focused_job_problem;
             let service = self.cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
             let place = match service.and_then(|service| service.task_state(id)) {
-                _ if self.focused_job_problem == Some(PoisonJob) && id.is_poison() => {
-                    format!("delivery {}", job.given)
-                }
+                _ if problem == Some(PoisonJob) && id.is_poison() => format!("delivery {}", job.given),
                 Some(TaskState::With(worker)) => format!("on {worker}"),
                 Some(TaskState::Acknowledged(worker)) => format!("acked by {worker}"),
                 Some(TaskState::Queued) => "queued".to_owned(),
@@ -163,9 +162,8 @@ impl WorkflowWhiteboard<'_> {
                 Some(TaskState::Sleeping) => "sleeping".to_owned(),
                 None => "service down".to_owned(),
             };
-            let is_blamed =
-                id == self.focused_job && matches!(self.focused_job_problem, Some(PoisonJob | NeverFinishes));
-            let style = violation_style_if(is_blamed, ItemStyle::Pending);
+            let is_blamed = id == self.focused_job && matches!(problem, Some(PoisonJob | NeverFinishes));
+            let style = violation_style_if(is_blamed, Pending);
             cells.push(match job.pending_task() {
                 PendingTask::Step(call) => activity_cell(call, &place, style),
                 task => Some(DiagramItem::new(&format!("{}\n{place}", task_label(task)), style)),
@@ -187,17 +185,15 @@ impl WorkflowWhiteboard<'_> {
             }
             _ => None,
         });
-        let replayed = steps.iter().map(|(call, _)| activity_cell(*call, "from history", ItemStyle::Faint));
+        let replayed = steps.iter().map(|(call, _)| activity_cell(*call, "from history", Faint));
         let mut cells: Vec<_> = replayed.collect();
-        let new_call = |call| activity_cell(call, "new call", ItemStyle::InTransition);
+        let new_call = |call| activity_cell(call, "new call", InTransition);
         match (self.focused_job_problem, self.pending_task()) {
             (Some(ReplayMismatch { recorded, called }), _) => {
                 cells.truncate(steps.iter().position(|(call, _)| *call == recorded).unwrap_or(steps.len()));
-                cells.push(activity_cell(called, "mismatch", ItemStyle::Violation));
+                cells.push(activity_cell(called, "mismatch", Violation));
             }
-            (Some(PoisonJob), _) => {
-                cells.push(Some(DiagramItem::new("crashes\nblank address", ItemStyle::Violation)))
-            }
+            (Some(PoisonJob), _) => cells.push(Some(DiagramItem::new("crashes\nblank address", Violation))),
             (_, PendingTask::Step(call)) => cells.push(new_call(call)),
             (_, PendingTask::WaitForTimer) => cells.push(new_call(Activity::Sleep)),
             _ => {}
@@ -213,7 +209,7 @@ impl WorkflowWhiteboard<'_> {
         let effect = |call: Activity| {
             let noun = if call == Activity::Pay { "payment" } else { "email" };
             let times = execution_count(self.cluster, self.focused_job, call);
-            let style = if times > 1 { ItemStyle::InTransition } else { ItemStyle::Plain };
+            let style = if times > 1 { InTransition } else { Plain };
             let style = violation_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), style);
             (times > 0).then(|| DiagramItem::new(&pluralize(times.into(), noun), style))
         };
@@ -231,15 +227,15 @@ impl WorkflowWhiteboard<'_> {
         rows.extend(others.take(MAX_UNFOCUSED_JOBS_SHOWN).map(|id| self.history_row(id)));
         let min_width = 2 + usize::from(self.cluster.settings.mails);
         let width = rows.iter().map(|row| row.cells.len()).fold(min_width, usize::max);
-        let is_wrong = |cell: &_| matches!(cell, Some(DiagramItem { style: ItemStyle::Violation, .. }));
+        let is_wrong = |cell: &_| matches!(cell, Some(DiagramItem { style: Violation, .. }));
         let wrong = rows.iter().find_map(|row| row.cells.iter().position(is_wrong));
         let focus = wrong.unwrap_or(rows.first().map_or(0, |row| row.cells.len().saturating_sub(1)));
         let grid = Grid { rows, focused_column: Some(focus), ..Grid::with_columns("activity", 1..=width) };
         let panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid));
         match self.focused_job_problem {
-            Some(problem) => panel.with_note(&self.describe_problem(problem), ItemStyle::Violation),
-            None if has_no_jobs => panel.with_note("No workflow has started yet.", ItemStyle::Faint),
-            None => panel.with_note("A replay reruns the code, takes recorded results from the history, and stops at the first new call.", ItemStyle::Faint),
+            Some(problem) => panel.with_note(&self.describe_problem(problem), Violation),
+            None if has_no_jobs => panel.with_note("No workflow has started yet.", Faint),
+            None => panel.with_note("A replay reruns the code, takes recorded results from the history, and stops at the first new call.", Faint),
         }
     }
 
@@ -281,10 +277,9 @@ impl WorkflowWhiteboard<'_> {
     /// Returns the label that marks `fact` on the timeline, such as "charged" or "timeout". Returns `None` if the fact is not
     /// about the focused workflow or is of a kind that the timeline omits.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
-        use ItemStyle::{Faint, InTransition, Plain, Violation};
-        let repeated =
-            |call| violation_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), Plain);
-        let dead_letter_style = violation_style_if(self.focused_job_problem.is_some(), InTransition);
+        let problem = self.focused_job_problem;
+        let repeated = |call| violation_style_if(problem == Some(RepeatedActivity(call)), Plain);
+        let dead_letter_style = violation_style_if(problem.is_some(), InTransition);
         let (job, text, style) = match *fact {
             Fact::Begins { job } => (job, "start", Plain),
             Fact::Records { job, .. } => (job, "recorded", Faint),
@@ -327,7 +322,7 @@ impl WorkflowWhiteboard<'_> {
             lane.points.extend(own.map(|(at, _, label)| (*at, label.clone())));
             let crashes = self.facts.iter().filter(|(.., fact)| matches!(fact, Fact::Dies { .. }));
             for &(at, ..) in crashes.filter(|(at, actor, _)| is_shown(*at, *actor)) {
-                let style = violation_style_if(self.focused_job_problem == Some(PoisonJob), ItemStyle::Down);
+                let style = violation_style_if(self.focused_job_problem == Some(PoisonJob), Down);
                 lane.add_bar(at, (at + settings.restart).min(past.now()), DiagramItem::new("crash", style));
             }
             lanes.lanes.push(lane);

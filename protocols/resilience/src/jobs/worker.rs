@@ -67,8 +67,8 @@ impl Worker {
     /// Sends a heartbeat with the running activities and the spare capacity, and schedules the next.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let tasks = self.running_activities.iter().map(|(job, task)| (*job, task.activity_index)).collect();
-        context
-            .send(WORKFLOW_SERVICE_NODE, Message::Here { tasks, free: self.free_task_slot_count(context) });
+        let free = self.free_task_slot_count(context);
+        context.send(WORKFLOW_SERVICE_NODE, Message::Here { tasks, free });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval());
     }
 
@@ -132,17 +132,11 @@ impl Worker {
     }
 
     /// With the `ack_first` pothole, acknowledges a task before running it. Normally the result serves as the acknowledgement.
-    fn maybe_ack_before_running(
-        &self,
-        service: ActorId,
-        job: JobId,
-        activity_index: u32,
-        context: &mut Context<'_>,
-    ) {
+    fn maybe_ack_before_running(&self, service: ActorId, job: JobId, index: u32, context: &mut Context<'_>) {
         if context.settings().potholes.ack_first {
             context
                 .rule("receive", || format!("acknowledges the task of {} before doing it", job.describe()));
-            context.send(service, Message::Acknowledge { job, at: activity_index });
+            context.send(service, Message::Acknowledge { job, at: index });
         }
     }
 
@@ -169,10 +163,8 @@ impl Worker {
     fn call_external_service(&mut self, job: JobId, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.get_mut(&job) else { return };
         task.attempt_count += 1;
-        let mut salt = 0;
-        if context.settings().potholes.key_per_try {
-            salt = context.new_rng().random_range(1..=u16::MAX);
-        }
+        let uses_new_key = context.settings().potholes.key_per_try;
+        let salt = if uses_new_key { context.new_rng().random_range(1..=u16::MAX) } else { 0 };
         let tool = context.settings().external_service_node(task.call == Activity::Pay);
         let key = IdempotencyKey { job, step: task.activity_index + 1, salt };
         context.rule("activity", || {

@@ -105,16 +105,10 @@ pub enum Fact {
 }
 
 /// Describes what a service did to order `number` of `client`, as a verb phrase such as "reserves 3 items for c1's order 2".
-/// `is_undone` is true if the service reversed the step.
-fn describe_order_step(
-    client: ActorId,
-    number: u64,
-    step: OrderStep,
-    item_count: u32,
-    is_undone: bool,
-) -> String {
-    let (items, order) = (pluralize(u64::from(item_count), "item"), format!("{client}'s order {number}"));
-    match (step, is_undone) {
+/// `undone` is true if the service reversed the step.
+fn describe_order_step(client: ActorId, number: u64, step: OrderStep, pieces: u32, undone: bool) -> String {
+    let (items, order) = (pluralize(u64::from(pieces), "item"), format!("{client}'s order {number}"));
+    match (step, undone) {
         (OrderStep::ReserveItems, true) => format!("releases the stock for {order}"),
         (_, true) => format!("{}s {order}", step.action_name(true)),
         (OrderStep::ReserveItems, _) => format!("reserves {items} for {order}"),

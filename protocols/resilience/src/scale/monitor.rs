@@ -67,12 +67,8 @@ impl sim::Monitor<ScalingLab> for Monitor {
         self.check_fact(at, actor, fact, report);
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
         if let (Fact::Busy { .. }, Some(Actor::Server(server))) = (fact, state) {
-            self.check_replica_checksums_agree(
-                actor,
-                server.applied_index(),
-                server.shop_state().checksum(),
-                report,
-            );
+            let checksum = server.shop_state().checksum();
+            self.check_replica_checksums_agree(actor, server.applied_index(), checksum, report);
         }
     }
 

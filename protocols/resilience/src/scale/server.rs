@@ -281,15 +281,9 @@ impl Server {
         self.reply_to_client(read.client, read.request_id, ClientResponse::Found(found), context);
     }
 
-    fn reply_to_client(
-        &self,
-        to: ActorId,
-        request_id: u64,
-        answer: ClientResponse,
-        context: &mut Context<'_>,
-    ) {
+    fn reply_to_client(&self, to: ActorId, number: u64, answer: ClientResponse, context: &mut Context<'_>) {
         let servers = self.cluster_members(context.settings().nodes);
-        context.send(to, Message::Reply { number: request_id, answer, at: self.applied_index, servers });
+        context.send(to, Message::Reply { number, answer, at: self.applied_index, servers });
     }
 
     // --- replication ---
@@ -376,10 +370,8 @@ impl Server {
         context: &mut Context<'_>,
     ) {
         let committed = self.commit_index;
-        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == incarnation) else {
-            return;
-        };
-        let Some(peer) = leader.followers.get_mut(&server) else { return };
+        let leader = self.leader_state.as_mut().filter(|leader| leader.incarnation == incarnation);
+        let Some(peer) = leader.and_then(|leader| leader.followers.get_mut(&server)) else { return };
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);
         if accepted {

@@ -40,13 +40,8 @@ impl Microservice {
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
         let utilisation_meter = UtilisationMeter::start(context);
-        Self {
-            handled_step: step,
-            journal,
-            shop_state,
-            calls_awaiting_external_supplier: SortedMap::new(),
-            utilisation_meter,
-        }
+        let calls_awaiting_external_supplier = SortedMap::new();
+        Self { handled_step: step, journal, shop_state, calls_awaiting_external_supplier, utilisation_meter }
     }
 
     pub fn step(&self) -> OrderStep {
@@ -83,9 +78,8 @@ impl Microservice {
                 self.journal.send_when_durable(from, reply, context);
             }
             Event::Timer(Timer::Again(client)) => {
-                if let Some(request) = self.calls_awaiting_external_supplier.remove(&ActorId::client(client))
-                {
-                    self.apply_step(request, context);
+                if let Some(call) = self.calls_awaiting_external_supplier.remove(&ActorId::client(client)) {
+                    self.apply_step(call, context);
                 }
             }
             Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),

@@ -232,8 +232,8 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
             }
         }
         latencies.sort_unstable();
-        medians
-            .extend(latencies.get(latencies.len() / 2).map(|median| (end.seconds(), *median as f64 / 1e6)));
+        let median = latencies.get(latencies.len() / 2);
+        medians.extend(median.map(|median| (end.seconds(), *median as f64 / 1e6)));
         timeouts.extend(timeout.map(|took: Span| (end.seconds(), took.seconds() * 1e3)));
     }
     let (target, is_slow) =
