@@ -38,17 +38,12 @@ impl RaftNode {
     }
 
     /// Handles an operator command that was sent to every node. Only the leader executes it.
-    pub(super) fn on_admin_command(
-        &mut self,
-        command: AdminCommand,
-        node: ActorId,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn on_admin_command(&mut self, verb: AdminCommand, node: ActorId, context: &mut Context<'_>) {
         if self.is_leader()
-            && let Err(reason) = self.execute_admin_command(command, node, context)
+            && let Err(reason) = self.execute_admin_command(verb, node, context)
         {
-            let name = command.name();
-            context.rule(explaining_rule_id(command), || {
+            let name = verb.name();
+            context.rule(explaining_rule_id(verb), || {
                 describe_admin_command_refusal(&format!("{name} {node}: {reason}"))
             });
         }

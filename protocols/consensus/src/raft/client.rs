@@ -20,9 +20,8 @@ impl RaftClient {
     /// Handles a `NotLeader` response. The client follows the hint `leader` if it can, and otherwise retries after a heartbeat
     /// interval.
     fn on_redirect(client: &mut Client<Self>, leader: Option<ActorId>, context: &mut Context<'_>) {
-        let Some(open @ &OutstandingRequest { node: from, .. }) = client.outstanding_request() else {
-            return;
-        };
+        let Some(open) = client.outstanding_request() else { return };
+        let from = open.node;
         let leader = leader.filter(|leader| *leader != from);
         context.report_fact(Fact::Redirected { node: from, text: open.request.label(), leader });
         let leader = leader.filter(|_| open.request.only.is_none());
@@ -36,6 +35,8 @@ impl RaftClient {
         }
     }
 }
+
+type OpenRequest = OutstandingRequest<StoreRequest>;
 
 impl Requests for RaftClient {
     type Protocol = RaftStore;
@@ -60,12 +61,7 @@ impl Requests for RaftClient {
     }
 
     /// A request that is pinned to one node sets no retry timeout.
-    fn send(
-        &mut self,
-        open: &mut OutstandingRequest<StoreRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let anyone = open.request.only.is_none();
         if is_retry && anyone {
             self.leader = None;
@@ -80,13 +76,12 @@ impl Requests for RaftClient {
         } else if !self.leader_search.was_redirected() {
             context.report_fact(Fact::Asked { text, node });
         }
-        let operation = open.request.operation.clone();
-        context
-            .send(node, Message::new_without_term(MessageBody::Request { sequence: open.number, operation }));
+        let body = MessageBody::Request { sequence: open.number, operation: open.request.operation.clone() };
+        context.send(node, Message::new_without_term(body));
         anyone.then_some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
         self.leader = None;
     }
@@ -95,10 +90,8 @@ impl Requests for RaftClient {
         let MessageBody::Reply { sequence, answer } = message.body else { return };
         let response = match answer {
             ClientResponse::NotLeader { leader } => {
-                if client
-                    .outstanding_request_for_response(sequence, context)
-                    .is_some_and(|open| open.node == from)
-                {
+                let open = client.outstanding_request_for_response(sequence, context);
+                if open.is_some_and(|open| open.node == from) {
                     Self::on_redirect(client, leader, context);
                 }
                 return;
@@ -141,9 +134,8 @@ pub(super) fn request_membership_change(context: &mut Context<'_>) {
     let node = ActorId::node(1 + u16::try_from(draw.random_range(0..u64::from(nodes))).unwrap_or_default());
     // Favour additions, because a larger cluster can be partitioned in more ways.
     let verb = if draw.random_ratio(3, 4) { AdminCommand::AddServer } else { AdminCommand::RemoveServer };
-    for to in (1..=nodes).map(ActorId::node) {
-        context.send(to, Message::new_without_term(MessageBody::Order { verb, node }));
-    }
+    let order = Message::new_without_term(MessageBody::Order { verb, node });
+    context.broadcast((1..=nodes).map(ActorId::node), &order);
     schedule_membership_change(context);
 }
 

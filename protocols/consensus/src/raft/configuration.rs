@@ -50,8 +50,7 @@ impl Configuration {
 
     /// Whether `nodes` includes a majority of the voters. Non-voters are ignored.
     pub fn has_majority(&self, nodes: &SortedSet<ActorId>) -> bool {
-        !self.voters.is_empty()
-            && self.voters.iter().filter(|v| nodes.contains(v)).count() >= self.majority_size()
+        self.voters.iter().filter(|voter| nodes.contains(voter)).count() >= self.majority_size()
     }
 
     /// The highest value that a majority of the voters has reached, where `value_of` gives each voter's value. `None` if there are no

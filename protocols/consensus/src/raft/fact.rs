@@ -202,12 +202,8 @@ fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
     }
 }
 
-fn describe_commit(
-    index: LogIndex,
-    is_decided_as_leader: bool,
-    older_and_current_term: Option<(Term, Term)>,
-) -> String {
-    match older_and_current_term {
+fn describe_commit(index: LogIndex, is_decided_as_leader: bool, older: Option<(Term, Term)>) -> String {
+    match older {
         Some((theirs, mine)) => format!(
             "commits entry {index} of term {theirs} in term {mine} just by counting replicas, although a later \
              leader could still overwrite it"
@@ -219,15 +215,10 @@ fn describe_commit(
     }
 }
 
-fn describe_became_follower(
-    me: ActorId,
-    term: Term,
-    reason: BecameFollowerReason,
-    was_leader: bool,
-) -> String {
+fn describe_became_follower(me: ActorId, term: Term, why: BecameFollowerReason, was_leader: bool) -> String {
     use BecameFollowerReason::*;
     let stepped = if was_leader { "steps down" } else { "becomes a follower" };
-    match reason {
+    match why {
         NodeStarted => format!("{me} starts as a follower in term {term}"),
         NewerTerm(from) if was_leader => {
             format!("{me} steps down, because a message from {from} carries a higher term, {term}")

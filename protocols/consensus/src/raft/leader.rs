@@ -277,10 +277,8 @@ impl RaftNode {
             let lost = guess <= matched;
             progress.flow = Probe { waiting: lost };
             context.rule("back-up", || match lost {
-                true => {
-                    format!("sees {from} reject the entries after index {previous}, although {from} had acknowledged up \
-                         to index {matched}")
-                }
+                true => format!("sees {from} reject the entries after index {previous}, although {from} had acknowledged up \
+                         to index {matched}"),
                 false => format!("retries from index {guess}, because {from}'s log does not match at index {previous}"),
             });
             self.replicate_to(from, context);
@@ -354,23 +352,12 @@ impl RaftNode {
     }
 
     /// Advances the commit index to `index`, applies the newly committed entries, and responds to the clients waiting for them.
-    /// `is_decided_as_leader` is true if this node committed them as the leader, by counting the nodes that store them.
-    pub(super) fn commit_to(
-        &mut self,
-        index: LogIndex,
-        is_decided_as_leader: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// `counted` is true if this node committed them as the leader, by counting the nodes that store them.
+    pub(super) fn commit_to(&mut self, index: LogIndex, counted: bool, context: &mut Context<'_>) {
         let before = std::mem::replace(&mut self.commit_index, index);
         let (mine, theirs) = (self.term(), self.durable_state.log.term_at(index));
-        let older =
-            theirs.filter(|theirs| is_decided_as_leader && *theirs < mine).map(|theirs| (theirs, mine));
-        context.report_fact(Fact::Committed {
-            from: before.next(),
-            index,
-            counted: is_decided_as_leader,
-            older,
-        });
+        let older = theirs.filter(|theirs| counted && *theirs < mine).map(|theirs| (theirs, mine));
+        context.report_fact(Fact::Committed { from: before.next(), index, counted, older });
         self.apply_committed(context);
         self.on_config_committed(before, context);
         self.serve_ready_reads(context);

@@ -163,12 +163,9 @@ impl Log {
         if last.index < self.last_compacted.index {
             return;
         }
-        let mut entries = ChunkedVec::new();
-        if self.contains(last) {
-            entries =
-                self.entries.range(last.index.0 - self.last_compacted.index.0, u64::MAX).cloned().collect();
-        }
-        *self = Self { last_compacted: last, entries };
+        let covered = last.index.0 - self.last_compacted.index.0;
+        let suffix = self.contains(last).then(|| self.entries.range(covered, u64::MAX).cloned().collect());
+        *self = Self { last_compacted: last, entries: suffix.unwrap_or_default() };
     }
 
     /// Copies up to `limit` consecutive entries, starting at index `from`. If that entry has been compacted, starts at the first

@@ -170,9 +170,7 @@ impl Monitor {
                     self.on_acknowledged_to_client(retry.leader, retry.entry, report);
                 }
             }
-            (GaveUp { .. }, _) => {
-                self.deduplicated_retries.remove(&actor);
-            }
+            (GaveUp { .. }, _) => _ = self.deduplicated_retries.remove(&actor),
             _ => {}
         }
     }
@@ -195,16 +193,10 @@ impl Monitor {
 
     // --- elections ---
 
-    fn on_became_candidate(
-        &mut self,
-        node: ActorId,
-        term: Term,
-        is_transfer: bool,
-        report: &mut MonitorReport,
-    ) {
+    fn on_became_candidate(&mut self, node: ActorId, term: Term, transfer: bool, report: &mut MonitorReport) {
         let record = self.tracked_node_mut(node);
         let before = std::mem::replace(&mut record.term, term);
-        record.is_transfer_election = is_transfer;
+        record.is_transfer_election = transfer;
         let had_rivals =
             self.candidates_by_term.get(&before).is_some_and(|all| all.len() > 1 && all.contains(&node));
         report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SometimesSplitVote);
@@ -315,17 +307,11 @@ impl Monitor {
         }
     }
 
-    fn on_truncated(
-        &mut self,
-        node: ActorId,
-        from: EntryId,
-        last_removed: EntryId,
-        report: &mut MonitorReport,
-    ) {
+    fn on_truncated(&mut self, node: ActorId, from: EntryId, last: EntryId, report: &mut MonitorReport) {
         report.violation_if(self.tracked_node_mut(node).is_leader, LeaderAppendOnly, || {
             format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
         });
-        self.record_lost_entries(node, from.index, last_removed.index, report);
+        self.record_lost_entries(node, from.index, last.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
 
@@ -339,25 +325,19 @@ impl Monitor {
         self.tracked_node_mut(node).is_leader = false;
     }
 
-    /// Brings the monitor's record of the entries that `node` holds after `base_index` into line with `log`, its actual log. Sets
-    /// the recorded commit index to `base_index`.
-    fn resync_with_log(
-        &mut self,
-        node: ActorId,
-        base_index: LogIndex,
-        log: &Log,
-        report: &mut MonitorReport,
-    ) {
+    /// Brings the monitor's record of the entries that `node` holds after `base` into line with `log`, its actual log. Sets
+    /// the recorded commit index to `base`.
+    fn resync_with_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
-        for index in base_index.next().through(last) {
+        for index in base.next().through(last) {
             if self.entry_held_by(node, index).map(|version| &version.entry) != log.get(index) {
                 self.record_lost_entries(node, index, index, report);
             }
             self.record_entry_in_log(node, index, log, report);
         }
         let record = self.tracked_node_mut(node);
-        (record.commit_index, record.last_entry) = (base_index, log.last_entry_id());
+        (record.commit_index, record.last_entry) = (base, log.last_entry_id());
     }
 
     /// Records that a node has installed a snapshot, and so holds all committed entries up to `last`.
@@ -377,23 +357,18 @@ impl Monitor {
         self.resync_with_log(node, last.index, log, report);
     }
 
-    /// Records that `node`, which now holds the committed entry at `index`, no longer holds any uncommitted entry there. Reports
+    /// Records that `node`, which now holds the committed entry at index `at`, no longer holds any uncommitted entry there. Reports
     /// a violation if it had the last copy of an acknowledged entry.
-    fn record_conflicting_entries_lost(
-        &mut self,
-        node: ActorId,
-        index: LogIndex,
-        report: &mut MonitorReport,
-    ) {
-        let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { return };
+    fn record_conflicting_entries_lost(&mut self, node: ActorId, at: LogIndex, report: &mut MonitorReport) {
+        let Some(mut versions) = self.entries_by_index.get(at.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
             if version.remove_holder_detecting_loss(node) {
-                let id = version.describe(index);
+                let id = version.describe(at);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
                 report.violation(AcknowledgedWriteSurvives, sentence);
             }
         }
-        self.entries_by_index.set(index.0 - 1, versions);
+        self.entries_by_index.set(at.0 - 1, versions);
     }
 
     /// Records that a leader has acknowledged one of its entries to a client. A leader of a later term that has already
@@ -421,10 +396,9 @@ impl Monitor {
 
     /// Checks that `node`, the leader of `term`, holds the acknowledged entry at `index`.
     fn check_leader_has_write(&self, node: ActorId, term: Term, index: LogIndex, report: &mut MonitorReport) {
-        let versions = self.entries_by_index.get(index.0.saturating_sub(1));
-        let is_lost =
-            |version: &&ObservedLogEntry| version.is_acknowledged_to_client && !version.is_held_by(node);
-        if let Some(version) = versions.and_then(|versions| versions.iter().find(is_lost)) {
+        let Some(versions) = self.entries_by_index.get(index.0.saturating_sub(1)) else { return };
+        let mut acknowledged = versions.iter().filter(|version| version.is_acknowledged_to_client);
+        if let Some(version) = acknowledged.find(|version| !version.is_held_by(node)) {
             let (id, text) = (version.describe(index), version.entry.payload.short_label());
             let sentence = format!(
                 "{id} ({text}) was acknowledged, but the leader of term {term}, {node}, does not have it"
@@ -457,15 +431,9 @@ impl Monitor {
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()
     }
 
-    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `by_replica_count` is true if the node
+    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `counted` is true if the node
     /// committed it as leader, by counting replicas.
-    fn record_commit(
-        &mut self,
-        node: ActorId,
-        index: LogIndex,
-        by_replica_count: bool,
-        report: &mut MonitorReport,
-    ) {
+    fn record_commit(&mut self, node: ActorId, index: LogIndex, counted: bool, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let Some(mine) = versions.iter().position(|version| version.is_held_by(node)) else { return };
@@ -477,7 +445,7 @@ impl Monitor {
             let sentence = format!("{node} applied {own} at index {index}, but another node applied {other}");
             report.violation(StateMachineSafety, sentence);
         }
-        report.goal_reached_if(by_replica_count && here.entry.term < term, SometimesOldTermEntryCommit);
+        report.goal_reached_if(counted && here.entry.term < term, SometimesOldTermEntryCommit);
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);

@@ -68,13 +68,11 @@ fn check_leader_completeness((a, leader): Server<'_>, (b, other): Server<'_>, vi
     if !leader.is_leader() || other.term() >= leader.term() {
         return;
     }
-    let covered = leader.durable_state().log.last_compacted().index;
-    for (id, _) in other.durable_state().log.iter().take_while(|(id, _)| id.index <= other.commit_index()) {
-        if id.index > covered && !leader.durable_state().log.contains(id) {
-            let (term, entry) = (leader.term(), describe_entry(id));
-            let sentence =
-                format!("{a} is the leader of term {term} but lacks {entry}, which {b} has committed");
-            violations.push((Invariant::LeaderCompleteness, sentence));
-        }
+    let log = &leader.durable_state().log;
+    let committed = other.durable_state().log.iter().take_while(|(id, _)| id.index <= other.commit_index());
+    for (id, _) in committed.filter(|(id, _)| id.index > log.last_compacted().index && !log.contains(*id)) {
+        let (term, entry) = (leader.term(), describe_entry(id));
+        let sentence = format!("{a} is the leader of term {term} but lacks {entry}, which {b} has committed");
+        violations.push((Invariant::LeaderCompleteness, sentence));
     }
 }

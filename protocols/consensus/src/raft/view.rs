@@ -32,8 +32,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         Role::Follower { .. } if raft.is_voter() => (RoleCategory::Follower, "follower", "Follower in"),
         Role::Follower { .. } => (RoleCategory::Learner, "not a member", "Non-member in"),
     };
-    view.role = Some(ShownRole::new(rank, label, term.0));
-    view.headline = format!("{headline} term {term}");
+    view.introduce(ShownRole::new(rank, label, term.0), &format!("{headline} term {term}"));
     view.subline = status_subtitle(raft, view.reaches);
     view.add_field("term", "current term", term, "follower");
     view.add_field("voted", "voted for", join_or_fallback(raft.durable_state().vote, "", "nobody"), "voted");
@@ -53,12 +52,8 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
         view.add_field("heard", "last heard from a majority", answered, "");
-        view.add_field(
-            "leads",
-            "reason for remaining leader",
-            explain_why_still_leader(raft, leader, heard),
-            "",
-        );
+        let reason = explain_why_still_leader(raft, leader, heard);
+        view.add_field("leads", "reason for remaining leader", reason, "");
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));
         view.add_field("matched", "match index", join_with(matched, ", "), "");
         view.add_field("reads", "pending reads", leader.reads.len(), "");
@@ -71,12 +66,8 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
 }
 
 /// Explains why a leader has not stepped down, whether or not a majority still responds. Times are on the leader's own clock.
-fn explain_why_still_leader(
-    raft: &RaftNode,
-    leader: &LeaderState,
-    majority_heard_at: Option<Time>,
-) -> String {
-    let Some(majority_heard_at) = majority_heard_at else { return "it is the only voter".to_owned() };
+fn explain_why_still_leader(raft: &RaftNode, leader: &LeaderState, heard_at: Option<Time>) -> String {
+    let Some(majority_heard_at) = heard_at else { return "it is the only voter".to_owned() };
     let silent = leader.rounds.iter().filter(|(_, sent)| sent.monotonic > majority_heard_at).count();
     let term = raft.term();
     match (silent, leader.patience) {

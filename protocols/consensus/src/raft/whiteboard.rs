@@ -13,6 +13,10 @@ const MAX_SHOWN_ROLE_CHANGES: usize = 25;
 /// The whiteboard warns that leadership is unstable if at least this many leaders were elected in the time range that it shows.
 const MIN_ELECTIONS_FOR_INSTABILITY_WARNING: usize = 4;
 type TimeRange = (Time, Time);
+/// The term and the winner of an election.
+type Election = (u64, ActorId);
+/// When a server entered a state, when it left it, and the state.
+type RoleInterval = (Time, Time, TimelineActorState);
 
 /// A server's log, read from its disk if the server is down.
 struct ServerLog<'a> {
@@ -159,7 +163,7 @@ fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> 
 fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers: &[ServerLog<'_>]) -> Panel {
     let period = shown_time_range(cluster, past);
     let mut lanes = Swimlanes::new(period);
-    let mut leaders: Vec<(u64, ActorId)> = Vec::new();
+    let mut leaders: Vec<Election> = Vec::new();
     let mut elections = 0;
     for server in servers {
         for (from, _, state) in recent_role_intervals(past, server.id, period) {
@@ -187,11 +191,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     panel
 }
 
-fn recent_role_intervals(
-    past: &TraceSoFar<'_>,
-    server: ActorId,
-    period: TimeRange,
-) -> Vec<(Time, Time, TimelineActorState)> {
+fn recent_role_intervals(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange) -> Vec<RoleInterval> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
@@ -199,19 +199,14 @@ fn recent_role_intervals(
 
 /// Returns a server other than `leader` that was also elected in `term`, if any. `leaders` holds the term and winner of each
 /// election.
-fn other_leader_of_term(leaders: &[(u64, ActorId)], term: u64, leader: ActorId) -> Option<ActorId> {
+fn other_leader_of_term(leaders: &[Election], term: u64, leader: ActorId) -> Option<ActorId> {
     leaders.iter().find(|(other, id)| *other == term && *id != leader).map(|(_, id)| *id)
 }
 
 /// Builds the timeline lane of `server`, with a bar for each role that it had during `period`. Roles other than leader are
 /// labelled only if they fill more than a third of it. `leaders` holds the term and winner of each election, so that two leaders
 /// of one term can be highlighted.
-fn server_lane(
-    past: &TraceSoFar<'_>,
-    server: ActorId,
-    period: TimeRange,
-    leaders: &[(u64, ActorId)],
-) -> Lane {
+fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange, leaders: &[Election]) -> Lane {
     let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
     let mut lane = Lane::new(heading.selecting(server));
     for (from, to, state) in recent_role_intervals(past, server, period) {
