@@ -22,6 +22,8 @@ impl PaxosClient {
     }
 }
 
+type OpenRequest = OutstandingRequest<StoreRequest>;
+
 impl Requests for PaxosClient {
     type Protocol = PaxosStore;
     type Request = StoreRequest;
@@ -41,12 +43,7 @@ impl Requests for PaxosClient {
         (request.record_invocation(context), request.only.unwrap_or(self.preferred_node))
     }
 
-    fn send(
-        &mut self,
-        open: &mut OutstandingRequest<StoreRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         if is_retry && open.request.only.is_none() {
             open.node = next_node(open.node, context.node_count());
             self.preferred_node = open.node;
@@ -63,7 +60,7 @@ impl Requests for PaxosClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
     }
 

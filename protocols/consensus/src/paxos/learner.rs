@@ -33,20 +33,14 @@ impl PaxosNode {
         }
     }
 
-    /// Records a pending request and tries to get it chosen. `must_respond` says whether this node must respond to the client.
-    fn add_pending_request(
-        &mut self,
-        command: Arc<ClientCommand>,
-        must_respond: bool,
-        context: &mut Context<'_>,
-    ) {
+    /// Records a pending request and tries to get it chosen. `mine` says whether this node must respond to the client.
+    fn add_pending_request(&mut self, command: Arc<ClientCommand>, mine: bool, context: &mut Context<'_>) {
         match self.pending_requests.get_mut(&command.client) {
             Some(known) if known.command.sequence > command.sequence => return,
-            Some(known) if known.command.sequence == command.sequence => known.mine |= must_respond,
+            Some(known) if known.command.sequence == command.sequence => known.mine |= mine,
             _ => {
                 let sent = self.is_proposed(&command);
-                self.pending_requests
-                    .insert(command.client, PendingRequest { command, mine: must_respond, sent });
+                self.pending_requests.insert(command.client, PendingRequest { command, mine, sent });
             }
         }
         self.propose_or_forward_pending(context);
@@ -68,15 +62,9 @@ impl PaxosNode {
         }
     }
 
-    /// Records a chosen value. `has_counted_majority` says whether this node counted the majority itself. The write is not
+    /// Records a chosen value. `counted` says whether this node counted the majority itself. The write is not
     /// synced, because the value can be fetched again.
-    pub(super) fn learn(
-        &mut self,
-        slot: Slot,
-        vote: &Vote,
-        has_counted_majority: bool,
-        context: &mut Context<'_>,
-    ) {
+    pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, counted: bool, context: &mut Context<'_>) {
         let Vote { ballot, ref payload, .. } = *vote;
         if self.durable_state.chosen_value(slot) == Some(payload) {
             return;
@@ -84,12 +72,7 @@ impl PaxosNode {
         let write = DiskRecord::Chosen { slot, ballot, payload: payload.clone() };
         self.durable_state.apply(&write);
         context.write(write);
-        context.report_fact(Fact::Chosen {
-            payload: payload.clone(),
-            slot,
-            ballot,
-            counted: has_counted_majority,
-        });
+        context.report_fact(Fact::Chosen { payload: payload.clone(), slot, ballot, counted });
         self.apply_chosen_values(context);
     }
 
@@ -149,7 +132,7 @@ impl PaxosNode {
     pub(super) fn on_catch_up_request(&self, from: ActorId, slot: Slot, context: &mut Context<'_>) {
         let to = Slot(self.last_applied_slot.0.min(slot.0.saturating_add(MAX_CATCH_UP_SLOTS)));
         let votes = self.durable_state.votes_in_range(slot, to).filter(|(_, vote)| vote.chosen);
-        context
-            .send(from, Message::Chosen { votes: votes.map(|(slot, vote)| (slot, vote.clone())).collect() });
+        let votes = votes.map(|(slot, vote)| (slot, vote.clone())).collect();
+        context.send(from, Message::Chosen { votes });
     }
 }

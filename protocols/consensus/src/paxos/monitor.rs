@@ -25,14 +25,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
         Self { node_count: settings.nodes, ..Self::default() }
     }
 
-    fn on_fact(
-        &mut self,
-        at: Time,
-        node: ActorId,
-        fact: &Fact,
-        _: Option<&Actor>,
-        report: &mut MonitorReport,
-    ) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
             // A promise is binding once a proposer has received it. A crash may harmlessly undo one that was never sent.
@@ -40,26 +33,26 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 let known = self.highest_promise_by_node.entry(*by).or_default();
                 *known = (*known).max(*ballot);
             }
-            Fact::Promised { ballot, .. } => self.check_promise_kept(node, *ballot, "promised", report),
+            Fact::Promised { ballot, .. } => self.check_promise_kept(id, *ballot, "promised", report),
             // A proposer accepts its own proposal.
             Fact::Accepts { payload, slot, ballot } | Fact::Proposes { payload, slot, ballot } => {
-                self.check_promise_kept(node, *ballot, "accepted a value in", report);
-                self.vote_tally.record_vote(node, *slot, *ballot, payload);
+                self.check_promise_kept(id, *ballot, "accepted a value in", report);
+                self.vote_tally.record_vote(id, *slot, *ballot, payload);
                 self.check_majorities_agree(*slot, report);
             }
             Fact::Chosen { payload, slot, counted, .. } => {
-                self.check_learned_value(node, *slot, payload, report);
+                self.check_learned_value(id, *slot, payload, report);
                 self.check_majorities_agree(*slot, report);
-                let is_new_leader = self.latest_elected_leader == Some((node, at));
+                let is_new_leader = self.latest_elected_leader == Some((id, at));
                 report.goal_reached_if(!counted && is_new_leader, SometimesLeaderCatchUp);
             }
             Fact::Leads { .. } => {
-                self.latest_elected_leader = Some((node, at));
-                self.current_leaders.insert(node);
+                self.latest_elected_leader = Some((id, at));
+                self.current_leaders.insert(id);
                 report.goal_reached_if(self.current_leaders.len() > 1, SometimesConcurrentLeaders);
             }
             Fact::GivesWay { .. } => {
-                report.goal_reached_if(self.current_leaders.remove(&node), SometimesLeaderPreemption)
+                report.goal_reached_if(self.current_leaders.remove(&id), SometimesLeaderPreemption)
             }
             Fact::Keeps { before, slot, .. } => {
                 let was_chosen = self.chosen_by_slot.get(slot.0 - 1).is_some_and(Option::is_some);

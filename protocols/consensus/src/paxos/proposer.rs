@@ -282,15 +282,12 @@ impl PaxosNode {
         }
         let Some(OpenProposal { payload, accepted, .. }) = leading.open.remove(&slot) else { return };
         context.rule("choose", || {
-            format!(
-                "has a majority for slot {slot} in ballot {ballot}: {}",
-                join_as_prose_list(accepted.iter())
-            )
+            format!("has a majority for slot {slot} in ballot {ballot}: {}", join_as_prose_list(&accepted))
         });
         let vote = AcceptedValue { ballot, payload, chosen: true };
         if context.settings().eager {
-            context
-                .broadcast(self.peer_ids(context), &Message::Chosen { votes: [(slot, vote.clone())].into() });
+            let votes = [(slot, vote.clone())].into();
+            context.broadcast(self.peer_ids(context), &Message::Chosen { votes });
         }
         self.learn(slot, &vote, true, context);
     }

@@ -41,18 +41,14 @@ impl AcceptorVoteTally {
         self.votes_since_restart.entry(acceptor).or_default().push((slot, ballot));
     }
 
-    /// Removes from the tally the votes that `acceptor` lost in a crash because they had not reached its disk.
-    /// `ballot_on_disk` returns the ballot of the vote that its disk holds for a slot.
-    pub(super) fn drop_unsynced_votes(
-        &mut self,
-        acceptor: ActorId,
-        ballot_on_disk: impl Fn(Slot) -> Option<Ballot>,
-    ) {
-        let Some(recent) = self.votes_since_restart.remove(&acceptor) else { return };
-        for (slot, ballot) in recent.iter().filter(|(slot, ballot)| ballot_on_disk(*slot) < Some(*ballot)) {
+    /// Removes from the tally the votes that `node` lost in a crash because they had not reached its disk.
+    /// `on_disk` returns the ballot of the vote that its disk holds for a slot.
+    pub(super) fn drop_unsynced_votes(&mut self, node: ActorId, on_disk: impl Fn(Slot) -> Option<Ballot>) {
+        let Some(recent) = self.votes_since_restart.remove(&node) else { return };
+        for (slot, ballot) in recent.iter().filter(|(slot, ballot)| on_disk(*slot) < Some(*ballot)) {
             let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { continue };
             for proposal in proposals.iter_mut().filter(|proposal| proposal.ballot == *ballot) {
-                proposal.acceptor_bitmask &= !node_bitmask(acceptor);
+                proposal.acceptor_bitmask &= !node_bitmask(node);
             }
             self.proposals_by_slot.set(slot.0 - 1, proposals);
         }

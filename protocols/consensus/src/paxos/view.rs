@@ -31,8 +31,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
 
     match &paxos.role {
         ProposerRole::Acceptor => {
-            view.role = Some(acceptor_role(promised));
-            view.headline = format!("Acceptor, promised ballot {promised}");
+            view.introduce(acceptor_role(promised), &format!("Acceptor, promised ballot {promised}"));
             if promised == Ballot(0) {
                 view.headline = "Acceptor, no promises yet".to_owned();
                 view.badge = "no ballot".to_owned();
@@ -41,7 +40,6 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
         ProposerRole::Preparing(PrepareState { ballot, promised, .. }) => {
             view.role = Some(Role::new(RoleCategory::Candidate, PROPOSER_LABEL, ballot.0));
             view.headline = format!("Proposer in ballot {ballot}");
-
             view.subline = format!("Has received {} so far", pluralize(promised.len() as u64, "promise"));
             view.add_field("promises", "acceptors that have promised", join_with(promised, ", "), "granted");
         }

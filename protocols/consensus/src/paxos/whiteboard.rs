@@ -84,12 +84,7 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
     rounds
 }
 
-fn ballots_panel(
-    settings: &Settings,
-    rounds: &[BallotRound<'_>],
-    slot: Slot,
-    is_showing_violation: bool,
-) -> Panel {
+fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on_violation: bool) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", ["result".to_owned()].into_iter().chain(acceptors));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
@@ -97,8 +92,7 @@ fn ballots_panel(
         let proposer = round.ballot.owner(settings.nodes);
         let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
         let heading = DiagramItem::new(&heading, ItemStyle::Plain).selecting(proposer);
-        let conflicts =
-            is_showing_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
+        let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
         let result = match round.value {
             Some(value) if is_chosen(round) => {
@@ -118,9 +112,8 @@ fn ballots_panel(
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
     };
     panel.add_note(key, ItemStyle::Faint);
-    let miscounted = rounds
-        .iter()
-        .find_map(|round| Some((round.ballot, round.promises_counted_from_other_ballots.first()?)));
+    let miscounted =
+        rounds.iter().find_map(|it| Some((it.ballot, it.promises_counted_from_other_ballots.first()?)));
     if let Some((ballot, (acceptor, old))) = miscounted {
         let text = format!("{acceptor}'s promise for ballot {old} was counted towards ballot {ballot}.");
         panel.add_note(&text, ItemStyle::Violation);
