@@ -62,10 +62,8 @@ pub enum Message {
 /// A message's short label: its kind, followed by the most severe piggybacked update if any is not “alive”.
 fn label_with_most_severe_update(message_kind: &str, updates: &[MembershipUpdate]) -> String {
     let worst = updates.iter().filter(|it| it.word > MemberStatus::Alive).max_by_key(|it| it.word);
-    worst.map_or_else(
-        || message_kind.to_owned(),
-        |update| format!("{message_kind}: {} {}", update.about, update.word),
-    )
+    let Some(update) = worst else { return message_kind.to_owned() };
+    format!("{message_kind}: {} {}", update.about, update.word)
 }
 
 fn describe_gossip(news: &[MembershipUpdate]) -> String {

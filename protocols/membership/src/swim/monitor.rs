@@ -59,16 +59,14 @@ impl sim::Monitor<Swim> for Monitor {
             Buries { about, .. } => {
                 self.check_no_accusation_after_pause(id, format_args!("declared {about} dead"), report);
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
-                report.goal_reached(if is_up {
-                    SometimesWronglyDeclaredDead
-                } else {
-                    SometimesCrashDetection
-                });
+                let goal = if is_up { SometimesWronglyDeclaredDead } else { SometimesCrashDetection };
+                report.goal_reached(goal);
             }
             Reaches { about, .. } => self.check_no_stuck_client_jobs(at, id, about, report),
             _ => {}
         }
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&id) else { return };
+        let jobs = &mut record.unfinished_client_jobs;
         match *fact {
             // A period during which the member was paused does not count.
             Slept { .. } => {
@@ -90,19 +88,17 @@ impl sim::Monitor<Swim> for Monitor {
                 let needs_higher = !is_alive || self.settings.detector == FailureDetector::Swim;
                 let is_stale = number < died || (needs_higher && number == died);
                 report.violation_if(is_stale, NoRevivalByStaleGossip, || {
-let (verb, status) = if is_alive { ("marked", "alive") } else { ("changed", "from dead to suspected") };
-format!(
+                    let (verb, status) = if is_alive { ("marked", "alive") } else { ("changed", "from dead to suspected") };
+                    format!(
                         "{id} {verb} {about} {status} at incarnation {number}, although it knew that {about} had been \
                          declared dead at incarnation {died}"
-)
-});
+                    )
+                });
             }
-            Takes { client, number } => {
-                _ = record.unfinished_client_jobs.entry((client, number)).or_insert(at)
-            }
-            Works { client, number } => _ = record.unfinished_client_jobs.remove(&(client, number)),
-            DiskErrorOccurred if !record.unfinished_client_jobs.is_empty() => {
-                record.unfinished_client_jobs.clear();
+            Takes { client, number } => _ = jobs.entry((client, number)).or_insert(at),
+            Works { client, number } => _ = jobs.remove(&(client, number)),
+            DiskErrorOccurred if !jobs.is_empty() => {
+                jobs.clear();
                 record.dropping_client_jobs_since.get_or_insert(at);
                 let Some(asker) = record.pinger_acked_despite_disk_error else { return };
                 let sentence = format!(
@@ -210,9 +206,8 @@ impl Monitor {
         let limit = self.settings.effective_ping_timeout() * 2;
         let is_stuck = |since: Time| since < asked && at.since(since) > limit;
         let stuck = record.unfinished_client_jobs.iter().find(|(_, since)| is_stuck(**since));
-        let Some((client, waits)) = stuck.map(|((client, _), since)| (client, at.since(*since))) else {
-            return;
-        };
+        let Some(((client, _), since)) = stuck else { return };
+        let waits = at.since(*since);
         let sentence = format!(
             "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
         );

@@ -32,10 +32,8 @@ impl Member {
         let (settings, me) = (context.settings(), context.me());
         let wait = settings.effective_ping_timeout();
         self.set_period_timer(settings.period, context);
-        context.report_fact(Fact::Looks {
-            alive: self.live_members(me).len() as u64,
-            phi: self.highest_live_member_phi(),
-        });
+        let (alive, phi) = (self.live_members(me).len() as u64, self.highest_live_member_phi());
+        context.report_fact(Fact::Looks { alive, phi });
         if let Some(incarnation) = self.pending_incarnation
             && !self.deferred_actions.iter().any(|(_, it)| matches!(it, DeferredAction::AdoptIncarnation(_)))
         {
@@ -58,8 +56,8 @@ impl Member {
             None => format!("pings {target}, the next member in its shuffled list"),
         });
         let news = self.take_piggyback_updates(target, context);
-        context
-            .send(target, Message::Ping { probe: ProbeId { by: me, number: self.last_probe_number }, news });
+        let probe = ProbeId { by: me, number: self.last_probe_number };
+        context.send(target, Message::Ping { probe, news });
         self.ping_deadline = context.monotonic_time() + wait;
         context.set_timer(Timer::PingTimeout, wait);
     }
@@ -82,9 +80,8 @@ impl Member {
     }
 
     pub(super) fn on_ping_timeout(&mut self, context: &mut Context<'_>) {
-        let late = context.monotonic_time().since(self.ping_deadline);
-        if late > context.settings().local_pause_threshold() && !context.settings().potholes.judge_after_pause
-        {
+        let (late, settings) = (context.monotonic_time().since(self.ping_deadline), context.settings());
+        if late > settings.local_pause_threshold() && !settings.potholes.judge_after_pause {
             return self.on_local_pause(late, context);
         }
         let Some(attempt) = self.current_probe.filter(|attempt| !attempt.is_acknowledged) else { return };

@@ -25,9 +25,8 @@ impl Member {
             });
         }
         self.end_period(context);
-        let missed_periods =
-            if late > slack { (late.0 / period.0).min(MAX_PERIODS_REPLAYED_AFTER_PAUSE) } else { 0 };
-        for _ in 0..missed_periods {
+        let missed = if late > slack { (late.0 / period.0).min(MAX_PERIODS_REPLAYED_AFTER_PAUSE) } else { 0 };
+        for _ in 0..missed {
             self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
             self.end_period(context);
         }

@@ -45,12 +45,8 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     view.add_field_if_some("suspects", "suspected members", listed(&suspects), "suspects");
     view.add_field_if_some("dead", "dead members", listed(&dead), "buries");
     view.add_field("number", "incarnation", member.incarnation(), "refutes");
-    view.add_field_if_some(
-        "pinged",
-        "waiting for an ack from",
-        member.unacknowledged_probe_target(),
-        "pings",
-    );
+    let target = member.unacknowledged_probe_target();
+    view.add_field_if_some("pinged", "waiting for an ack from", target, "pings");
     let rising = member.phi_by_member().filter(|(_, phi)| *phi > 0);
     let phis = join_with(rising.map(|(about, phi)| format!("{about} {phi}")), ", ");
     view.add_field_if_some("phi", "φ at the last check", Some(phis).filter(|it| !it.is_empty()), "looks");
@@ -60,19 +56,17 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
 /// member.
 pub(super) fn state_panels(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
-    let believed_status_with_incarnation =
+    let belief_of =
         |actor, about| Some(cluster.actor_state(actor)?.member()?.believed_status_with_incarnation(about));
     // The most common status for each member. A tie goes to the healthier status.
     let majority = |about: &ActorId| {
-        let statuses = all.iter().filter_map(|actor| believed_status_with_incarnation(*actor, *about));
+        let statuses = all.iter().filter_map(|actor| belief_of(*actor, *about));
         let count = |word| statuses.clone().filter(|(status, _)| *status == word).count();
         [Dead, Suspect, Alive].into_iter().max_by_key(|word| count(*word))
     };
     let majority: Vec<Option<MemberStatus>> = all.iter().map(majority).collect();
     let entry = |actor: ActorId, about: ActorId, majority: Option<MemberStatus>| {
-        let Some((word, number)) = believed_status_with_incarnation(actor, about) else {
-            return TableEntry::default();
-        };
+        let Some((word, number)) = belief_of(actor, about) else { return TableEntry::default() };
         let tone = match word {
             _ if Some(word) != majority => Emphasis::Divergent,
             Alive => Emphasis::Plain,

@@ -31,18 +31,14 @@ fn is_illustrating_violation_of(past: &TraceSoFar<'_>, invariant: Invariant) -> 
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
 
-/// Builds a table of what each member believes about every member, below a row with their actual states. `stalled_member` is the member,
+/// Builds a table of what each member believes about every member, below a row with their actual states. `stuck` is the member,
 /// if any, that answers pings but cannot finish jobs (a gray failure).
-fn status_matrix_panel(
-    cluster: &Cluster<'_, Swim>,
-    past: &TraceSoFar<'_>,
-    stalled_member: Option<ActorId>,
-) -> Panel {
+fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck: Option<ActorId>) -> Panel {
     let members = cluster.settings.member_ids();
     let actual = |member| match cluster.actor_state(member) {
         None => "crashed",
         Some(_) if past.is_paused(member) => "paused",
-        Some(_) if stalled_member == Some(member) => "stuck",
+        Some(_) if stuck == Some(member) => "stuck",
         Some(_) => "running",
     };
     let truth: Vec<&str> = members.clone().map(actual).collect();
