@@ -47,11 +47,9 @@ impl Account {
     pub fn parse(text: &str) -> Result<Self, String> {
         let name = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
         let index = NAMES.iter().zip(0..).find(|(known, _)| **known == name).map(|(_, index)| index);
-        let round = match &text[name.len()..] {
+        let round: Option<u32> = match &text[name.len()..] {
             "" => Some(1),
-            number => {
-                number.parse::<u32>().ok().filter(|round| (2..=MAX_ACCOUNT_NAME_NUMBER).contains(round))
-            }
+            number => number.parse().ok().filter(|round| (2..=MAX_ACCOUNT_NAME_NUMBER).contains(round)),
         };
         let account =
             index.zip(round).map(|(index, round)| Account(index + (round - 1) * NAMES.len() as u32));
@@ -62,11 +60,8 @@ impl Account {
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.holder_name_without_number())?;
-        if self.holder_name_repeat_index() > 0 {
-            write!(f, "{}", self.holder_name_repeat_index() + 1)
-        } else {
-            Ok(())
-        }
+        let repeat = self.holder_name_repeat_index();
+        if repeat > 0 { write!(f, "{}", repeat + 1) } else { Ok(()) }
     }
 }
 

@@ -98,10 +98,8 @@ impl HouseholdWorkload {
     ) -> (Vec<Value>, String) {
         self.switch_household_if_used_up(request, balance, 0, mix);
         let response = insufficient_funds_text(balance);
-        (
-            [response.to_value()].into_iter().chain(request.to_history_read_ops(values_read)).collect(),
-            response,
-        )
+        let reads = request.to_history_read_ops(values_read);
+        ([response.to_value()].into_iter().chain(reads).collect(), response)
     }
 
     /// Moves the client past the household of `request` if that household is in use and has run out of money or has too many

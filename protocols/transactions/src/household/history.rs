@@ -44,10 +44,8 @@ impl ClientTransaction {
         let (mut reads, mut writes, mut read_set) = (Vec::new(), Vec::new(), Vec::new());
         for input in &operation.input {
             read_set.extend(parse_history_op(input, "r").map(|(account, _)| account));
-            writes.extend(
-                parse_history_op(input, "append")
-                    .and_then(|(account, entry)| Some((account, entry?.clone()))),
-            );
+            let append = parse_history_op(input, "append");
+            writes.extend(append.and_then(|(account, entry)| Some((account, entry?.clone()))));
         }
         for output in &operation.output {
             if let Some((account, Some(Value::List(entries)))) = parse_history_op(output, "r") {
@@ -72,10 +70,8 @@ impl ClientTransaction {
     /// account's initial balance.
     pub fn format_balances_read(&self, initial_balance: Coins) -> Vec<String> {
         let booked = |entries: &[Value]| entries.iter().filter_map(parse_ledger_entry).map(|it| it.1).sum();
-        self.reads
-            .iter()
-            .map(|(account, entries)| format!("{account} {}", initial_balance + booked(entries)))
-            .collect()
+        let reads = self.reads.iter();
+        reads.map(|(account, entries)| format!("{account} {}", initial_balance + booked(entries))).collect()
     }
 
     /// Finds an account that `other` wrote and this transaction read, such that the read included that write (if `has_seen_write`
@@ -134,12 +130,10 @@ impl ShownTransactions {
         let found = pairs
             .filter(|_| is_recent)
             .find_map(|[one, other]| Some((describe_pairwise_anomaly(one, other)?, [one, other])));
+        let flag = |it: &ClientTransaction| it.with_anomaly_flag(true);
         let (anomaly, mut transactions) = match found {
             Some((text, [one, other])) => (Some(text), transactions_in_anomaly(one, other, &transactions)),
-            None if is_proven => (
-                describe_dependency_cycle(&proof),
-                proof.iter().map(|it| it.with_anomaly_flag(true)).collect(),
-            ),
+            None if is_proven => (describe_dependency_cycle(&proof), proof.iter().map(flag).collect()),
             None => (None, latest_transactions_including_a_writer(transactions, max_transactions)),
         };
         transactions.truncate(max_transactions + 1);
@@ -187,10 +181,8 @@ fn transactions_in_anomaly(
     let is_later = |it: &ClientTransaction| it.operation.invoked > missed_writer.completed_at();
     let seen =
         recent.iter().find(|it| is_later(it) && reader.find_account_by_write_visibility(it, true).is_some());
-    [reader.with_anomaly_flag(true), missed_writer.with_anomaly_flag(is_mutual)]
-        .into_iter()
-        .chain(seen.cloned())
-        .collect()
+    let pair = [reader.with_anomaly_flag(true), missed_writer.with_anomaly_flag(is_mutual)];
+    pair.into_iter().chain(seen.cloned()).collect()
 }
 
 /// Names and explains the anomaly (read skew, stale read, lost update or write skew) in which `reading` missed a write by

@@ -1,6 +1,6 @@
 //! The client workload: withdrawals, deposits, transfers and reads. Each client is assigned to one worker.
 
-use super::message::WorkerResponse;
+use super::message::WorkerResponse::{Done, New, NotEnough};
 use super::{Context, Fact, Message, Percolator, Settings, Timer};
 use crate::bank::{self, ClientFact};
 use crate::household::names::operation_label;
@@ -89,7 +89,7 @@ impl Requests for HouseholdClient {
         };
         let Some(open) = client.take_request_for_response(number, context) else { return };
         let order = &open.request.ask;
-        if let WorkerResponse::New { life } = answer {
+        if let New { life } = answer {
             // The worker has restarted, so the outcome of the request is unknown.
             client.memory.record_incarnation(from, life);
             client.memory.gave_up(&open, context);
@@ -97,10 +97,8 @@ impl Requests for HouseholdClient {
         }
         let (workload, mix) = (&mut client.memory.workload, context.settings().workload_mix());
         let (outcome, (output, response)) = match &answer {
-            WorkerResponse::Done { seen } => {
-                (OperationOutcome::Ok, workload.record_success(order, seen, mix))
-            }
-            WorkerResponse::NotEnough { left, seen } => {
+            Done { seen } => (OperationOutcome::Ok, workload.record_success(order, seen, mix)),
+            NotEnough { left, seen } => {
                 (OperationOutcome::Failed, workload.record_insufficient_funds(order, *left, seen, mix))
             }
             conflict => (OperationOutcome::Failed, (vec![conflict.detail().to_value()], conflict.detail())),

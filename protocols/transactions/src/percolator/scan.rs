@@ -16,10 +16,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Percolator>) -> Vec<(Invaria
     row_violations(&rows, cluster.settings.opening)
 }
 
-fn row_violations(
-    rows: &SortedMap<Account, &AccountRow>,
-    initial_balance: Coins,
-) -> Vec<(Invariant, String)> {
+fn row_violations(rows: &SortedMap<Account, &AccountRow>, opening: Coins) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let versions = rows.values().flat_map(|row| &row.versions);
     let committed: SortedSet<_> = versions.map(|version| version.start).collect();
@@ -31,10 +28,10 @@ fn row_violations(
         violations.push((Invariant::Atomicity, sentence));
     }
     let holds = |account: Account| {
-        let Some(row) = rows.get(&account) else { return initial_balance };
+        let Some(row) = rows.get(&account) else { return opening };
         let lock = row.lock.as_ref().filter(|lock| committed.contains(&lock.start));
         let cell = lock.map(|lock| &lock.cell).or(row.versions.last().map(|version| &version.cell));
-        cell.map_or(initial_balance, |cell| balance(cell, initial_balance))
+        cell.map_or(opening, |cell| balance(cell, opening))
     };
     for pair in rows.keys().map(|account| account.household()) {
         let [one, other] = Account::of_household(pair);

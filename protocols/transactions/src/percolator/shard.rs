@@ -136,21 +136,16 @@ impl Shard {
         &mut self,
         account: Account,
         start: Timestamp,
-        commit_timestamp: Timestamp,
+        at: Timestamp,
         context: &mut Context<'_>,
     ) -> bool {
         let row = self.store.row(account);
         let Some(lock) = row.and_then(|row| row.lock_held_by(start)) else {
             return row.is_some_and(|row| row.commit_timestamp_of(start).is_some());
         };
-        context.report_fact(Fact::Commits {
-            account,
-            what: Arc::clone(&lock.what),
-            start,
-            at: commit_timestamp,
-        });
+        context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at });
         self.lock_acquisition_times.remove(&account);
-        self.persist(DiskRecord::Commit(account, start, commit_timestamp), context);
+        self.persist(DiskRecord::Commit(account, start, at), context);
         true
     }
 

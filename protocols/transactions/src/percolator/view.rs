@@ -34,9 +34,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSt
 }
 
 fn describe_oracle(oracle: &TimestampOracle, view: &mut ActorView) {
-    view.role = Some(ORACLE_ROLE);
+    view.introduce(ORACLE_ROLE, "Timestamp oracle");
     view.badge = format!("timestamp {}", oracle.last_timestamp());
-    view.headline = "Timestamp oracle".to_owned();
     view.subline = format!("Last issued timestamp {}", oracle.last_timestamp());
     view.add_field("last", "last timestamp", oracle.last_timestamp(), "");
     view.add_field("bound", "timestamp limit on disk", oracle.reserved_timestamp_limit(), "tells");
@@ -79,12 +78,8 @@ fn describe_rows(store: &DurableState, initial_balance: Option<Coins>, view: &mu
     for (account, row) in rows() {
         let cell = row.versions.last().map_or(&[][..], |version| &version.cell);
         let holds = initial_balance.map_or_else(|| format_entries(cell), |it| balance(cell, it).to_string());
-        view.add_field(
-            account.holder_name_without_number(),
-            account.holder_name_without_number(),
-            holds,
-            "commits",
-        );
+        let name = account.holder_name_without_number();
+        view.add_field(name, name, holds, "commits");
     }
 }
 

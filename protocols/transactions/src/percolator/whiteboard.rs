@@ -245,11 +245,7 @@ fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) 
         }
         sum += row.and_then(|row| row.versions.last()).map_or(opening, |it| balance(&it.cell, opening));
     }
-    let describe = || {
-        format!(
-            "The combined balance of {} is {sum}, and must not be negative.",
-            join_as_prose_list(household)
-        )
-    };
-    (sum < Coins(0)).then(describe)
+    let names = || join_as_prose_list(household);
+    (sum < Coins(0))
+        .then(|| format!("The combined balance of {} is {sum}, and must not be negative.", names()))
 }

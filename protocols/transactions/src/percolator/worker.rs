@@ -166,9 +166,8 @@ impl Worker {
             Event::Timer(Timer::ResendOrEndBackoff) => {
                 self.resend_timer.mark_fired();
                 let now = context.monotonic_time();
-                for ticket in
-                    keys_where(&self.open_transactions, |open| open.resend_or_backoff_deadline <= now)
-                {
+                let is_due = |open: &OpenTransaction| open.resend_or_backoff_deadline <= now;
+                for ticket in keys_where(&self.open_transactions, is_due) {
                     match self.phase_of(ticket) {
                         Some(BackingOff) => self.begin_attempt(ticket, context),
                         _ => self.send_phase_requests(ticket, context),
@@ -362,13 +361,12 @@ impl Worker {
     /// Records an account's response in the current phase, and advances if it was the last one.
     fn on_account_response(&mut self, attempt_id: u64, account: Account, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
-        let before = open.accounts_yet_to_respond.len();
-        open.accounts_yet_to_respond.retain(|left| *left != account);
-        if open.accounts_yet_to_respond.is_empty() {
+        let awaited = &mut open.accounts_yet_to_respond;
+        let before = awaited.len();
+        awaited.retain(|left| *left != account);
+        if awaited.is_empty() {
             self.advance_phase(attempt_id, context);
-        } else if open.accounts_yet_to_respond.len() < before
-            && context.settings().pace == CommitMode::Sequential
-        {
+        } else if awaited.len() < before && context.settings().pace == CommitMode::Sequential {
             self.send_phase_requests(attempt_id, context);
         }
     }
@@ -434,23 +432,17 @@ impl Worker {
         self.reply_to_client(attempt_id, open.client_response(), context);
     }
 
-    fn finish_read_only(
-        &mut self,
-        attempt_id: u64,
-        commit_timestamp: Option<Timestamp>,
-        context: &mut Context<'_>,
-    ) {
-        self.record_finished_transaction(attempt_id, commit_timestamp);
+    fn finish_read_only(&mut self, attempt_id: u64, at: Option<Timestamp>, context: &mut Context<'_>) {
+        self.record_finished_transaction(attempt_id, at);
         self.send_final_response(attempt_id, context);
         self.open_transactions.remove(&attempt_id);
     }
 
-    fn record_finished_transaction(&mut self, attempt_id: u64, commit_timestamp: Option<Timestamp>) {
+    fn record_finished_transaction(&mut self, attempt_id: u64, at: Option<Timestamp>) {
         let Some(open) = self.open_transactions.get(&attempt_id) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
         let (refused, seen) = (open.lacks.is_some(), open.values_read.clone());
-        let finished =
-            FinishedTransaction { what, order, refused, start: open.start, at: commit_timestamp, seen };
+        let finished = FinishedTransaction { what, order, refused, start: open.start, at, seen };
         push_bounded(&mut self.finished_transactions, finished, MAX_FINISHED_TRANSACTIONS);
     }
 

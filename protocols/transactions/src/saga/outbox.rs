@@ -5,7 +5,6 @@
 //! never happened. If it writes first and then crashes, the message is never sent.
 
 use super::OutboxPayload::{Came, Do};
-use super::settings::Potholes;
 use super::{AtomicLogWrite, Context, IdempotencyKey, LogRecord, Message, OrderId, OutboxMessage};
 use super::{SagaLog, Timer};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
@@ -52,8 +51,7 @@ impl Outbox {
         outgoing: Option<(IdempotencyKey, OutboxMessage)>,
         context: &mut Context<'_>,
     ) {
-        let Potholes { outbox_apart, .. } = context.settings().potholes;
-        if outbox_apart {
+        if context.settings().potholes.outbox_apart {
             // The injected bug: the message is not logged. It is sent immediately, and only once.
             if let Some((key, outgoing)) = outgoing {
                 context.rule("outbox", || {

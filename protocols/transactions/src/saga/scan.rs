@@ -44,9 +44,9 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
         totals.free_seats += seats.map(|(_, seats)| seats).sum::<u64>();
         totals.taken_seats += log.sold;
     }
-    let finished_orders_low_water_mark = finished_orders_low_water_mark(&logs);
+    let settled = finished_orders_low_water_mark(&logs);
     for (order, [charged, booked, paid]) in uncompensated_steps_by_order(&logs) {
-        if order >= finished_orders_low_water_mark && charged && !paid {
+        if order >= settled && charged && !paid {
             totals.money_in_transit += settings.price;
         }
         totals.taken_seats += u64::from(booked);
@@ -97,9 +97,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         violations.push((Invariant::MoneyAndSeatsConserved, sentence));
     }
     let settled = finished_orders_low_water_mark(&logs);
-    for (order, in_effect) in
-        uncompensated_steps_by_order(&logs).into_iter().filter(|(order, _)| *order < settled)
-    {
+    let steps = uncompensated_steps_by_order(&logs);
+    for (order, in_effect) in steps.into_iter().filter(|(order, _)| *order < settled) {
         // Some participants may have discarded a finished order's keys, so judge only the steps that are
         // still recorded.
         let paid_for_nothing = in_effect == [false, false, true];

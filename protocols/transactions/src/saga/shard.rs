@@ -138,9 +138,7 @@ impl Shard {
         let balance = |account| self.log().balance(account, self.placement.opening);
         let seats = || self.log().free_seats(show, self.show_count_and_capacity.1);
         let change = match (key.step, key.undo) {
-            (ChargeBuyer, false) if balance(account) - price < Coins(0) => {
-                return (Refused(NotEnough(account)), None);
-            }
+            (ChargeBuyer, false) if balance(account) < price => return (Refused(NotEnough(account)), None),
             (ChargeBuyer, false) => Balance(account, balance(account) - price),
             (ChargeBuyer, true) => Balance(account, balance(account) + price),
             (BookSeat, false) if seats() == 0 => return (Refused(SoldOut(show.name())), None),

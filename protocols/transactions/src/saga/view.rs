@@ -71,12 +71,8 @@ fn add_log_fields(log: &SagaLog, view: &mut ActorView) {
 // --- strips ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
-    vec![
-        orders_panel(cluster),
-        accounts_panel(cluster),
-        conserved_totals_panel(cluster),
-        write_ahead_logs_panel(cluster),
-    ]
+    let (orders, accounts) = (orders_panel(cluster), accounts_panel(cluster));
+    vec![orders, accounts, conserved_totals_panel(cluster), write_ahead_logs_panel(cluster)]
 }
 
 /// A table of the newest orders and the state of their three steps.

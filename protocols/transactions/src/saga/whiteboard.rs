@@ -37,22 +37,21 @@ impl OrderProgress {
                 _ => {}
             }
         }
-        let mut forward_and_compensation_counts = [[0; 2]; 3];
+        let mut counts = [[0; 2]; 3];
         for (_, log) in logs.iter().skip(1) {
             // A participant drops the keys of finished orders, which leaves only their log records.
             let records = log.records();
             let searched = if id < log.settled { MAX_LOG_RECORDS_SCANNED } else { 0 };
             for record in records.range(records.len().saturating_sub(searched), records.len()) {
                 let LogRecord::Step { key, change: Some(_), .. } = record else { continue };
-                forward_and_compensation_counts[key.step as usize][usize::from(key.undo)] +=
-                    u32::from(key.order == id);
+                counts[key.step as usize][usize::from(key.undo)] += u32::from(key.order == id);
             }
             for (key, mark) in log.keys.iter().filter(|(key, _)| key.order == id && id >= log.settled) {
-                forward_and_compensation_counts[key.step as usize][usize::from(key.undo)] += mark.times;
+                counts[key.step as usize][usize::from(key.undo)] += mark.times;
             }
         }
         let stage = open.map(|open| open.stage);
-        Some(Self { id, purchase: purchase?, stage, outcome, forward_and_compensation_counts })
+        Some(Self { id, purchase: purchase?, stage, outcome, forward_and_compensation_counts: counts })
     }
 
     /// The step or compensation that the orchestrator is waiting for.
@@ -114,9 +113,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let violating_step = anomaly.as_ref().map(|(key, _)| *key);
     let mut messages = sequence_panel(cluster, past, &facts, order.as_ref(), violating_step);
     whiteboard_helpers::add_violation_note(&mut messages, anomaly.as_ref().map(|(_, text)| &**text), past);
-    Whiteboard {
-        panels: vec![messages, steps_panel(cluster.settings, &logs, order.as_ref(), violating_step)],
-    }
+    let steps = steps_panel(cluster.settings, &logs, order.as_ref(), violating_step);
+    Whiteboard { panels: vec![messages, steps] }
 }
 
 /// The order that a fact is about.
@@ -155,9 +153,8 @@ fn sequence_panel(
             Fact::Did { key, times: 2.., .. } => {
                 (&*format!("{} again", key.descriptive_action_name()), Violation)
             }
-            Fact::Did { key, .. } => {
-                (key.descriptive_action_name(), if key.undo { InTransition } else { Leader })
-            }
+            Fact::Did { key, .. } if key.undo => (key.descriptive_action_name(), InTransition),
+            Fact::Did { key, .. } => (key.descriptive_action_name(), Leader),
             Fact::Refused { reason: RejectionReason::SoldOut(_), .. } => ("sold out", InTransition),
             Fact::Refused { reason: RejectionReason::NotEnough(_), .. } => ("low balance", InTransition),
             Fact::Refused { .. } => ("rejected", InTransition),
@@ -212,12 +209,12 @@ fn steps_panel(
         if let Some(order) = order {
             let key = IdempotencyKey { order: order.id, step, undo };
             let node = step.executing_shard(&order.purchase, &settings.account_placement());
-            let (state, style) = match order.forward_and_compensation_counts[step as usize][usize::from(undo)]
-            {
+            let times = order.forward_and_compensation_counts[step as usize][usize::from(undo)];
+            let (state, style) = match times {
                 0 if order.awaited_step_key() == Some(key) => ("requested".to_owned(), Pending),
                 0 => ("not applied".to_owned(), Faint),
                 1 => ("applied".to_owned(), if undo { InTransition } else { Leader }),
-                times => (format!("applied {times} times"), Violation),
+                _ => (format!("applied {times} times"), Violation),
             };
             let style = if violating_step == Some(key) { Violation } else { style };
             card.heading = DiagramItem::new(&format!("{name}\n{state} at {node}"), style).selecting(node);
@@ -235,13 +232,8 @@ fn steps_panel(
 }
 
 /// Formats the current value of the balance or free-seat count that `step` changes, such as "seller's balance: 40".
-fn describe_balance_or_seats(
-    settings: &Settings,
-    log: &SagaLog,
-    step: SagaStep,
-    purchase: Purchase,
-) -> String {
-    let Purchase { show, account, .. } = purchase;
+fn describe_balance_or_seats(settings: &Settings, log: &SagaLog, step: SagaStep, item: Purchase) -> String {
+    let Purchase { show, account, .. } = item;
     match step {
         ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.opening)),
         BookSeat => format!("free “{show}” seats: {}", log.free_seats(show, settings.seats)),

@@ -72,10 +72,7 @@ impl Leader {
     }
 
     /// The highest value of `value_of` that a majority of the replicas have reached.
-    fn highest_reached_by_majority<T: Ord + Copy + Default>(
-        &self,
-        value_of: impl Fn(&ReplicaProgress) -> T,
-    ) -> T {
+    fn highest_reached_by_majority<T: Ord + Copy + Default>(&self, value_of: fn(&ReplicaProgress) -> T) -> T {
         let mut all: Vec<T> = self.replica_progress.values().map(value_of).collect();
         all.sort_unstable();
         all.get(all.len().saturating_sub(1) / 2).copied().unwrap_or_default()

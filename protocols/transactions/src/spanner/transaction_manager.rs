@@ -115,10 +115,9 @@ impl TransactionManager {
                 }
             }
             Message::Release { txn, held } => {
-                let answer =
-                    if self.still_holds_granted_locks(&txn, held, term) { LocksReleased } else { Aborted };
+                let holds = self.still_holds_granted_locks(&txn, held, term);
                 self.end_attempt(&txn);
-                reply_to_client(&txn, answer, context);
+                reply_to_client(&txn, if holds { LocksReleased } else { Aborted }, context);
             }
             // A participant's vote. A yes vote, which carries the prepare timestamp, also asks for the outcome.
             Message::Prepared { txn, primary, by, at } => {
@@ -241,16 +240,11 @@ impl TransactionManager {
 
     // --- commit ---
 
-    /// Whether the transaction still holds the locks granted in ballot `granted_ballot`. Locks from an earlier leader
+    /// Whether the transaction still holds the locks granted in ballot `held`. Locks from an earlier leader
     /// are lost.
-    fn still_holds_granted_locks(
-        &self,
-        txn: &TransactionAttempt,
-        granted_ballot: Ballot,
-        term: LeaderTerm,
-    ) -> bool {
+    fn still_holds_granted_locks(&self, txn: &TransactionAttempt, held: Ballot, term: LeaderTerm) -> bool {
         let open = self.open_transactions.get(txn);
-        granted_ballot == term.ballot && open.is_some_and(|open| open.phase == HoldingLocks)
+        held == term.ballot && open.is_some_and(|open| open.phase == HoldingLocks)
     }
 
     /// Handles a commit request in the coordinator group.
@@ -393,17 +387,11 @@ impl TransactionManager {
 
     /// Ends commit wait: acknowledges the commit to the client, tells the participants and releases the
     /// locks.
-    fn finish_commit(
-        &mut self,
-        txn: &TransactionAttempt,
-        commit_timestamp: Time,
-        waited: Span,
-        context: &mut Context<'_>,
-    ) {
+    fn finish_commit(&mut self, txn: &TransactionAttempt, at: Time, waited: Span, context: &mut Context<'_>) {
         context.report_fact(Fact::Released { txn: txn.clone(), waited });
-        reply_to_client(txn, Committed { at: commit_timestamp }, context);
+        reply_to_client(txn, Committed { at }, context);
         let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
-        let settled = Message::Settled { txn: txn.clone(), at: Some(commit_timestamp) };
+        let settled = Message::Settled { txn: txn.clone(), at: Some(at) };
         context.broadcast(voters.map(|(_, voter)| voter), &settled);
     }
 

@@ -176,9 +176,6 @@ fn accounts_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
             }
         }
     }
-    household::view::accounts_table_panel(
-        &shown,
-        |it| leaders.leader(groups.group_storing(it), groups),
-        opening,
-    )
+    let leader_of = |account| leaders.leader(groups.group_storing(account), groups);
+    household::view::accounts_table_panel(&shown, leader_of, opening)
 }

@@ -30,9 +30,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     let mut selection = ShownTransactions::select(past, suspect, SHOWN_TRANSACTION_COUNT);
     if selection.anomaly.is_none() {
         let newest = selection.transactions.last().map_or(Time::ZERO, |it| it.operation.invoked);
-        selection
-            .transactions
-            .retain(|it| newest.since(it.completed_at().min(newest)) <= MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS);
+        let gap = |it: &ClientTransaction| newest.since(it.completed_at().min(newest));
+        selection.transactions.retain(|it| gap(it) <= MAX_GAP_BETWEEN_SHOWN_TRANSACTIONS);
     }
     let accounts = selection.household_accounts();
     let mut timeline = timeline_panel(cluster, past, &facts, &selection, &accounts);
@@ -92,12 +91,8 @@ fn latest_commit_attempt_timing(
     for &(time, leader, fact) in facts {
         match (fact, &mut commit) {
             (Fact::Stamps { txn, at }, _) if *txn.what == *name => {
-                commit = Some(CommitTiming {
-                    leader,
-                    timestamp: *at,
-                    timestamp_chosen_at: time,
-                    acknowledged_at: None,
-                });
+                let (timestamp, timestamp_chosen_at) = (*at, time);
+                commit = Some(CommitTiming { leader, timestamp, timestamp_chosen_at, acknowledged_at: None });
             }
             (Fact::Released { txn, .. }, Some(it)) if *txn.what == *name => it.acknowledged_at = Some(time),
             _ => {}
@@ -153,15 +148,10 @@ fn timeline_panel(
         let CommitTiming { leader, timestamp, timestamp_chosen_at, acknowledged_at } = commit;
         let group = settings.group_layout().group_of_node(leader);
         let Some((_, lane)) = groups.iter_mut().find(|(other, _)| *other == group) else { continue };
-        lane.add_bar(
-            timestamp_chosen_at,
-            acknowledged_at.unwrap_or(end),
-            commit.commit_wait_bar(settings, past),
-        );
-        let text = format!(
-            "“{}” timestamp {timestamp}",
-            transaction.recorded_transaction_name().unwrap_or_default()
-        );
+        let wait_end = acknowledged_at.unwrap_or(end);
+        lane.add_bar(timestamp_chosen_at, wait_end, commit.commit_wait_bar(settings, past));
+        let name = transaction.recorded_transaction_name();
+        let text = format!("“{}” timestamp {timestamp}", name.unwrap_or_default());
         lane.points.push((timestamp, DiagramItem::new(&text, Leader)));
         to = to.max(timestamp);
     }

@@ -419,14 +419,10 @@ impl Coordinator {
         let Some(open) = self.open_transactions.get_mut(&id) else { return };
         let Telling(left) = &mut open.phase else { return };
         left.remove(&from);
+        let missing = || join_as_prose_list(left.iter());
         context.rule("forget", || match left.is_empty() {
             true => format!("forgets transaction {id}, because {from} sent the last ACK"),
-            false => {
-                format!(
-                    "keeps transaction {id}, because it has no ACK from {} yet",
-                    join_as_prose_list(left.iter())
-                )
-            }
+            false => format!("keeps transaction {id}, because it has no ACK from {} yet", missing()),
         });
         if left.is_empty() {
             self.forget_transaction(id, context);

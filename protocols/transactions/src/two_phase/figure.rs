@@ -42,14 +42,6 @@ const PUBLISHED_COMMIT_COSTS: &[ReferenceCurve] = &[
     bars!(COST_CURVE_NAMES[5] => 2.0, 1.0, 1.0),
 ];
 
-const fn outage_scenario(
-    name: &'static str,
-    assignments: &'static [&'static str],
-    commands: &'static [&'static str],
-) -> CurveScenario {
-    CurveScenario { name, set: assignments, at: commands }
-}
-
 sim::figures! {
     /// Log records, forced log writes and commit-protocol messages per transaction, for the coordinator and
     /// for one participant. The reference values follow from the rules of presumed abort; ours are counted in
@@ -78,9 +70,9 @@ sim::figures! {
         ours: FigureReproductionMethod::Distribution {
             measure: "doubt_longest",
             settings: &[
-                outage_scenario("never away", &[], &[]),
-                outage_scenario("away for 1 s", &[], &["4s crash @coordinator", "5s heal"]),
-                outage_scenario("away for 3 s", &[], &["4s crash @coordinator", "7s heal"]),
+                CurveScenario { name: "never away", set: &[], at: &[] },
+                CurveScenario { name: "away for 1 s", set: &[], at: &["4s crash @coordinator", "5s heal"] },
+                CurveScenario { name: "away for 3 s", set: &[], at: &["4s crash @coordinator", "7s heal"] },
             ],
             seeds: 200,
             length: Span::secs(10),

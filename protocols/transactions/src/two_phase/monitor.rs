@@ -229,9 +229,8 @@ impl Monitor {
 
     fn on_prepared(&mut self, at: Time, node: ActorId, id: TransactionId, changes: &Arc<[BalanceChange]>) {
         let Some(tracked) = self.tracked_transaction_mut(id) else { return };
-        tracked
-            .participants
-            .insert(node, TrackedParticipant { state: Prepared(at), changes: changes.clone() });
+        let participant = TrackedParticipant { state: Prepared(at), changes: changes.clone() };
+        tracked.participants.insert(node, participant);
     }
 
     fn on_commit_decided(&mut self, id: TransactionId) {
@@ -244,10 +243,8 @@ impl Monitor {
     /// Adds a transaction's changes to `expected_balances`, against which audits are checked. Does nothing if they have already
     /// been added.
     fn apply_to_expected_balances(&mut self, id: TransactionId) {
-        let Some(tracked) = self.tracked_transaction_mut(id).filter(|it| !it.is_counted_in_expected_balances)
-        else {
-            return;
-        };
+        let tracked = self.tracked_transaction_mut(id);
+        let Some(tracked) = tracked.filter(|it| !it.is_counted_in_expected_balances) else { return };
         tracked.is_counted_in_expected_balances = true;
         let changes = tracked.participants.values().flat_map(|part| part.changes.iter());
         let deltas: SmallVec<[_; 2]> = changes.map(|change| (change.account, change.delta())).collect();
@@ -333,11 +330,8 @@ impl Monitor {
         if self.transactions.get(&id).is_some_and(over)
             && let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id)
         {
-            push_bounded(
-                Arc::make_mut(&mut self.recently_completed_transactions),
-                (id, tracked),
-                MAX_RETAINED_COMPLETED_TRANSACTIONS,
-            );
+            let completed = Arc::make_mut(&mut self.recently_completed_transactions);
+            push_bounded(completed, (id, tracked), MAX_RETAINED_COMPLETED_TRANSACTIONS);
         }
     }
 
@@ -475,9 +469,8 @@ impl Monitor {
         let in_doubt = committed.flat_map(|it| it.participants.values()).filter(|part| part.is_in_doubt());
         let on_its_way: Coins = in_doubt.flat_map(|part| part.changes.iter()).map(BalanceChange::delta).sum();
         let total = self.placement.total_money();
-        let is_wrong = in_accounts + on_its_way != total;
-        report
-            .violation_if(is_wrong, MoneyConserved, || describe_wrong_total(in_accounts, on_its_way, total));
+        let describe = || describe_wrong_total(in_accounts, on_its_way, total);
+        report.violation_if(in_accounts + on_its_way != total, MoneyConserved, describe);
     }
 }
 

@@ -63,11 +63,7 @@ pub struct ParticipantTransaction {
 
 impl ParticipantTransaction {
     /// Creates the state for a transaction that has just arrived and holds no locks yet.
-    fn new(
-        age: WaitDiePriority,
-        part: ParticipantOperation,
-        coordinator_low_water_mark: TransactionId,
-    ) -> Self {
+    fn new(age: WaitDiePriority, part: ParticipantOperation, low_water_mark: TransactionId) -> Self {
         Self {
             age,
             part,
@@ -75,7 +71,7 @@ impl ParticipantTransaction {
             execution_nonce: 0,
             changes: Arc::default(),
             writer_shards: Arc::default(),
-            coordinator_low_water_mark,
+            coordinator_low_water_mark: low_water_mark,
             arrival_sequence_number: 0,
             abort_or_inquire_at: Time::ZERO,
         }
@@ -358,13 +354,7 @@ impl Shard {
 
     // --- the vote ---
 
-    fn on_prepare(
-        &mut self,
-        id: TransactionId,
-        echoed_execution_nonce: u64,
-        writers: ShardIds,
-        context: &mut Context<'_>,
-    ) {
+    fn on_prepare(&mut self, id: TransactionId, nonce: u64, writers: ShardIds, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else {
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", || format!("votes no because it has no record of transaction {id}"));
@@ -376,7 +366,7 @@ impl Shard {
             InDoubt => context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
             // The vote will be sent when the record is durable.
             Preparing(_) => {}
-            Executed if task.execution_nonce == echoed_execution_nonce && !task.part.is_write() => {
+            Executed if task.execution_nonce == nonce && !task.part.is_write() => {
                 context.report_fact(Fact::Voted { id, vote: Vote::ReadOnly });
                 context.rule("vote", || {
                     format!("votes read-only on transaction {id}, because it wrote nothing")
@@ -384,7 +374,7 @@ impl Shard {
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::ReadOnly });
                 self.drop_transaction(id, context);
             }
-            Executed if task.execution_nonce == echoed_execution_nonce => {
+            Executed if task.execution_nonce == nonce => {
                 task.writer_shards = writers;
                 self.log_prepare_and_vote(id, context);
             }
@@ -405,13 +395,8 @@ impl Shard {
     fn log_prepare_and_vote(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         let (writers, changes) = (Arc::clone(&task.writer_shards), Arc::clone(&task.changes));
-        let record = LogRecord::Prepare {
-            id,
-            age: task.age,
-            writers,
-            changes,
-            settled: task.coordinator_low_water_mark,
-        };
+        let (age, settled) = (task.age, task.coordinator_low_water_mark);
+        let record = LogRecord::Prepare { id, age, writers, changes, settled };
         let yes = Message::Voted { id, vote: Vote::Yes };
         if context.settings().potholes.vote_before_durable {
             context.rule("vote", || {
@@ -551,10 +536,8 @@ impl Shard {
     /// Aborts the transactions for which no PREPARE arrived before the idle timeout.
     fn abort_idle_transactions(&mut self, context: &mut Context<'_>) {
         self.idle_transaction_timer.mark_fired();
-        for id in keys_with_due_deadlines(
-            self.deadlines(ParticipantTransaction::can_abort),
-            context.monotonic_time(),
-        ) {
+        let abortable = self.deadlines(ParticipantTransaction::can_abort);
+        for id in keys_with_due_deadlines(abortable, context.monotonic_time()) {
             context
                 .rule("idle", || format!("aborts transaction {id}, which is safe because it has not voted"));
             self.abort_unprepared(id, AbortCause::PrepareTimedOut, context);

@@ -5,7 +5,7 @@
 //! `held` (the locked accounts). A client has `asks`, `waits` and `queue`.
 
 use super::fact::{COORDINATOR_ROLE, PARTICIPANT_ROLE, format_changes};
-use super::locks::{Lock, LockMode};
+use super::locks::{Lock, LockMode, LockRequest};
 use super::scan::money_totals;
 use super::shard::ParticipantStage;
 use super::{Actor, Coordinator, Shard, TransactionId, TransactionLog, TransactionPhase, TwoPhaseCommit};
@@ -134,13 +134,8 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 
 /// An account's table cell: `100`, `100 → 80` while a writer is active, or `100 or 80?` while the writer is
 /// in doubt.
-fn account_cell(
-    account: Account,
-    shard: Option<&Shard>,
-    log: &TransactionLog,
-    opening_balance: Coins,
-) -> TableEntry {
-    let balance = log.balance(account, opening_balance);
+fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, opening: Coins) -> TableEntry {
+    let balance = log.balance(account, opening);
     let Some(shard) = shard else { return crashed_account_cell(account, log, balance) };
     let Some(lock) = shard.locks().get(account) else { return TableEntry::new(balance.to_string()) };
     let writer = lock.holders.iter().find(|claim| claim.mode == LockMode::Exclusive);
@@ -159,8 +154,7 @@ fn account_cell(
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
-    let names =
-        |claims: &[super::locks::LockRequest]| join_as_prose_list(claims.iter().map(|claim| claim.age.id));
+    let names = |claims: &[LockRequest]| join_as_prose_list(claims.iter().map(|claim| claim.age.id));
     let how = match (in_doubt, lock.holders.first().map(|claim| claim.mode)) {
         (true, _) => " (in doubt)",
         (false, Some(LockMode::Shared)) => " (shared lock)",

@@ -193,10 +193,8 @@ fn sequence_panel(
         open |= prepared.is_some();
     }
     open |= id.is_some_and(|id| !draw_node_states_for_transaction(&mut sequence, facts, id, anomaly));
-    Panel::new(
-        &title,
-        Diagram::Lanes(sequence.into_lane_diagram(open && anomaly.is_none(), label_for_message_kind)),
-    )
+    let lanes = sequence.into_lane_diagram(open && anomaly.is_none(), label_for_message_kind);
+    Panel::new(&title, Diagram::Lanes(lanes))
 }
 
 /// Adds to `sequence` the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the
