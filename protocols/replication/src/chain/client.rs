@@ -10,6 +10,8 @@ use std::sync::Arc;
 
 pub(crate) use sim::client::key_value_operation_to_command as to_user_command;
 
+type Pending = OutstandingRequest<ClientRequest>;
+
 /// A client's read or write. If `only` names a node, the request is sent to that node and no other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientRequest {
@@ -65,12 +67,7 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. A retry goes to the next server, unless the request is pinned to one node.
-    fn send(
-        &mut self,
-        pending: &mut OutstandingRequest<ClientRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut Pending, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
@@ -89,7 +86,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &OutstandingRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Pending, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
         (self.last_write_server, self.last_read_server) = (None, None);
     }

@@ -1,6 +1,7 @@
 //! Detects lost writes: acknowledged writes that a later leader (head or primary) does not have.
 
 use super::WriteId;
+use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 use std::cmp::Ordering;
 
@@ -36,14 +37,13 @@ struct LeaderLogSummary {
 impl LostWriteDetector {
     /// Returns true if the newest leader is known not to have this write.
     fn is_missing_from_leader(&self, id: WriteId) -> bool {
-        self.newest_leader.is_some_and(|leader| match id.config.cmp(&self.newest_config_number) {
-            Ordering::Less => {
-                id.place > leader.last_write_at_promotion.place
-                    || id.config > leader.last_write_at_promotion.config
-            }
+        let Some(leader) = self.newest_leader else { return false };
+        let inherited = leader.last_write_at_promotion;
+        match id.config.cmp(&self.newest_config_number) {
+            Ordering::Less => id.place > inherited.place || id.config > inherited.config,
             Ordering::Equal => id.place > leader.last_position,
             Ordering::Greater => false,
-        })
+        }
     }
 
     /// Records that a client received the acknowledgement of write `id`. Returns true if the write is already lost, because the
@@ -55,9 +55,7 @@ impl LostWriteDetector {
             return true;
         }
         self.config_number_by_acked_position.insert(id.place, id.config);
-        if self.config_number_by_acked_position.len() > MAX_TRACKED_WRITES {
-            self.config_number_by_acked_position.pop_first();
-        }
+        keep_highest_keys(&mut self.config_number_by_acked_position, MAX_TRACKED_WRITES);
         false
     }
 
@@ -79,33 +77,24 @@ impl LostWriteDetector {
         self.config_number_by_acked_position.split_off(&id.place).len() as u64
     }
 
-    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last_write`. Forgets any later
+    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Forgets any later
     /// writes that it had ordered, because no other node saw them. If `is_leader` is true in the newest configuration, returns how many
     /// acknowledged writes its log lacks, and otherwise 0.
-    pub fn record_role_change(
-        &mut self,
-        id: ActorId,
-        is_leader: bool,
-        config: u64,
-        last_write: WriteId,
-    ) -> u64 {
-        self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last_write.place);
+    pub fn record_role_change(&mut self, id: ActorId, is_leader: bool, config: u64, last: WriteId) -> u64 {
+        self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);
         if !is_leader || config < self.newest_config_number {
             return 0;
         }
         self.newest_config_number = config;
-        self.newest_leader = Some(LeaderLogSummary {
-            node: id,
-            last_write_at_promotion: last_write,
-            last_position: last_write.place,
-        });
-        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last_write`.
-        self.first_write_per_config.retain(|(_, first)| first.config <= last_write.config);
-        let before = self.config_number_by_acked_position.len();
-        self.config_number_by_acked_position
-            .retain(|place, by| *place <= last_write.place && *by <= last_write.config);
-        (before - self.config_number_by_acked_position.len()) as u64
+        let leader = LeaderLogSummary { node: id, last_write_at_promotion: last, last_position: last.place };
+        self.newest_leader = Some(leader);
+        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last`.
+        self.first_write_per_config.retain(|(_, first)| first.config <= last.config);
+        let acked = &mut self.config_number_by_acked_position;
+        let before = acked.len();
+        acked.retain(|place, by| *place <= last.place && *by <= last.config);
+        (before - acked.len()) as u64
     }
 }
 

@@ -179,14 +179,8 @@ impl ConfigManager {
         context.report_fact(Fact::Promotes { node, before: old_leader, lacks });
     }
 
-    fn install_config(
-        &mut self,
-        members: Vec<ActorId>,
-        rejoining_member: Option<ActorId>,
-        context: &mut Context<'_>,
-    ) {
-        self.config =
-            ChainConfig { number: self.config.number + 1, members: members.into(), fresh: rejoining_member };
+    fn install_config(&mut self, members: Vec<ActorId>, fresh: Option<ActorId>, context: &mut Context<'_>) {
+        self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh };
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
         context.settings().server_ids().for_each(|node| self.send_config(node, None, context));

@@ -17,11 +17,10 @@ pub struct Monitor {
 
 impl sim::Monitor<ChainLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let topology = settings.copies;
         Self {
             lost_write_detector: Arc::default(),
             config_and_position_by_server: SortedMap::new(),
-            topology,
+            topology: settings.copies,
         }
     }
 
@@ -37,12 +36,8 @@ impl sim::Monitor<ChainLab> for Monitor {
         match fact {
             Fact::Stands { post, config, last } => {
                 self.config_and_position_by_server.insert(actor, (*config, last.place));
-                let lost = self.lost_write_detector_mut().record_role_change(
-                    actor,
-                    post.is_leader(),
-                    *config,
-                    *last,
-                );
+                let detector = self.lost_write_detector_mut();
+                let lost = detector.record_role_change(actor, post.is_leader(), *config, *last);
                 report.violation_if(lost > 0, AckedWriteSurvives, || {
                     let log = format_write_count(last.place);
                     let lacks = pluralize(lost, "acknowledged write");

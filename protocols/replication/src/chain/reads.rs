@@ -111,17 +111,16 @@ impl Server {
         }
     }
 
-    /// Replies to the reads that were waiting for the version query with ID `version_query_id` or an earlier one, with the values as of
-    /// `commit_position`. If this server's own commit position is higher, it uses that instead, which is equally valid.
+    /// Replies to the reads that were waiting for the version query with ID `query_id` or an earlier one, with the values as of
+    /// `committed`. If this server's own commit position is higher, it uses that instead, which is equally valid.
     pub(super) fn complete_pending_reads(
         &mut self,
-        version_query_id: u64,
-        commit_position: u64,
+        query_id: u64,
+        committed: u64,
         context: &mut Context<'_>,
     ) {
-        let max_position = commit_position.max(self.commit_position);
-        let due: Vec<_> =
-            self.pending_reads.extract_if(.., |read| read.version_query_id <= version_query_id).collect();
+        let max_position = committed.max(self.commit_position);
+        let due: Vec<_> = self.pending_reads.extract_if(.., |it| it.version_query_id <= query_id).collect();
         for PendingRead { client, request_id, key, .. } in due {
             self.reply_with_value(Caller { client, request_id }, &key, max_position, context);
         }

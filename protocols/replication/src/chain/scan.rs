@@ -4,9 +4,10 @@ use super::{Actor, ChainLab, Invariant, Server, Topology, WriteId};
 use sim::prelude::*;
 
 type RunningServers<'a> = [(ActorId, &'a Server)];
+type Violations = Vec<(Invariant, String)>;
 
 /// Returns the invariants that the current state violates.
-pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant, String)> {
+pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Violations {
     let servers: Vec<(ActorId, &Server)> = cluster.running(Actor::server).collect();
     let mut violations = Vec::new();
     for (id, server) in &servers {
@@ -25,7 +26,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant
 
 /// Adds a violation for each server in a chain whose successor's log is not a prefix of its own (van Renesse and Schneider 2004,
 /// section 3.1).
-fn check_log_prefixes(servers: &RunningServers<'_>, violations: &mut Vec<(Invariant, String)>) {
+fn check_log_prefixes(servers: &RunningServers<'_>, violations: &mut Violations) {
     for (a, one) in servers.iter().filter(|(a, one)| one.is_caught_up() && one.config().has_member(*a)) {
         let Some(b) = one.config().downstream_of(*a, Topology::Chain).first() else { continue };
         let Some((_, next)) = servers.iter().find(|(id, _)| id == b) else { continue };
@@ -40,10 +41,7 @@ fn check_log_prefixes(servers: &RunningServers<'_>, violations: &mut Vec<(Invari
 
 /// Returns a violation for each client whose latest acknowledged write lies beyond the end of the leader's log. The leader is the
 /// head or primary of the newest configuration that any of `servers` has adopted.
-fn find_lost_writes(
-    cluster: &Cluster<'_, ChainLab>,
-    servers: &RunningServers<'_>,
-) -> Vec<(Invariant, String)> {
+fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &RunningServers<'_>) -> Violations {
     let configs = servers.iter().map(|(_, server)| server.config());
     let Some(newest) = configs.max_by_key(|it| it.number) else { return Vec::new() };
     let Some(first) = newest.head_or_primary() else { return Vec::new() };

@@ -187,9 +187,8 @@ impl Server {
     fn restart_replication(&mut self, context: &mut Context<'_>) {
         self.log_end_at_role_change = self.log().last_write_id().place;
         self.followers = SortedMap::new();
-        self.follower_ids(context)
-            .into_iter()
-            .for_each(|follower| self.send_updates(follower, true, context));
+        let followers = self.follower_ids(context);
+        followers.into_iter().for_each(|follower| self.send_updates(follower, true, context));
         self.try_commit(context);
     }
 
@@ -364,10 +363,8 @@ impl Server {
 
     fn on_snapshot(&mut self, from: ActorId, log: Arc<WriteLog>, committed: u64, context: &mut Context<'_>) {
         let (own, has) = (self.log().last_write_id().place, log.last_write_id().place);
-        if self.state_including_unsynced_writes.fits
-            && has <= own
-            && !context.settings().potholes.empty_primary_returns
-        {
+        let accepts_older = context.settings().potholes.empty_primary_returns;
+        if self.state_including_unsynced_writes.fits && has <= own && !accepts_older {
             context.rule("resync", || {
                 format!(
                     "ignores a snapshot at position {has}, because its own log is already at position {own}"
@@ -457,11 +454,10 @@ impl Server {
             self.commit_position = position;
             context.report_fact(Fact::Committed { place: position });
             if decides_commits && !context.settings().potholes.ok_from_head {
-                for &LogEntry { id, client, number: request_id, .. } in self.log().entries() {
+                let log = self.log();
+                for &LogEntry { id, client, number: request_id, .. } in log.entries() {
                     let is_new = id.place > before && id.place <= position;
-                    if is_new
-                        && self.log().last_request_id_with_position(client) == Some((request_id, id.place))
-                    {
+                    if is_new && log.last_request_id_with_position(client) == Some((request_id, id.place)) {
                         let caller = Caller { client, request_id };
                         self.reply_to_client(caller, ClientResponse::Done { id }, context);
                     }

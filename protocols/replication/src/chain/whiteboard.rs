@@ -114,18 +114,14 @@ fn replica_card(
     card
 }
 
-fn draw_latest_writes(
-    history: &WriteLog,
-    commit_position: u64,
-    lost_write: Option<WriteId>,
-) -> Vec<DiagramItem> {
+fn draw_latest_writes(history: &WriteLog, commit_position: u64, lost: Option<WriteId>) -> Vec<DiagramItem> {
     if history.last_write_id().place == 0 {
         return vec![DiagramItem::new("no data", Faint)];
     }
     let latest = history.entries().skip(history.entries().len().saturating_sub(MAX_WRITES_SHOWN_PER_REPLICA));
     let lines = latest.map(|update| {
         let (status, style) = match update.id {
-            id if Some(id) == lost_write => (" (acked)", InTransition),
+            id if Some(id) == lost => (" (acked)", InTransition),
             id if id.place > commit_position => (" (dirty)", Pending),
             _ => ("", Plain),
         };

@@ -109,14 +109,9 @@ impl WriteLog {
 
     /// Returns the position up to which a leader should compact its log now, if any. It retains the entries that its slowest
     /// follower lacks, unless that follower lags so far that it will get a snapshot instead.
-    pub(crate) fn compaction_point(
-        &self,
-        commit_position: u64,
-        slowest_follower_position: u64,
-    ) -> Option<u64> {
+    pub(crate) fn compaction_point(&self, committed: u64, slowest_follower_position: u64) -> Option<u64> {
         let is_too_long = self.entries.len() > MAX_RETAINED_LOG_ENTRIES;
-        let position =
-            if is_too_long { commit_position } else { slowest_follower_position.min(commit_position) };
+        let position = if is_too_long { committed } else { slowest_follower_position.min(committed) };
         self.has_enough_entries_to_compact(position).then_some(position)
     }
 

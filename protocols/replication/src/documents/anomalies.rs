@@ -74,12 +74,8 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
             let explanation = format!(
                 "{author}'s edit “{edit}” has still not reached {device}, long after all faults healed."
             );
-            found.push(Anomaly::shown_as_extra_row(
-                device,
-                change.id,
-                format!("missing: {edit}"),
-                explanation,
-            ));
+            let label = format!("missing: {edit}");
+            found.push(Anomaly::shown_as_extra_row(device, change.id, label, explanation));
         }
         let is_divergent = |it: &Replica| {
             it.have == replica.have && it.document.format_contents() != replica.document.format_contents()

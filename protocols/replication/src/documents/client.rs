@@ -54,15 +54,12 @@ impl Requests for UserState {
             kind => {
                 let list = &person.last_seen_list;
                 let is_long = list.len() > WORKLOAD_TARGET_LIST_LEN;
-                match list.get(draw.random_range(0..list.len().max(1))).cloned() {
+                let chosen = list.get(draw.random_range(0..list.len().max(1))).cloned();
+                let mut new_text = || person.generate_unique_text(context);
+                match chosen {
                     Some(text) if is_long || kind < 9 => Delete { text },
-                    Some(text) if kind < 11 => {
-                        Add { at: After(text), text: person.generate_unique_text(context) }
-                    }
-                    _ => Add {
-                        text: person.generate_unique_text(context),
-                        at: if kind < 16 { Start } else { End },
-                    },
+                    Some(after) if kind < 11 => Add { text: new_text(), at: After(after) },
+                    _ => Add { text: new_text(), at: if kind < 16 { Start } else { End } },
                 }
             }
         })

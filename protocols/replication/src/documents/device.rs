@@ -88,15 +88,9 @@ impl Device {
 
     // --- user requests ---
 
-    fn on_request(
-        &mut self,
-        from: ActorId,
-        request_id: u64,
-        request: &UserRequest,
-        context: &mut Context<'_>,
-    ) {
+    fn on_request(&mut self, from: ActorId, number: u64, request: &UserRequest, context: &mut Context<'_>) {
         if *request != UserRequest::ReadList {
-            self.execute_unless_duplicate(request_id, request, context);
+            self.execute_unless_duplicate(number, request, context);
         }
         let list = self.replica.document.visible_list_item_texts();
         let answer = match request {
@@ -104,18 +98,13 @@ impl Device {
             _ if self.replica.full => DeviceResponse::Full { list },
             _ => DeviceResponse::Done { list },
         };
-        self.send_after_sync(from, Message::Reply { number: request_id, answer }, context);
+        self.send_after_sync(from, Message::Reply { number, answer }, context);
     }
 
-    /// Executes the user's `request`, unless `request_id` shows that it is a retry or out of date. The ID is persisted even
+    /// Executes the user's request `ask`, unless `request_id` shows that it is a retry or out of date. The ID is persisted even
     /// if the request changes nothing. Otherwise a retry could delete an item added in the meantime, or add an item after the
     /// user was told that the list is full.
-    fn execute_unless_duplicate(
-        &mut self,
-        request_id: u64,
-        request: &UserRequest,
-        context: &mut Context<'_>,
-    ) {
+    fn execute_unless_duplicate(&mut self, request_id: u64, ask: &UserRequest, context: &mut Context<'_>) {
         let (latest, list) = (self.replica.request, &self.replica.document.list);
         if request_id <= latest {
             context.rule("edit", || {
@@ -123,8 +112,8 @@ impl Device {
             });
             return context.report_fact(Fact::Recognised { number: request_id });
         }
-        let full = matches!(request, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
-        match self.edit_for_request(request, context).filter(|_| !full) {
+        let full = matches!(ask, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
+        match self.edit_for_request(ask, context).filter(|_| !full) {
             Some(edit) => self.make_local_change(edit, request_id, context),
             None => self.apply_and_persist(DiskRecord::Heard { request: request_id, full }, context),
         }
@@ -154,16 +143,11 @@ impl Device {
         }
     }
 
-    fn build_insert_edit(
-        &self,
-        text: &Arc<str>,
-        position: &InsertPosition,
-        context: &mut Context<'_>,
-    ) -> Edit {
+    fn build_insert_edit(&self, text: &Arc<str>, at: &InsertPosition, context: &mut Context<'_>) -> Edit {
         let list = &self.replica.document.list;
         let shown = list.visible_items();
         let index_of = |text: &Arc<str>| shown.iter().position(|(_, item)| item.text == *text);
-        let index = match position {
+        let index = match at {
             InsertPosition::Start => 0,
             InsertPosition::End => shown.len(),
             InsertPosition::After(text) => index_of(text).map_or(shown.len(), |index| index + 1),
@@ -271,36 +255,30 @@ impl Device {
         self.send_version_vector(from, changes.len() == MAX_CHANGES_PER_BATCH, context);
     }
 
-    /// Merges `snapshot`, the full document of device `from`, into this device's document, unless it is not needed. After a
+    /// Merges `theirs`, the full document of device `from`, into this device's document, unless it is not needed. After a
     /// merge, replies with the resulting document if `wants_reply` is true, and otherwise with this device's version vector.
-    fn on_snapshot(
-        &mut self,
-        from: ActorId,
-        snapshot: Snapshot,
-        wants_reply: bool,
-        context: &mut Context<'_>,
-    ) {
+    fn on_snapshot(&mut self, from: ActorId, theirs: Snapshot, wants_reply: bool, context: &mut Context<'_>) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
         let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
-            (true, _) => (LastModifiedWins, !replica.have.dominates(&snapshot.have)),
+            (true, _) => (LastModifiedWins, !replica.have.dominates(&theirs.have)),
             (_, true) => (UnionIgnoringDeletes, true),
             // The snapshot is not needed while the missing changes are still available individually.
-            _ => (UnionRespectingDeletes, !replica.have.dominates(&snapshot.gone)),
+            _ => (UnionRespectingDeletes, !replica.have.dominates(&theirs.gone)),
         };
         if !is_needed {
             return;
         }
-        let replaced = how == LastModifiedWins && snapshot.document.edited > replica.document.edited;
+        let replaced = how == LastModifiedWins && theirs.document.edited > replica.document.edited;
         context.rule("full-document", || match how {
             LastModifiedWins => {
-                let (theirs, own) = (snapshot.document.edited.0, replica.document.edited.0);
+                let (theirs, own) = (theirs.document.edited.0, replica.document.edited.0);
                 let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
                 format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs})")
             }
             UnionIgnoringDeletes => format!("merges {from}'s copy, and restores any item for which it has no tombstone"),
             UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
         });
-        self.apply_and_persist(DiskRecord::Merge(snapshot, how), context);
+        self.apply_and_persist(DiskRecord::Merge(theirs, how), context);
         context.report_fact(Fact::Copied { from, replaced });
         if wants_reply {
             let file = self.replica.snapshot().into();

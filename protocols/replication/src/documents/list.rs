@@ -103,11 +103,8 @@ impl ListCrdt {
     /// Returns the index in `ordered_items` for the new item `id` at `position`, if it simply goes next to its parent. Returns `None`
     /// if a full traversal is needed: the item has children or siblings on the same side, or its parent is the root or missing.
     fn fast_path_insertion_index(&self, id: ChangeId, position: &TreePosition) -> Option<usize> {
-        let is_near = |item: &Arc<ListItem>| {
-            item.spot.parent == Some(id)
-                || (item.spot.parent, item.spot.side) == (position.parent, position.side)
-        };
-        if self.items.values().any(is_near) {
+        let is_sibling = |spot: &TreePosition| (spot.parent, spot.side) == (position.parent, position.side);
+        if self.items.values().any(|item| item.spot.parent == Some(id) || is_sibling(&item.spot)) {
             return None;
         }
         let parent = self.ordered_items.iter().position(|(it, _)| Some(*it) == position.parent)?;

@@ -285,9 +285,8 @@ impl Monitor {
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
             let is_deletion = |(item, by): &&(ChangeId, ChangeId)| *item == id && have.contains(*by);
-            let Some((_, by)) = self.items_deleted_on_all_devices.iter().rev().find(is_deletion) else {
-                continue;
-            };
+            let deletion = self.items_deleted_on_all_devices.iter().rev().find(is_deletion);
+            let Some((_, by)) = deletion else { continue };
             let sentence = format!(
                 "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                 by.device()

@@ -71,12 +71,10 @@ fn list_crdt_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
         let entry = |(of, item): (super::change::ChangeId, &super::list::ListItem)| {
             let text = &item.text;
             let entry = TableEntry::new(Arc::clone(text)).with_version(of.device().number().into());
-            match item.first_deleting_change().map(|by| by.device()) {
-                Some(by) => {
-                    entry.emphasised(Emphasis::Faint).with_tooltip(format!("{text}, deleted by {by}"))
-                }
-                None => entry.with_tooltip(format!("{text}, added by {}", of.device())),
-            }
+            let Some(by) = item.first_deleting_change().map(|by| by.device()) else {
+                return entry.with_tooltip(format!("{text}, added by {}", of.device()));
+            };
+            entry.emphasised(Emphasis::Faint).with_tooltip(format!("{text}, deleted by {by}"))
         };
         TableRow::for_actor(id, replica.document.list.in_list_order().map(entry))
     };

@@ -1,7 +1,7 @@
 //! The lab's whiteboard: each device's document, which the user can edit, next to the history of edits and syncs.
 
 use super::anomalies::{self, Anomaly, AnomalyLocation};
-use super::{Actor, Change, ChangeId, DocumentsLab, Fact, Replica, view};
+use super::{Actor, Change, ChangeId, DocumentsLab, Fact, ListCrdt, Replica, view};
 use ItemStyle::{Down, Faint, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
@@ -68,7 +68,7 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
     let counter = DiagramItem::new(&format!("counter: {}", document.counter_value()), Plain);
     let increment = ClickAction::RunCommand(format!("count {user}"));
     rest.push(counter.tooltip("Increment the counter").with_click_action(increment));
-    let mut lines = render_list_crdt_items(replica, user, anomalies, MAX_LINES_PER_CARD - rest.len());
+    let mut lines = render_list_crdt_items(&document.list, user, anomalies, MAX_LINES_PER_CARD - rest.len());
     lines.append(&mut rest);
     if lines.len() + 2 <= MAX_LINES_PER_CARD {
         lines.push(ask("+ add tag", "Tag to add", "tag", ""));
@@ -81,12 +81,11 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
 /// Returns at most `limit` display lines for the document's list, centred on the first item with an anomaly. Tombstones are shown
 /// only if everything fits. Clicking an item deletes it on behalf of `user`.
 fn render_list_crdt_items(
-    replica: &Replica,
+    list: &ListCrdt,
     user: ActorId,
     anomalies: &[&Anomaly],
     limit: usize,
 ) -> Vec<DiagramItem> {
-    let list = &replica.document.list;
     let items =
         if list.len() <= limit as u64 { list.in_list_order().collect() } else { list.visible_items() };
     let anomaly = |id: ChangeId| anomalies.iter().find(|it| it.location == AnomalyLocation::AtListItem(id));
@@ -103,9 +102,8 @@ fn render_list_crdt_items(
         };
         if item.visible_text().is_some() && is_alphanumeric(text) {
             let delete = ClickAction::RunCommand(format!("delete {user} {text}"));
-            line = line
-                .tooltip(&format!("Delete “{text}”, which {} added", id.device()))
-                .with_click_action(delete);
+            let tooltip = format!("Delete “{text}”, which {} added", id.device());
+            line = line.tooltip(&tooltip).with_click_action(delete);
         }
         lines.push(line);
     }

@@ -27,6 +27,8 @@ pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 /// value forever.
 const MAX_ITEMS_IN_MERGED_VALUE: usize = 8;
 
+type Pending = OutstandingRequest<ClientRequest>;
+
 /// An operation that a command or the workload asks a client to perform.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientRequest {
@@ -201,12 +203,7 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. Unless it is pinned to one node, it times out and is retried on the next node.
-    fn send(
-        &mut self,
-        pending: &mut OutstandingRequest<ClientRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut Pending, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let request = &pending.request;
         let (key, text) = (Arc::clone(&request.key), request.label().into());
         if is_retry {
@@ -227,7 +224,7 @@ impl Requests for ClientState {
     }
 
     /// Abandons a request. A read has had no effect, but a write may have reached any node.
-    fn gave_up(&mut self, pending: &OutstandingRequest<ClientRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Pending, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 
@@ -253,11 +250,8 @@ impl Requests for ClientState {
                 context.report_fact(answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values))));
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {
-                    client.push_request_to_front(build_sibling_merge_write(
-                        &pending.request.key,
-                        &values,
-                        context,
-                    ));
+                    let write = build_sibling_merge_write(&pending.request.key, &values, context);
+                    client.push_request_to_front(write);
                 }
                 let output = [to_history_read_output(&values)];
                 client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);

@@ -77,9 +77,10 @@ impl Node {
         is_forwarded: bool,
         context: &mut Context<'_>,
     ) {
-        if let Some(latest) = self.latest_requests.get(&client).filter(|it| it.request_id >= request.number) {
-            if let Some(answer) = latest.response.as_ref().filter(|_| latest.request_id == request.number) {
-                context.send(client, Message::Reply { number: request.number, answer: answer.clone() });
+        let request_id = request.number;
+        if let Some(latest) = self.latest_requests.get(&client).filter(|it| it.request_id >= request_id) {
+            if let Some(answer) = latest.response.as_ref().filter(|_| latest.request_id == request_id) {
+                context.send(client, Message::Reply { number: request_id, answer: answer.clone() });
             }
             return;
         }
@@ -98,8 +99,7 @@ impl Node {
                 format!("coordinates the request itself, because it suspects every replica of key “{key}” ({owners})")
             });
         }
-        self.latest_requests
-            .insert(client, RequestDeduplicationEntry { request_id: request.number, response: None });
+        self.latest_requests.insert(client, RequestDeduplicationEntry { request_id, response: None });
         match request.ask {
             KeyOperation::Get => self.coordinate_get(client, &request, context),
             KeyOperation::Put { .. } => self.coordinate_put(client, &request, context),
@@ -109,10 +109,10 @@ impl Node {
     /// Creates one `ReplicaRequest` for each replica of `key`. If fallback nodes count towards the quorum, the request for a
     /// suspected replica goes straight to a fallback.
     fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> ReplicaRequests {
+        let counts_fallbacks = context.settings().counts_fallbacks_in_quorum();
         let mut legs = ReplicaRequests::new();
         for owner in self.replicas_of(key, context) {
-            let skips =
-                self.suspected_peers.contains(&owner) && context.settings().counts_fallbacks_in_quorum();
+            let skips = self.suspected_peers.contains(&owner) && counts_fallbacks;
             let fallback = if skips { self.pick_fallback_node(key, &legs, context) } else { None };
             legs.push(ReplicaRequest {
                 owner,
@@ -128,18 +128,16 @@ impl Node {
     }
 
     /// Picks the next fallback node for `key`: the first node after the key's replicas in the preference list that is neither
-    /// suspected nor the target of one of `replica_requests`.
+    /// suspected nor the target of one of `legs`.
     fn pick_fallback_node(
         &self,
         key: &Key,
-        replica_requests: &[ReplicaRequest],
+        legs: &[ReplicaRequest],
         context: &Context<'_>,
     ) -> Option<ActorId> {
         let preference_list = self.ring.preference_list(key_ring_position(key));
         let mut candidates = preference_list.into_iter().skip(usize::from(context.settings().n));
-        candidates.find(|it| {
-            !self.suspected_peers.contains(it) && replica_requests.iter().all(|sent| sent.node != *it)
-        })
+        candidates.find(|it| !self.suspected_peers.contains(it) && legs.iter().all(|leg| leg.node != *it))
     }
 
     fn track_request(&mut self, id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
@@ -198,20 +196,15 @@ impl Node {
         });
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));
         let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
-        let me = self.id;
         let own_leg_owner = legs.iter().find(|leg| leg.node == self.id).map(|leg| leg.owner);
         if let Some(owner) = own_leg_owner {
-            let hint_owner = (owner != self.id).then_some(owner);
-            self.store_if_merge_changes(
-                &key,
-                &entry,
-                StoreOptions { hint_owner, new_write_counter },
-                context,
-            );
+            let options = StoreOptions { hint_owner: (owner != self.id).then_some(owner), new_write_counter };
+            self.store_if_merge_changes(&key, &entry, options, context);
         } else if let Some(count) = new_write_counter {
             self.apply_and_persist(DiskRecord::Issued { key: Arc::clone(&key), count }, context);
         }
         self.start_fsync(context);
+        let me = self.id;
         for leg in legs.iter().filter(|leg| leg.node != me) {
             self.store_on_replica(id, leg.node, leg.owner, &key, &entry, context);
         }
@@ -234,12 +227,8 @@ impl Node {
     ) {
         let hint_owner = (node != owner).then_some(owner);
         if node == self.id {
-            self.store_if_merge_changes(
-                key,
-                entry,
-                StoreOptions { hint_owner, new_write_counter: None },
-                context,
-            );
+            let options = StoreOptions { hint_owner, new_write_counter: None };
+            self.store_if_merge_changes(key, entry, options, context);
             self.start_fsync(context);
             return self.defer_until_synced(DeferredAction::AckLocalReplicaWrite(id), context);
         }
@@ -383,13 +372,10 @@ impl Node {
 
     /// Returns `(current, required)` for a blocking read repair: how many nodes that count towards the quorum have the read's
     /// merged result, and how many must have it before the client gets its response.
-    fn repaired_vs_required_replica_counts(
-        pending: &CoordinatedRequest,
-        context: &Context<'_>,
-    ) -> (usize, u16) {
-        let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
-        let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
-        let legs = u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX);
+    fn repaired_vs_required_replica_counts(get: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
+        let QuorumOperation::Get { found, .. } = &get.operation else { return (0, 0) };
+        let counted = get.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
+        let legs = u16::try_from(get.replica_requests.len()).unwrap_or(u16::MAX);
         (counted.filter(|leg| !leg.is_stale(found, context)).count(), context.settings().w.min(legs))
     }
 

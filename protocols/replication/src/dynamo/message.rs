@@ -200,11 +200,8 @@ pub fn format_versions(entry: &VersionSet) -> String {
 }
 
 fn format_entries(entries: &[(Key, Arc<VersionSet>)]) -> String {
-    join_or_fallback(
-        entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions(entry))),
-        "; ",
-        "no keys",
-    )
+    let described = entries.iter().map(|(key, entry)| format!("{key} = {}", format_versions(entry)));
+    join_or_fallback(described, "; ", "no keys")
 }
 
 fn merkle_tree_level(branches: &[MerkleNode]) -> u8 {

@@ -6,11 +6,12 @@
 //! compared, never values, so retries and equal values cause no confusion. Clones of the monitor share unchanged state.
 
 use super::Invariant::*;
+use super::ResponseVersionInfo::{Saw, Wrote};
 use super::node::ring_from_members;
 use super::replaced_values::{AckedOverwrite, OverwrittenValueTracker};
 use super::ring::key_ring_position;
 use super::{Actor, ConflictResolution, Dot, DynamoLab, Fact, Invariant, Key, MembershipView, Node};
-use super::{QuorumGuarantees, ResponseVersionInfo, Ring, Settings, VectorClock, VersionSet};
+use super::{QuorumGuarantees, Ring, Settings, VectorClock, VersionSet};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
@@ -221,10 +222,8 @@ impl Monitor {
             Fact::Answered { key, learned, promised, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
-                    ResponseVersionInfo::Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
-                    ResponseVersionInfo::Saw(clock, values) => {
-                        self.on_read(client, key, (clock, values), report)
-                    }
+                    Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
+                    Saw(clock, values) => self.on_read(client, key, (clock, values), report),
                 }
             }
             _ => {}
@@ -257,11 +256,8 @@ impl Monitor {
             report.goal_reached(SometimesStaleRead);
             let sentence = || describe_miss(dot, "was acknowledged before the read began");
             report.violation_if(self.guarantees.fresh, FreshReadsDespiteFaults, sentence);
-            report.violation_if(
-                self.guarantees.overlaps && self.is_fault_free,
-                FaultFreeReadsFresh,
-                sentence,
-            );
+            let quorums_overlap = self.guarantees.overlaps && self.is_fault_free;
+            report.violation_if(quorums_overlap, FaultFreeReadsFresh, sentence);
         }
         if self.guarantees.forward
             && let Some(dot) = first_missed(&asked.writes_seen_by_earlier_reads)
@@ -286,9 +282,8 @@ impl Monitor {
         reader: ActorId,
         key: &Key,
         started_at: Time,
-        read: ReadResult<'_>,
+        (clock, values): ReadResult<'_>,
     ) -> Option<String> {
-        let (clock, values) = read;
         let within = self.convergence_time_bound.filter(|_| self.are_all_faults_healed);
         let (converged_by, purged) = (self.convergence_checks_start_at, self.deliberately_purged_writes(key));
         let is_over = |&AckedOverwrite { dot, acked_at, .. }: &AckedOverwrite| {
@@ -381,10 +376,9 @@ impl Monitor {
         if by_timestamp {
             history.attempt_time_range_by_write.entry(dot).or_insert((at, at)).1 = at;
         }
-        past.dots_missing_from(read).for_each(|claimed| history.blindly_overwritten_writes.insert(claimed));
-        if let Some(lost) =
-            past.dots_missing_from(read).filter(|it| history.acked_writes.contains(*it)).last()
-        {
+        let unread = || past.dots_missing_from(read);
+        unread().for_each(|claimed| history.blindly_overwritten_writes.insert(claimed));
+        if let Some(lost) = unread().filter(|it| history.acked_writes.contains(*it)).last() {
             let sentence = format!(
                 "write {dot} to key “{key}” ({text}) overwrites the acknowledged write {lost}, which its \
                      client had never read"
@@ -539,15 +533,13 @@ impl Monitor {
             } else {
                 history.writes_held_anywhere()
             };
+            let is_excused =
+                |dot| !self.guarantees_permanent_deletions && history.purged_writes.contains(dot);
+            let nothing = VectorClock::new();
             for owner in self.ring.replicas_at(key_ring_position(&key), self.replication_factor) {
-                let nothing = VectorClock::new();
                 let seen = history.replica_states.get(&owner).map_or(&nothing, |node| &node.stored_clock);
-                let is_excused =
-                    |dot| !self.guarantees_permanent_deletions && history.purged_writes.contains(dot);
-                let mut missing = clock.dots_missing_from(seen);
-                let Some(dot) = missing.find(|dot| held.contains(*dot) && !is_excused(*dot)) else {
-                    continue;
-                };
+                let missing = clock.dots_missing_from(seen).find(|&it| held.contains(it) && !is_excused(it));
+                let Some(dot) = missing else { continue };
                 let within = self.convergence_time_bound.unwrap_or_default().rounded();
                 let write = describe_write(dot, &key);
                 let sentence =
@@ -560,6 +552,7 @@ impl Monitor {
 
 #[cfg(test)]
 mod tests {
+    use super::super::ResponseVersionInfo;
     use super::super::store::{DiskRecord, Durable};
     use super::super::version::Version;
     use super::*;

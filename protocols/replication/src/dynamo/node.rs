@@ -6,6 +6,7 @@
 use super::in_flight::{CoordinatedRequest, Handoff, RequestDeduplicationEntry};
 use super::ring::key_ring_position;
 use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer};
+use DeferredAction::{AckLocalReplicaWrite, DeliverLocalReplicaRead};
 use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -70,9 +71,8 @@ impl Node {
         }
         node.report_own_membership(context);
         let &Settings { gossip, handoff, compare, .. } = context.settings();
-        for (timer, interval) in
-            [(Timer::Gossip, gossip), (Timer::Handoff, handoff), (Timer::AntiEntropy, compare)]
-        {
+        let tasks = [(Timer::Gossip, gossip), (Timer::Handoff, handoff), (Timer::AntiEntropy, compare)];
+        for (timer, interval) in tasks {
             // Stagger the timers so that the nodes do not all send at once.
             let first = Span(context.new_rng().random_below(interval.max(Span::micros(1)).0));
             context.set_timer(timer, first.max(Span::micros(1)));
@@ -222,10 +222,8 @@ impl Node {
 
     fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         match action {
-            DeferredAction::AckLocalReplicaWrite(id) => self.on_store_ack(self.id, id, context),
-            DeferredAction::DeliverLocalReplicaRead(id, entry) => {
-                self.on_fetch_reply(self.id, id, entry, context)
-            }
+            AckLocalReplicaWrite(id) => self.on_store_ack(self.id, id, context),
+            DeliverLocalReplicaRead(id, entry) => self.on_fetch_reply(self.id, id, entry, context),
         }
     }
 
@@ -301,9 +299,7 @@ impl Node {
         }
         self.apply_and_persist(DiskRecord::Members(members.clone()), context);
         self.start_fsync(context);
-        context.rule("gossip", || {
-            format!("rebuilds its ring with {}", sim::kit::join_as_prose_list(members.iter()))
-        });
+        context.rule("gossip", || format!("rebuilds its ring with {}", join_as_prose_list(members.iter())));
         self.members = Arc::new(members);
         self.ring = ring_from_members(&self.members, context.settings().points);
         for &node in changed {
@@ -323,10 +319,8 @@ impl Node {
 /// Builds the ring of `members`. If concurrent commands have removed every member, all known nodes stay in the ring.
 pub(super) fn ring_from_members(members: &MembershipView, tokens_per_node: u16) -> Ring {
     let is_deserted = members.member_count() == 0;
-    Ring::new(
-        members.all_known_nodes().filter(|node| is_deserted || members.contains(*node)),
-        tokens_per_node,
-    )
+    let nodes = members.all_known_nodes().filter(|node| is_deserted || members.contains(*node));
+    Ring::new(nodes, tokens_per_node)
 }
 
 pub(super) fn pick_round_robin(nodes: &[ActorId], turn: u64) -> Option<ActorId> {

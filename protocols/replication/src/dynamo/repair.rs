@@ -188,11 +188,10 @@ impl Node {
         if *is_response {
             return;
         }
-        let has = |key: &Key, entry: &VersionSet| {
-            entries.iter().any(|(theirs, other)| theirs == key && other.has_same_versions(entry))
+        let is_missing = |(key, entry): &(Key, Arc<VersionSet>)| {
+            !entries.iter().any(|(theirs, other)| theirs == key && other.has_same_versions(entry))
         };
-        let lacks: Arc<[_]> =
-            self.entries_in_ranges(ranges).filter(|(key, entry)| !has(key, entry)).collect();
+        let lacks: Arc<[_]> = self.entries_in_ranges(ranges).filter(is_missing).collect();
         if !lacks.is_empty() {
             let exchange = Message::Exchange { parts: Arc::clone(ranges), entries: lacks, answers: true };
             self.send_after_sync(from, exchange, context);

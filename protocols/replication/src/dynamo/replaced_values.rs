@@ -64,22 +64,17 @@ impl OverwrittenValueTracker {
 
     /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
     pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
-        let Some((replaced_values, is_deletion)) = self.pending_overwrites_by_client.remove(&writer) else {
-            return;
-        };
-        self.seen_values_by_client
-            .entry(writer)
-            .or_default()
-            .retain(|known| !replaced_values.contains(known));
-        for value in replaced_values {
+        let Some((replaced, is_deletion)) = self.pending_overwrites_by_client.remove(&writer) else { return };
+        self.seen_values_by_client.entry(writer).or_default().retain(|known| !replaced.contains(known));
+        let overwritten = &mut self.overwritten_values_oldest_first;
+        for value in replaced {
             if let Some(status @ WrittenOnce) = self.status_by_value.get_mut(&value) {
                 *status = ReplacedBy(AckedOverwrite { writer, dot, acked_at, is_deletion });
-                self.overwritten_values_oldest_first.push_back(value);
+                overwritten.push_back(value);
             }
         }
-        let excess =
-            self.overwritten_values_oldest_first.len().saturating_sub(MAX_REMEMBERED_OVERWRITTEN_VALUES);
-        for oldest in self.overwritten_values_oldest_first.drain(..excess) {
+        let excess = overwritten.len().saturating_sub(MAX_REMEMBERED_OVERWRITTEN_VALUES);
+        for oldest in overwritten.drain(..excess) {
             self.status_by_value.remove(&oldest);
         }
     }

@@ -25,9 +25,9 @@ impl Node {
     ) -> bool {
         let current = self.durable.own_or_hinted_versions(key, options.hint_owner);
         let mut merged = current.map(|entry| VersionSet::clone(entry)).unwrap_or_default();
-        let changed = merged.merge(entry, context.settings().conflicts);
-        let by_time = context.settings().conflicts == ConflictResolution::LastWriteWins;
-        let acks_before_fsync = context.settings().potholes.ack_before_fsync;
+        let (conflicts, potholes) = (context.settings().conflicts, context.settings().potholes);
+        let changed = merged.merge(entry, conflicts);
+        let by_time = conflicts == ConflictResolution::LastWriteWins;
         if let Some(current) = current.filter(|current| !current.has_same_versions(entry)) {
             context.rule("store", || {
                 let describe = |entry: &VersionSet| match entry.newest_version() {
@@ -39,7 +39,7 @@ impl Node {
 format!("keeps “{merged}” after comparing the {basis} of its own {own} and the incoming {incoming}")
             });
         }
-        if changed && acks_before_fsync {
+        if changed && potholes.ack_before_fsync {
             context
                 .rule("store", || format!("does not wait for the fsync of key “{key}” before it responds"));
         }
@@ -47,7 +47,7 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
             return false;
         }
         // With `no_tombstones`, a deleted key is removed entirely.
-        let skips_tombstone = context.settings().potholes.no_tombstones && merged.is_deleted();
+        let skips_tombstone = potholes.no_tombstones && merged.is_deleted();
         let knew = if skips_tombstone { merged.combined_clock() } else { VectorClock::new() };
         let (key, entry, issued) = (Arc::clone(key), Arc::new(merged), options.new_write_counter);
         let text = entry.to_string().into();
@@ -87,12 +87,8 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let Message::Store { id: message_id, key, entry, hint: hint_owner, .. } = message else { return };
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
         self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
-        if self.store_if_merge_changes(
-            key,
-            entry,
-            StoreOptions { hint_owner, new_write_counter: None },
-            context,
-        ) {
+        let options = StoreOptions { hint_owner, new_write_counter: None };
+        if self.store_if_merge_changes(key, entry, options, context) {
             self.start_fsync(context);
         }
         self.send_after_sync(from, Message::Kept { id: *message_id }, context);

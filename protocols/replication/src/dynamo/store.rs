@@ -2,7 +2,7 @@
 //!
 //! A node applies each [`DiskRecord`] both to its disk and to its in-memory [`Durable`], so the two cannot drift apart.
 
-use super::{MembershipView, VersionSet};
+use super::{ConflictResolution, MembershipView, VersionSet};
 use sim::prelude::*;
 use std::sync::Arc;
 
@@ -69,11 +69,7 @@ impl Durable {
     }
 
     /// Returns the node's own entry for `key` merged with its hints for that key, which is its response to a read.
-    pub fn versions_including_hints(
-        &self,
-        key: &Key,
-        conflicts: super::version::ConflictResolution,
-    ) -> VersionSet {
+    pub fn versions_including_hints(&self, key: &Key, conflicts: ConflictResolution) -> VersionSet {
         let mut known = self.entries.get(key).map(|entry| VersionSet::clone(entry)).unwrap_or_default();
         for (_, entry) in self.hints_for_key(key) {
             known.merge(entry, conflicts);

@@ -140,6 +140,7 @@ impl VersionSet {
             }
         }
         match conflicts {
+            _ if self.versions.len() <= 1 => {}
             ConflictResolution::LastWriteWins => self.keep_newest(),
             _ => self.drop_superseded(),
         }
@@ -153,17 +154,13 @@ impl VersionSet {
 
     /// Removes every version that is in another version's causal context (“syntactic reconciliation”).
     fn drop_superseded(&mut self) {
-        if self.versions.len() > 1 {
-            let all = self.versions.clone();
-            self.versions.retain(|version| !all.iter().any(|other| other.past.contains(version.dot)));
-        }
+        let all = self.versions.clone();
+        self.versions.retain(|version| !all.iter().any(|other| other.past.contains(version.dot)));
     }
 
     /// Keeps only the version with the highest timestamp, regardless of causality.
     fn keep_newest(&mut self) {
-        if self.versions.len() > 1 {
-            self.versions = self.newest_version().cloned().into_iter().collect();
-        }
+        self.versions = self.newest_version().cloned().into_iter().collect();
     }
 }
 

@@ -115,14 +115,8 @@ pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     ring_from_members(&members, cluster.settings.points)
 }
 
-fn versions_by_node_table(
-    stores: &[NodeStorageView<'_>],
-    ring: &Ring,
-    replica_count: u16,
-    keys: &[Key],
-) -> Table {
-    let owners: Vec<_> =
-        keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replica_count)).collect();
+fn versions_by_node_table(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> Table {
+    let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), copies)).collect();
     let disagree = keys.iter().zip(&owners).map(|(key, owners)| replicas_disagree(stores, owners, key));
     let disagree: Vec<bool> = disagree.collect();
     let rows = stores.iter().filter(|it| it.is_up || !it.durable.entries.is_empty()).map(|it| {
@@ -141,14 +135,9 @@ fn replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &K
 }
 
 /// Builds the table cell that shows what one node stores for `key`: its own entry, then each hinted handoff with an arrow to its
-/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `replicas_differ` whether those replicas
+/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `disagree` whether those replicas
 /// hold different versions.
-fn stored_versions_table_cell(
-    durable: &Durable,
-    key: &Key,
-    is_replica: bool,
-    replicas_differ: bool,
-) -> TableEntry {
+fn stored_versions_table_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> TableEntry {
     let own = durable.entries.get(key);
     let hints: Vec<_> = durable.hints_for_key(key).collect();
     let mut text = own.map_or_else(String::new, |entry| entry.to_string());
@@ -160,7 +149,7 @@ fn stored_versions_table_cell(
     }
     let tone = match own {
         _ if !hints.is_empty() || (own.is_some() && !is_replica) => Emphasis::InTransition,
-        _ if is_replica && replicas_differ => Emphasis::Divergent,
+        _ if is_replica && disagree => Emphasis::Divergent,
         Some(entry) if !entry.is_deleted() => Emphasis::Plain,
         _ => Emphasis::Faint,
     };
@@ -172,17 +161,12 @@ fn stored_versions_table_cell(
     TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
-fn build_ring_view(
-    stores: &[NodeStorageView<'_>],
-    ring: &Ring,
-    replica_count: u16,
-    keys: &[Key],
-) -> HashRingView {
+fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> HashRingView {
     let up = |node: ActorId| stores.iter().any(|store| store.id == node && store.is_up);
     let points = ring.tokens().iter().map(|&(at, actor)| HashRingToken { at, actor, up: up(actor) });
     let of = |key: &Key| {
         let at = key_ring_position(key);
-        let owners = ring.replicas_at(at, replica_count);
+        let owners = ring.replicas_at(at, copies);
         let strays = stores.iter().filter(|store| {
             let has = store.durable.entries.contains_key(key);
             let has_hint = store.durable.hints_for_key(key).next().is_some();

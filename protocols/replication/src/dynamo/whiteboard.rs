@@ -1,10 +1,9 @@
 //! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, and the hash ring.
 
 use super::ring::key_ring_position;
+use super::store::DEFAULT_KEY;
 use super::version::TOMBSTONE_TEXT;
-use super::{
-    ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersionInfo, VersionSet, client, view,
-};
+use super::{ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersionInfo, VersionSet, view};
 use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, is_showing_violation_of};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
@@ -29,7 +28,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
         let usual = if has_background_load { keys().min() } else { keys().next_back() };
-        let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
+        let key = key.or(usual).unwrap_or_else(|| DEFAULT_KEY.into());
         DisplayedKey { key, resurrected_at: None }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
@@ -77,10 +76,8 @@ fn mark_lost_write(
         let Fact::Answered { text, key, learned, .. } = fact else { return None };
         let ResponseVersionInfo::Wrote(dot) = *learned else { return None };
         let stores = view::node_storage_views(cluster);
-        if stores
-            .iter()
-            .any(|it| it.durable.versions_including_hints(key, conflicts).combined_clock().contains(dot))
-        {
+        let mut entries = stores.iter().map(|it| it.durable.versions_including_hints(key, conflicts));
+        if entries.any(|entry| entry.combined_clock().contains(dot)) {
             return None;
         }
         let by_timestamp = conflicts == ConflictResolution::LastWriteWins;
