@@ -146,10 +146,8 @@ impl BlockTree {
         let work = u128::from(last.work) * u128::from(block_time.0 * RETARGET_PERIOD_BLOCKS) / elapsed;
         let (min, max) = (last.work / 4, last.work * 4);
         let scaled = u64::try_from(work).unwrap_or(max).clamp(min, max);
-        scaled.clamp(
-            INITIAL_DIFFICULTY / MAX_FACTOR_FROM_INITIAL_DIFFICULTY,
-            INITIAL_DIFFICULTY * MAX_FACTOR_FROM_INITIAL_DIFFICULTY,
-        )
+        let factor = MAX_FACTOR_FROM_INITIAL_DIFFICULTY;
+        scaled.clamp(INITIAL_DIFFICULTY / factor, INITIAL_DIFFICULTY * factor)
     }
 
     /// Builds a block on top of the main chain. `block_time` is the desired time between blocks, or `None` if the
@@ -254,10 +252,8 @@ impl BlockTree {
 }
 
 fn coins_spent_in(block: &Block) -> impl Iterator<Item = (Coin, CoinSpend)> {
-    block
-        .payments
-        .iter()
-        .map(|payment| (payment.coin, CoinSpend { height: block.id.height, payee: payment.to }))
+    let height = block.id.height;
+    block.payments.iter().map(move |payment| (payment.coin, CoinSpend { height, payee: payment.to }))
 }
 
 crate::deprecated::aliases!(blocks::block);

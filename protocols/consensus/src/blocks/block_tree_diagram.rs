@@ -77,15 +77,14 @@ struct BlockTreeDiagram<'a> {
 
 pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>) -> Panel {
     let mut chains = Vec::new();
-    let mut coins_for_delivered_goods = None;
+    let mut sale_coins = None;
     for (id, miner, durable) in cluster.nodes_with_disks(Actor::miner) {
         let blocks = miner.map_or(&durable.blocks, |miner| miner.chain.main_chain());
         chains.push(NodeMainChain { node_id: id, blocks, node_state_if_up: miner });
-        coins_for_delivered_goods = Some(miner.map_or(&durable.delivered, |miner| &miner.shop.delivered));
+        sale_coins = Some(miner.map_or(&durable.delivered, |miner| &miner.shop.delivered));
     }
     // The shop is the last node.
-    let (Some(shop_chain), Some(coins_for_delivered_goods)) = (chains.last(), coins_for_delivered_goods)
-    else {
+    let (Some(shop_chain), Some(sale_coins)) = (chains.last(), sale_coins) else {
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
     let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
@@ -95,7 +94,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
         settings: cluster.settings,
         chains: &chains,
         shop_chain,
-        coins_for_delivered_goods,
+        coins_for_delivered_goods: sale_coins,
         recent_fork_events,
         drawn_blocks: Vec::new(),
         orphaned_payments: &[],
@@ -251,9 +250,8 @@ impl<'a> BlockTreeDiagram<'a> {
     /// The drawn block of the shop's chain that pays `coin` to somebody else, although the shop has delivered goods for
     /// that coin. Returns `None` if there is no such block.
     fn double_spending_block(&self, coin: Coin) -> Option<&'a Block> {
-        let diverts = |block: &&Block| {
-            block.payments.iter().any(|it| it.coin == coin && it.to != self.shop_chain.node_id)
-        };
+        let shop = self.shop_chain.node_id;
+        let diverts = |block: &&Block| block.payments.iter().any(|it| it.coin == coin && it.to != shop);
         let chain = self.drawn_blocks.iter().map(|(it, _)| *it).filter(|it| self.shop_chain.contains(it.id));
         chain.filter(|_| self.coins_for_delivered_goods.contains(&coin)).find(diverts)
     }

@@ -132,15 +132,13 @@ impl Miner {
     /// `MAX_ATTACKER_LAG_BLOCKS` behind.
     pub fn on_competing_block(&mut self, id: super::block::BlockId, context: &mut Context<'_>) {
         use MiningStrategy::{DoubleSpend, Selfish};
-        if id.height <= self.secret.public_chain_height {
+        let (tip, height) = (id.height, self.chain.height());
+        if tip <= self.secret.public_chain_height {
             return;
         }
-        self.secret.public_chain_height = id.height;
-        let height = self.chain.height();
-        match (MiningStrategy::active_on_this_node(context), height.checked_sub(id.height)) {
-            (DoubleSpend, _) if id.height < height + MAX_ATTACKER_LAG_BLOCKS => {
-                self.try_double_spend(context)
-            }
+        self.secret.public_chain_height = tip;
+        match (MiningStrategy::active_on_this_node(context), height.checked_sub(tip)) {
+            (DoubleSpend, _) if tip < height + MAX_ATTACKER_LAG_BLOCKS => self.try_double_spend(context),
             (Selfish, Some(ahead)) if ahead > 1 => self.publish_withheld_blocks(ahead, context),
             (Selfish, Some(ahead)) => {
                 self.publish_withheld_blocks(0, context);
@@ -148,7 +146,6 @@ impl Miner {
             }
             _ => {
                 context.rule("withhold", || {
-                    let tip = id.height;
                     format!(
                         "gives up its branch at height {height}, because the public chain has reached {tip}"
                     )
@@ -174,11 +171,9 @@ impl Miner {
     /// Completes a double spend by publishing the attacker's secret branch, which undoes its payment to the shop. Does
     /// nothing until the shop has delivered the goods and that branch is longer than the public chain.
     fn try_double_spend(&mut self, context: &mut Context<'_>) {
-        if let Some(DoubleSpendAttempt { payment_to_shop, goods_received: true }) =
-            &self.secret.double_spend_attempt
-            && self.chain.height() > self.secret.public_chain_height
-        {
-            context.report_fact(Fact::Robs { text: Arc::clone(&payment_to_shop.text) });
+        let Some(attempt) = &self.secret.double_spend_attempt else { return };
+        if attempt.goods_received && self.chain.height() > self.secret.public_chain_height {
+            context.report_fact(Fact::Robs { text: Arc::clone(&attempt.payment_to_shop.text) });
             self.publish_withheld_blocks(0, context);
         }
     }

@@ -72,8 +72,7 @@ impl SignedLogNode {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                let is_new = self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
-                if is_new {
+                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
                     let coin = payment.coin;
                     // Send no more payments to an operator that was caught equivocating.
                     if self.proof.is_none() {
@@ -183,8 +182,8 @@ impl SignedLogNode {
             format!("accepts the tree head of size {size}, because its own copy has the same root hash")
         });
         context.report_fact(Fact::Reads { size: head.size });
-        self.unsynced_writes
-            .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
+        let record = DiskRecord::Entries { entries: new.into(), head: Some(head) };
+        self.unsynced_writes.write_and_sync(record, context);
         self.ask_witnesses_to_confirm_head(context);
         self.try_settle_orders_paid_with(&self.shop.coins_of_open_orders(), context);
     }
@@ -264,15 +263,11 @@ impl SignedLogNode {
         };
         for (coin, at, answer) in coins.iter().filter_map(settled) {
             context.rule("settle", || match answer {
-                Delivered if trusting => {
-                    format!("delivers for entry {at} without asking any witness")
-                }
+                Delivered if trusting => format!("delivers for entry {at} without asking any witness"),
                 Delivered => format!(
                     "delivers for entry {at}, because most witnesses confirm the log up to entry {upto}"
                 ),
-                NotPaid => {
-                    format!("refuses to deliver, because entry {at} pays the coin to another payee")
-                }
+                NotPaid => format!("refuses to deliver, because entry {at} pays the coin to another payee"),
                 SplitViewDetected => {
                     "refuses to deliver, because the operator has signed conflicting logs".to_owned()
                 }

@@ -95,8 +95,7 @@ impl Miner {
         use Message::{Blocks, Call, Order, Payment, RebroadcastPayments, Reply, Tip, WhichBlocks};
         match message {
             Order { number, payment } => {
-                let is_new = self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
-                if is_new {
+                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
                     send_to_peers(&Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);
@@ -104,9 +103,7 @@ impl Miner {
                 }
             }
             Payment(payment) => self.add_to_mempool(payment),
-            RebroadcastPayments(payments) => {
-                payments.iter().for_each(|payment| self.add_to_mempool(payment.clone()));
-            }
+            RebroadcastPayments(payments) => payments.iter().for_each(|it| self.add_to_mempool(it.clone())),
             Reply { number, answer: OrderOutcome::Delivered } => self.on_goods_received(number, context),
             Call { names } => _ = self.admit_peer(from, names, context),
             Tip { tip, total } if self.admit_peer(from, 1, context) => self.on_tip(from, tip, total, context),
@@ -206,15 +203,13 @@ impl Miner {
     /// Resends to miner `to` the payments that a reorganisation removed after the shop had delivered the goods, so that
     /// they are mined again. Does nothing if the `rebroadcast` setting is off.
     fn resend_orphaned_payments(&self, to: ActorId, context: &mut Context<'_>) {
-        if context.settings().rebroadcast && !self.shop_payments_to_resend.is_empty() {
+        let orphaned = &self.shop_payments_to_resend;
+        if context.settings().rebroadcast && !orphaned.is_empty() {
             context.rule("rebroadcast", || {
-                let payments = pluralize(self.shop_payments_to_resend.len() as u64, "unconfirmed payment");
+                let payments = pluralize(orphaned.len() as u64, "unconfirmed payment");
                 format!("resends {payments} to {to}")
             });
-            context.send(
-                to,
-                Message::RebroadcastPayments(self.shop_payments_to_resend.values().cloned().collect()),
-            );
+            context.send(to, Message::RebroadcastPayments(orphaned.values().cloned().collect()));
         }
     }
 

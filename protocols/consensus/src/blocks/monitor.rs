@@ -125,15 +125,14 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         self.check_chain_convergence(at, report);
+        let (chain, propagation_time) = (&miner.chain, self.settings.max_propagation_time());
         match fact {
-            Fact::Finds { height } => {
-                self.orphaned_payments.on_block_mined(*height, at, self.settings.max_propagation_time())
-            }
+            Fact::Finds { height } => self.orphaned_payments.on_block_mined(*height, at, propagation_time),
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(id, *total);
                 if Some(*total) > max_work {
-                    self.convergence_deadlines.push(at + self.settings.max_propagation_time(), *total);
+                    self.convergence_deadlines.push(at + propagation_time, *total);
                 }
                 if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
@@ -144,7 +143,7 @@ impl Monitor {
                 report.goal_reached(SometimesAbandonedBlock);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.orphaned_payments.track_orphaned_payments(delivered, &miner.chain, at);
+                self.orphaned_payments.track_orphaned_payments(delivered, chain, at);
                 report.goal_reached_if(*count >= 6, SometimesSixBlockReorg);
                 report.violation_if(has < had, ChainWorkNeverDecreases, || {
                     let blocks = pluralize(*count, "block");
@@ -153,7 +152,7 @@ impl Monitor {
                     )
                 });
                 let mut missing =
-                    payments.iter().filter(|it| miner.chain.spend_height_and_payee(&it.coin).is_none());
+                    payments.iter().filter(|it| chain.spend_height_and_payee(&it.coin).is_none());
                 if let Some(lost) = missing.find(|it| !miner.pool.contains_key(&it.coin)) {
                     let sentence = format!(
                         "{id} abandoned the block in which {lost}, and did not return that payment to its mempool"
@@ -165,8 +164,7 @@ impl Monitor {
             Fact::MiningChanceLostToPause => report.goal_reached(SometimesPauseFaultPreventsMining),
             Fact::Delivers { payment, at, .. } => {
                 Arc::make_mut(&mut self.sale_height_by_coin).insert(payment.coin, *at);
-                let is_unpaid =
-                    miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
+                let is_unpaid = chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
                     let item = &payment.text;
                     format!("the shop, {id}, delivered {item}, but its chain does not contain the payment")
@@ -198,10 +196,8 @@ impl Monitor {
     fn check_orphaned_payments_return(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        let Some(coin) = self.orphaned_payments.coin_of_overdue_payment(&miner.chain, height, capacity)
-        else {
-            return;
-        };
+        let overdue = self.orphaned_payments.coin_of_overdue_payment(&miner.chain, height, capacity);
+        let Some(coin) = overdue else { return };
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
         let sentence = format!(
             "the shop, {shop}, delivered goods to {buyer}, but the payment dropped out of the chain \

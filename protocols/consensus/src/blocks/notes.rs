@@ -33,15 +33,11 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
             let mut ignored = parameters.non_default_assignments();
             let is_for_chain = |(id, _): (&str, &str)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id);
             ignored.retain(|set| set.split_once('=').is_some_and(is_for_chain));
-            let ignored: Vec<String> = ignored
-                .iter()
-                .map(|set| DisplayNames::new(DISPLAY_NAMES).format_setting_with_aliases(set))
-                .collect();
+            let names = DisplayNames::new(DISPLAY_NAMES);
+            let ignored: Vec<_> = ignored.iter().map(|set| names.format_setting_with_aliases(set)).collect();
+            let ledger = (set.ledger != used.ledger).then(|| "ledger=log".to_owned());
             vec![
-                format_overridden_settings_note(
-                    &cause,
-                    [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())],
-                ),
+                format_overridden_settings_note(&cause, [ledger]),
                 (!ignored.is_empty())
                     .then(|| format!("ledger=log has no blocks, so the run ignores {}.", ignored.join(", "))),
             ]
@@ -54,17 +50,12 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
                 ("deliver_too_soon", potholes.deliver_too_soon),
                 ("unfiltered_peers", potholes.neighbours_who_call),
             ]);
-            let retarget = format_setting_if_overridden(
-                "retarget",
-                format_on_off(set.retarget),
-                format_on_off(used.retarget),
-            );
+            let [requested, actual] = [set.retarget, used.retarget].map(format_on_off);
+            let retarget = format_setting_if_overridden("retarget", requested, actual);
             let depth = format_setting_if_overridden("confirmations", set.depth, used.depth);
+            let ledger = (set.ledger != used.ledger).then(|| "ledger=chain".to_owned());
             vec![
-                format_overridden_settings_note(
-                    &cause,
-                    [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())],
-                ),
+                format_overridden_settings_note(&cause, [ledger]),
                 format_overridden_settings_note("count_blocks=on", [retarget]),
                 format_overridden_settings_note("deliver_too_soon=on", [depth]),
             ]

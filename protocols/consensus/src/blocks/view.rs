@@ -133,22 +133,22 @@ fn main_chains_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
             let id = chain.block_id_at_height(shared + 1);
             branch = 2 + whiteboard_helpers::find_or_append_index(&mut branches, id) as u64;
         }
-        let cells =
-            chain.blocks_between(height.saturating_sub(MAX_SHOWN_LEDGER_LENGTH), height).map(|block| {
-                let column = block.id.height;
-                let deep = column + settings.depth <= height + 1;
-                let state = match column > miner.published_chain_height() {
-                    true => LogCellState::Volatile,
-                    false if deep => LogCellState::Committed,
-                    false => LogCellState::Durable,
-                };
-                let text: Arc<str> = match &block.payments[..] {
-                    [] => block.miner.to_string().into(),
-                    [one] => payment_label(one, settings),
-                    [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
-                };
-                LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
-            });
+        let shown = chain.blocks_between(height.saturating_sub(MAX_SHOWN_LEDGER_LENGTH), height);
+        let cells = shown.map(|block| {
+            let column = block.id.height;
+            let deep = column + settings.depth <= height + 1;
+            let state = match column > miner.published_chain_height() {
+                true => LogCellState::Volatile,
+                false if deep => LogCellState::Committed,
+                false => LogCellState::Durable,
+            };
+            let text: Arc<str> = match &block.payments[..] {
+                [] => block.miner.to_string().into(),
+                [one] => payment_label(one, settings),
+                [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
+            };
+            LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
+        });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
     let legend = "Each block shows its payments, or else its miner. Filled blocks have enough confirmations for the \
@@ -215,11 +215,8 @@ struct RecordedSpend {
 fn locate_spend(shop: &Actor, payment: &Payment) -> Option<RecordedSpend> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         let (height, payee) = chain.spend_height_and_payee(&payment.coin)?;
-        return Some(RecordedSpend {
-            ledger_position: height,
-            confirmations: chain.height() + 1 - height,
-            payee,
-        });
+        let confirmations = chain.height() + 1 - height;
+        return Some(RecordedSpend { ledger_position: height, confirmations, payee });
     }
     let history = &shop.reader()?.history;
     let (index, entry) = history.find_spend(&payment.coin)?;

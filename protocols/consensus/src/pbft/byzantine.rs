@@ -278,6 +278,7 @@ fn tamper_with_new_view(new_view: &NewView, random: u64) -> Option<Message> {
 /// Returns a falsified replacement for `message`, or `None` to leave it unchanged. A reply to a client gets a false result. A
 /// checkpoint or state-transfer message becomes a bogus state transfer, even if the receiver asked for none.
 fn falsify_reply_or_state(message: &Message) -> Option<Message> {
+    let empty = KeyValueStore::default();
     match message {
         Message::Reply(reply) => falsify_reply(reply),
         // Either the true state with an extra, mismatched vote at the front of its proof, or a false state.
@@ -289,13 +290,11 @@ fn falsify_reply_or_state(message: &Message) -> Option<Message> {
         Message::State { proof, snapshot } => {
             Some(falsified_state_message(proof, snapshot.number, &snapshot.store))
         }
-        Message::Proof(proof) => {
-            Some(falsified_state_message(proof, proof.first()?.number, &KeyValueStore::default()))
-        }
+        Message::Proof(proof) => Some(falsified_state_message(proof, proof.first()?.number, &empty)),
         Message::Vote(vote) if vote.phase == Checkpoint => {
             // Claim a future checkpoint, so that every receiver believes that it is lagging.
             let future = SequenceNumber(vote.number.0 * 2);
-            Some(falsified_state_message(&[vote.clone()].into(), future, &KeyValueStore::default()))
+            Some(falsified_state_message(&[vote.clone()].into(), future, &empty))
         }
         _ => None,
     }

@@ -37,9 +37,8 @@ impl Replica {
     /// Starts the status timer, with exponential backoff, if the replica is missing something.
     pub(super) fn arm_status_timer(&mut self, context: &mut Context<'_>) {
         if self.is_missing_messages() && !context.is_timer_set(Timer::ReportStatus) {
-            if self.progress_at_status_timer_start.replace(self.current_progress())
-                != Some(self.current_progress())
-            {
+            let progress = self.current_progress();
+            if self.progress_at_status_timer_start.replace(progress) != Some(progress) {
                 self.status_count_since_progress = 0;
             }
             let backoff = (1u64 << self.status_count_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
@@ -103,12 +102,8 @@ impl Replica {
         let request = digest.and_then(|digest| self.durable_state.request_with_digest(digest)).cloned();
         let votes = slot.into_iter().flat_map(|slot| slot.prepares.values().chain(slot.commits.values()));
         let votes: Arc<[Vote]> = votes.cloned().collect();
-        (pre_prepare.is_some() || !votes.is_empty()).then_some(ResentSlot {
-            number,
-            pre_prepare,
-            request,
-            votes,
-        })
+        let has_content = pre_prepare.is_some() || !votes.is_empty();
+        has_content.then_some(ResentSlot { number, pre_prepare, request, votes })
     }
 
     /// Handles relayed messages. Each validly signed vote counts as if its signer had sent it directly.
@@ -117,15 +112,14 @@ impl Replica {
             if !self.is_within_watermarks(*number, context) {
                 continue;
             }
-            let digest =
-                request.as_ref().and_then(|request| Self::verified_request_digest(from, request, context));
+            let digest = request.as_ref().and_then(|it| Self::verified_request_digest(from, it, context));
             if let Some(vote) = pre_prepare.as_ref().filter(|vote| vote.number == *number) {
                 self.on_pre_prepare(from, vote.clone(), request.as_ref(), context);
             }
             let votes = votes.iter().filter(|vote| vote.number == *number);
             let votes = votes.filter(|vote| matches!(vote.phase, VotePhase::Prepare | VotePhase::Commit));
             let settings = context.settings();
-            let unsigned = context.settings().potholes.unsigned_relay;
+            let unsigned = settings.potholes.unsigned_relay;
             let valid =
                 |vote: &Vote| (unsigned && settings.is_member(vote.by)) || settings.is_signed_by_member(vote);
             let (valid, forged): (Vec<Vote>, Vec<Vote>) = votes.cloned().partition(valid);

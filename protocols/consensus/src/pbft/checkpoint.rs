@@ -122,10 +122,9 @@ impl Replica {
         context: &mut Context<'_>,
     ) {
         let (disk, stable) = (&self.durable_state, self.stable_checkpoint());
-        let Some(snapshot) = disk.snapshots.get(&stable).filter(|_| stable >= number).cloned() else {
-            return;
-        };
-        context.send(from, Message::State { proof: Arc::clone(&disk.proof), snapshot });
+        if let Some(snapshot) = disk.snapshots.get(&stable).filter(|_| stable >= number).cloned() {
+            context.send(from, Message::State { proof: Arc::clone(&disk.proof), snapshot });
+        }
     }
 
     /// Installs a transferred state if 2f+1 replicas vouch for its digest, whichever replica sent it.

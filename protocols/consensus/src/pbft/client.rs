@@ -7,6 +7,8 @@ use crate::store::Response;
 use sim::prelude::*;
 use std::sync::Arc;
 
+type OpenRequest = OutstandingRequest<StoreRequest>;
+
 /// A client's state, including the replies to its outstanding request.
 #[derive(Clone, Debug, Serialize)]
 pub struct PbftClient {
@@ -48,34 +50,22 @@ impl Default for PbftClient {
 }
 
 impl PbftClient {
-    /// Returns the received replies that carry `response` and the given `last_write_sequence_number`.
-    fn matching_replies(
-        &self,
-        response: &Response,
-        last_write_sequence_number: u64,
-    ) -> impl Iterator<Item = &ReceivedReply> {
-        self.replies.values().filter(move |one| {
-            (&one.response, one.last_write_sequence_number) == (response, last_write_sequence_number)
-        })
+    /// Returns the received replies that carry `response` and whose `last_write_sequence_number` is `written`.
+    fn matching_replies(&self, response: &Response, written: u64) -> impl Iterator<Item = &ReceivedReply> {
+        let replies = self.replies.values();
+        replies.filter(move |one| (&one.response, one.last_write_sequence_number) == (response, written))
     }
 
     /// The largest number of replicas whose replies to the current request agree with each other.
     pub fn max_matching_reply_count(&self) -> usize {
-        let groups = self
-            .replies
-            .values()
-            .map(|it| self.matching_replies(&it.response, it.last_write_sequence_number));
+        let replies = self.replies.values();
+        let groups = replies.map(|it| self.matching_replies(&it.response, it.last_write_sequence_number));
         groups.map(Iterator::count).max().unwrap_or(0)
     }
 
     /// Completes the client's outstanding request with the result in `reply`. Call it once enough replicas have sent that result;
-    /// `matching_reply_count` is how many have.
-    fn accept_result(
-        client: &mut Client<Self>,
-        reply: &Reply,
-        matching_reply_count: u16,
-        context: &mut Context<'_>,
-    ) {
+    /// `replies` is how many have.
+    fn accept_result(client: &mut Client<Self>, reply: &Reply, replies: u16, context: &mut Context<'_>) {
         let Some(open) = client.take_request_for_response(reply.timestamp, context) else { return };
         let memory = &mut client.memory;
         let (outcome, output) = memory.workload.record_response(&open.request.operation, &reply.response);
@@ -84,7 +74,7 @@ impl PbftClient {
         memory.view = memory.view.max(views.min().unwrap_or(memory.view));
         let (text, response) = (open.request.label(), reply.response.clone());
         let timestamp = (!memory.is_unordered_read).then_some(open.number);
-        context.report_fact(Fact::Answered { text, response, timestamp, replies: matching_reply_count });
+        context.report_fact(Fact::Answered { text, response, timestamp, replies });
         client.complete_request(open.id, outcome, output, reply.by, context);
     }
 }
@@ -113,12 +103,7 @@ impl Requests for PbftClient {
     }
 
     /// A retry goes to all replicas (section 4.1). A direct read is retried as an ordered request (section 5.1).
-    fn send(
-        &mut self,
-        open: &mut OutstandingRequest<StoreRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, open: &mut OpenRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = open.request.label();
         if is_retry {
             if std::mem::take(&mut self.is_unordered_read) {
@@ -146,7 +131,7 @@ impl Requests for PbftClient {
         open.request.only.is_none().then_some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OutstandingRequest<StoreRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.label() });
     }
 
@@ -166,13 +151,13 @@ impl Requests for PbftClient {
         }
         let text = open.request.label();
         let memory = &mut client.memory;
-        let (response, last_write_sequence_number, view) =
-            (reply.response.clone(), reply.written, reply.view);
-        memory.replies.insert(reply.by, ReceivedReply { response, last_write_sequence_number, view });
-        let matching = memory.matching_replies(&reply.response, last_write_sequence_number).count();
+        let Reply { by, written, view, .. } = *reply;
+        let response = reply.response.clone();
+        memory.replies.insert(by, ReceivedReply { response, last_write_sequence_number: written, view });
+        let matching = memory.matching_replies(&reply.response, written).count();
         if matching < memory.replies.len() && !memory.has_reported_reply_conflict {
             memory.has_reported_reply_conflict = true;
-            context.report_fact(Fact::Differ { text, node: reply.by });
+            context.report_fact(Fact::Differ { text, node: by });
         }
         // A session returns `Superseded` only for a request that the client has already given up on.
         if matching >= usize::from(needed) && reply.response != Response::Superseded {

@@ -197,8 +197,7 @@ fn quorum_size_points(cluster_size_index: u32) -> Vec<CurvePoint> {
     let certificate = replica_durable_state(&first, 2).and_then(|disk| disk.prepared.get(&SequenceNumber(1)));
     let prepares = certificate.map(|certificate| certificate.prepares.len());
     let proof = replica_durable_state(&stable, 2).map(|disk| disk.proof.len());
-    let begun =
-        replica_durable_state(&changed, 3).and_then(|disk| Some(disk.new_view.as_ref()?.changes.len()));
+    let begun = replica_durable_state(&changed, 3).and_then(|it| Some(it.new_view.as_ref()?.changes.len()));
     // No replica joined while only f had asked, and the rest joined after f+1.
     let waited = replica_durable_state(&quiet, 3 * u16::try_from(f).unwrap_or(1) + 1)
         .is_some_and(|it| it.view().0 == 1);

@@ -236,21 +236,16 @@ impl Keyring {
         })
     }
 
-    /// Whether `claimed_signer` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
+    /// Whether `by` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
     /// secret scalar of an Ed25519 key but not the seed for its nonces, so a forged signature is valid but differs from the
     /// owner's.
-    pub fn was_really_signed_by(
-        &self,
-        claimed_signer: ActorId,
-        signed: &SignedStatement,
-        signature: &Signature,
-    ) -> bool {
+    pub fn was_really_signed_by(&self, by: ActorId, signed: &SignedStatement, signature: &Signature) -> bool {
         use SignatureScheme::{Ed25519, ForgeableKeyedHash};
         match signature.scheme() {
             ForgeableKeyedHash => false,
-            Ed25519 if self.scheme == Ed25519 => *signature == self.sign(claimed_signer, signed),
-            Ed25519 => *signature == sign_uncached(claimed_signer, Ed25519, signed),
-            _ => self.is_cryptographically_valid(claimed_signer, signed, signature),
+            Ed25519 if self.scheme == Ed25519 => *signature == self.sign(by, signed),
+            Ed25519 => *signature == sign_uncached(by, Ed25519, signed),
+            _ => self.is_cryptographically_valid(by, signed, signature),
         }
     }
 }

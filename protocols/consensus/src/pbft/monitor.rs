@@ -95,22 +95,18 @@ impl sim::Monitor<Pbft> for Monitor {
 impl Monitor {
     fn check_reported_protocol_step(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
-            Fact::Executed { number, view, digest, done } => {
+            &Fact::Executed { number, view, digest, ref done } => {
                 let request_label = done.as_ref().map_or_else(|| "null".into(), |it| Arc::clone(&it.text));
-                let first =
-                    FirstExecution { digest: Some(*digest), request_label, replica: actor, view: *view };
-                self.check_agreement(*number, first, report);
+                let first = FirstExecution { digest: Some(digest), request_label, replica: actor, view };
+                self.check_agreement(number, first, report);
                 if let Some(done) = done {
                     self.record_execution_result(done);
                 }
-                Arc::make_mut(&mut self.last_executed_by_replica).insert(actor, *number);
+                Arc::make_mut(&mut self.last_executed_by_replica).insert(actor, number);
             }
             Fact::Prepared { view, number, digest, text } => {
-                self.check_no_conflicting_prepare(
-                    (*view, *number),
-                    (*digest, Arc::clone(text), actor),
-                    report,
-                );
+                let prepared = (*digest, Arc::clone(text), actor);
+                self.check_no_conflicting_prepare((*view, *number), prepared, report);
             }
             Fact::Entered { view, from, order } => self.check_new_view(actor, *view, *from, order, report),
             Fact::Checkpointed { number, digest } | Fact::Installed { number, digest, .. } => {
@@ -192,31 +188,26 @@ impl Monitor {
         }
     }
 
-    fn check_agreement(
-        &mut self,
-        number: SequenceNumber,
-        execution: FirstExecution,
-        report: &mut MonitorReport,
-    ) {
+    fn check_agreement(&mut self, number: SequenceNumber, new: FirstExecution, report: &mut MonitorReport) {
         let (executions, index) = (&mut self.first_execution_by_slot, number.0 - 1);
         // There can be a gap of numbers that no replica executed, because a pothole can let a made-up state be installed.
         while executions.len() <= index {
-            executions.push(FirstExecution { digest: None, ..execution.clone() });
+            executions.push(FirstExecution { digest: None, ..new.clone() });
         }
         let Some(old @ &FirstExecution { digest: Some(first), .. }) = executions.get(index) else {
-            executions.set(index, execution);
+            executions.set(index, new);
             return;
         };
-        report.violation_if(Some(first) != execution.digest, Agreement, || {
-            let (label, earlier) = (&execution.request_label, describe_request(&old.request_label, first));
+        report.violation_if(Some(first) != new.digest, Agreement, || {
+            let (label, earlier) = (&new.request_label, describe_request(&old.request_label, first));
             let other = if old.request_label == *label { "a different " } else { "" };
-            let request = execution
+            let request = new
                 .digest
                 .map_or_else(|| format_quoted_request_label(label), |it| describe_request(label, it));
             format!(
                 "{} executed {request} at sequence number {number}, \
                  but {} had already executed {other}{earlier} there",
-                execution.replica, old.replica
+                new.replica, old.replica
             )
         });
     }
@@ -240,15 +231,14 @@ impl Monitor {
         let prepared = Arc::make_mut(&mut self.first_prepared_by_slot);
         let (first, before, at) = &*prepared.entry(slot).or_insert_with(|| new.clone());
         let ((view, number), &(digest, ref text, actor)) = (slot, &new);
-        if *first != digest {
+        report.violation_if(*first != digest, OnePreparedRequestPerSlot, || {
             let other = if before == text { "a different " } else { "" };
             let (new, old) = (describe_request(text, digest), describe_request(before, *first));
-            let sentence = format!(
+            format!(
                 "{actor} prepared {new} at sequence number {number} in view {view}, but {at} prepared \
                  {other}{old} at the same number"
-            );
-            report.violation(OnePreparedRequestPerSlot, sentence);
-        }
+            )
+        });
         keep_highest_keys(prepared, MAX_REMEMBERED_DIGESTS);
     }
 
@@ -262,10 +252,8 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), SometimesNullRequestGapFill);
-        report.goal_reached_if(
-            order.iter().any(|it| it.1 != Digest::NULL),
-            SometimesPreparedRequestSurvivesViewChange,
-        );
+        let has_request = order.iter().any(|it| it.1 != Digest::NULL);
+        report.goal_reached_if(has_request, SometimesPreparedRequestSurvivesViewChange);
         let numbers = (from.0 + 1..).map(SequenceNumber);
         for (number, first) in numbers.zip(self.first_execution_by_slot.range(from.0, u64::MAX)) {
             let FirstExecution { digest, request_label, replica, view: committed } = first.clone();
@@ -274,11 +262,8 @@ impl Monitor {
                 && committed < view
                 && now.is_none_or(|(_, now, _)| *now != digest)
             {
-                let now = join_or_fallback(
-                    now.map(|(_, now, text)| describe_request(text, *now)),
-                    "",
-                    "no request",
-                );
+                let now = now.map(|(_, now, text)| describe_request(text, *now));
+                let now = join_or_fallback(now, "", "no request");
                 let sentence = format!(
                     "{replica} executed {} at sequence number {number}, but {actor} entered view {view} with {now} \
                      at that number",

@@ -79,8 +79,7 @@ impl Replica {
     /// Forwards a backup's pending requests after a view change, because the new primary may never have received them.
     pub(super) fn forward_pending_requests(&self, context: &mut Context<'_>) {
         if let Role::Backup = self.role {
-            let waiting = self.pending_requests.values().map(|waiting| Arc::clone(&waiting.request));
-            waiting.for_each(|request| self.forward_to_primary(request, context));
+            self.pending_requests().for_each(|request| self.forward_to_primary(Arc::clone(request), context));
         }
     }
 
@@ -144,8 +143,7 @@ impl Replica {
 
     /// As the primary, assigns sequence numbers to pending requests in arrival order, up to the high watermark.
     pub(super) fn propose_pending_requests(&mut self, context: &mut Context<'_>) {
-        loop {
-            let Role::Primary(order) = &self.role else { return };
+        while let Role::Primary(order) = &self.role {
             let number = order.next.max(self.stable_checkpoint().next());
             let fresh = |PendingRequest { request, .. }: &&PendingRequest| {
                 order.proposed.get(&request.client).is_none_or(|newest| *newest < request.timestamp)
@@ -375,9 +373,8 @@ impl Replica {
             {
                 self.reply(&request, response, None, context);
             }
-            if context.settings().potholes.any_progress_calms
-                && self.timed_request_arrival_number.take().is_some()
-            {
+            let potholes = context.settings().potholes;
+            if potholes.any_progress_calms && self.timed_request_arrival_number.take().is_some() {
                 context.rule("timer", || {
                     "restarts its view-change timer, whichever request it was waiting for".to_owned()
                 });

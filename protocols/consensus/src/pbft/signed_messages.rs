@@ -179,16 +179,8 @@ impl Request {
         is_unordered_read: bool,
     ) -> SignedStatement {
         let ([a, b, c, d], client) = (digest.0, u64::from(client.raw()));
-        SignedStatement([
-            kind::REQUEST_DOMAIN_TAG,
-            client,
-            timestamp,
-            a,
-            b,
-            c,
-            d,
-            u64::from(is_unordered_read),
-        ])
+        let direct = u64::from(is_unordered_read);
+        SignedStatement([kind::REQUEST_DOMAIN_TAG, client, timestamp, a, b, c, d, direct])
     }
 }
 

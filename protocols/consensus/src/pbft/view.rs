@@ -8,8 +8,7 @@
 use super::{Actor, Digest, Durable, Pbft, PbftClient, Replica, Role, SequenceNumber};
 use sim::kit::inspector::*;
 use sim::timeline_data::Role as ShownRole;
-use sim::view::{Bar, BarChart};
-use smallvec::smallvec;
+use sim::view::Bar;
 use std::sync::Arc;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
@@ -27,17 +26,15 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     }
     let number = replica.view();
     if replica.is_outside_replica_group() {
-        view.role = Some(ShownRole::new(RoleCategory::Learner, "left out", number.0));
-        view.headline = "Excluded from the replica group".to_owned();
-        return;
+        let role = ShownRole::new(RoleCategory::Learner, "left out", number.0);
+        return view.introduce(role, "Excluded from the replica group");
     }
     let (rank, label, headline) = match replica.role() {
         Role::Primary(_) => (RoleCategory::Leader, "primary", "Primary of"),
         Role::Backup => (RoleCategory::Follower, "backup", "Backup in"),
         Role::Changing => (RoleCategory::Candidate, "changing view", "Changing to"),
     };
-    view.role = Some(ShownRole::new(rank, label, number.0));
-    view.headline = format!("{headline} view {number}");
+    view.introduce(ShownRole::new(rank, label, number.0), &format!("{headline} view {number}"));
     let asking = replica.view_changes().filter(|change| change.view >= number).count();
     view.subline = match (replica.role(), replica.pending_requests().next()) {
         (Role::Changing, _) if asking <= 1 => "No other replica has joined yet".to_owned(),
@@ -76,8 +73,7 @@ fn describe_crashed_replica(durable: &Durable, view: &mut ActorView) {
 }
 
 fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
-    view.role = Some(ShownRole::new(RoleCategory::Client, "client", 0));
-    view.headline = "Client".to_owned();
+    view.introduce(ShownRole::CLIENT, "Client");
     match (client.outstanding_request(), client.next_queued_request()) {
         (Some(open), _) => {
             let label = open.request.operation.label();
@@ -145,29 +141,17 @@ fn send_queues_panel(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     let bar = |(from, to): (ActorId, ActorId)| {
         let waits = cluster.backlog.iter().find(|(one, other, _)| (*one, *other) == (from, to));
         let bytes = waits.map_or(0, |(.., bytes)| *bytes);
-        Bar {
-            actor: Some(from),
-            name: format!("{from}→{to}").into(),
-            parts: smallvec![(bytes as f64 / 1_000.0, Emphasis::InTransition)],
-            limit: None,
-            detail: format!("{bytes} bytes are queued at {from} for the link to {to}").into(),
-        }
+        let parts = [(bytes as f64 / 1_000.0, Emphasis::InTransition)];
+        let detail = format!("{bytes} bytes are queued at {from} for the link to {to}");
+        Bar::stacked(Some(from), &format!("{from}→{to}"), parts, &detail)
     };
-    StatePanel {
-        title: "Waiting to leave",
-        legend: "The data that is waiting to be sent on each link.",
-        body: StatePanelBody::Bars(BarChart { unit: "kB", bars: links.map(bar).collect(), line: None }),
-    }
+    let legend = "The data that is waiting to be sent on each link.";
+    StatePanel::bars("Waiting to leave", legend, "kB", links.map(bar))
 }
 
 /// Builds one replica's row in the log display: its stable checkpoint, and the request and its stage at each later sequence
 /// number. `replica` is `None` if the replica is down, in which case `disk` is shown.
-fn replica_log_row(
-    actor: ActorId,
-    disk: &Durable,
-    replica: Option<&Replica>,
-    labels: &RequestLabels,
-) -> LogRow {
+fn replica_log_row(id: ActorId, disk: &Durable, replica: Option<&Replica>, labels: &RequestLabels) -> LogRow {
     let durable = replica.map_or(disk, Replica::durable_state);
     let stable = durable.stable_checkpoint_number();
     let executed = replica.map_or(stable, Replica::last_executed);
@@ -191,7 +175,7 @@ fn replica_log_row(
         };
         cells.push(LogCell { column: number.0, version: view.0, text: labels.label_for(digest), state });
     }
-    LogRow { actor, cells, first: stable.0 + 1 }
+    LogRow { actor: id, cells, first: stable.0 + 1 }
 }
 
 /// The sequence number whose votes are shown: the lowest that has votes but that not every replica has executed, or else the
@@ -237,7 +221,7 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, labels: &RequestLabels) -> Vec<TableRo
             );
             TableEntry::new(format!("{text}, {phase}")).emphasised(tone).with_tooltip(detail)
         });
-        TableRow { actor: Some(*id), name: format!("{id}, seq {number}").into(), entries: entries.collect() }
+        TableRow::with_label(Some(*id), format!("{id}, seq {number}"), entries)
     });
     rows.collect()
 }

@@ -174,7 +174,7 @@ impl Replica {
         if by != settings.primary(view) || by == self.id || !is_signed() {
             return Self::report_invalid_message(InvalidSignature, from, by, context);
         }
-        let unchecked = context.settings().potholes.unchecked_new_view;
+        let unchecked = settings.potholes.unchecked_new_view;
         if !unchecked && let Err((what, reason)) = check_new_view(new_view, settings) {
             context.rule("enter-view", || {
                 format!("rejects the NEW-VIEW for view {view} from {by}, because {reason}")
@@ -232,9 +232,8 @@ impl Replica {
 /// primary and 2f backups.
 fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), ExplainedRejection> {
     let ViewChange { by, stable, ref signature, .. } = *change;
-    if !settings.is_member(by)
-        || !settings.signers.accepts_signature(by, &change.signed_statement(), signature)
-    {
+    let is_signed = || settings.signers.accepts_signature(by, &change.signed_statement(), signature);
+    if !settings.is_member(by) || !is_signed() {
         return Err((InvalidSignature, format!("{by}'s signature is invalid")));
     }
     let malformed = |reason: String| Err((MalformedCertificate, reason));

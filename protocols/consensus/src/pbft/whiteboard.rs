@@ -8,6 +8,7 @@ use sim::ids::EventId;
 use sim::prelude::drawing::*;
 use sim::timeline_data::{MessageOutcome, TimelineActorState};
 use sim::trace::EventKind;
+use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
 const MAX_SHOWN_SLOTS: u64 = 8;
@@ -60,7 +61,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
         let text = format!(
             "The network is saturated: {queued} kB of messages are queued for links that carry {rate} kB/s."
         );
-        let style = if past.violation().is_some() { ItemStyle::Violation } else { ItemStyle::InTransition };
+        let style = if past.violation().is_some() { Violation } else { InTransition };
         phases.add_note(&text, style);
     }
     Whiteboard { panels: vec![request_order_panel(cluster.settings, past, &facts), phases] }
@@ -87,15 +88,13 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
         Some((.., TimelineActorState::Role(Role { rank, version, .. }))) => match rank {
-            RoleCategory::Leader => ("primary", format!("view {version}"), ItemStyle::Leader),
-            RoleCategory::Candidate => {
-                ("replica", format!("changing to view {version}"), ItemStyle::InTransition)
-            }
-            _ => ("backup", format!("view {version}"), ItemStyle::Plain),
+            RoleCategory::Leader => ("primary", format!("view {version}"), Leader),
+            RoleCategory::Candidate => ("replica", format!("changing to view {version}"), InTransition),
+            _ => ("backup", format!("view {version}"), Plain),
         },
-        Some((.., TimelineActorState::Paused)) => ("replica", "paused".to_owned(), ItemStyle::Down),
-        Some((.., TimelineActorState::Down)) => ("replica", "down".to_owned(), ItemStyle::Down),
-        _ => ("replica", "starting".to_owned(), ItemStyle::Plain),
+        Some((.., TimelineActorState::Paused)) => ("replica", "paused".to_owned(), Down),
+        Some((.., TimelineActorState::Down)) => ("replica", "down".to_owned(), Down),
+        _ => ("replica", "starting".to_owned(), Plain),
     };
     let text = match is_byzantine(past, id) {
         true => format!("Byzantine {id}\n{role}, {state}"),
@@ -148,11 +147,11 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
             let executed = || entries.iter().filter(is_here).find(|it| it.stage == RequestStage::Executed);
             let entry = wrong.or_else(executed).or_else(|| entries.iter().find(is_here))?;
             let (stage, style) = match entry.stage {
-                RequestStage::PrePrepared => ("pre-prepared", ItemStyle::Pending),
-                RequestStage::Prepared => ("prepared", ItemStyle::InTransition),
-                RequestStage::Executed => ("executed", ItemStyle::Plain),
+                RequestStage::PrePrepared => ("pre-prepared", Pending),
+                RequestStage::Prepared => ("prepared", InTransition),
+                RequestStage::Executed => ("executed", Plain),
             };
-            let style = if wrong.is_some() { ItemStyle::Violation } else { style };
+            let style = if wrong.is_some() { Violation } else { style };
             let item = DiagramItem::new(&format!("{}\n{stage}", entry.label), style);
             Some(item.tooltip(&format!("{replica} {stage} this request in view {}.", entry.view)))
         };
@@ -163,7 +162,7 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let (replicas, f, quorum) = (settings.replica_count(), settings.f, settings.quorum_size());
     let faults = sim::kit::pluralize(f.into(), "Byzantine fault");
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
-    panel.add_note(&text, ItemStyle::Faint);
+    panel.add_note(&text, Faint);
     whiteboard_helpers::add_violation_note(&mut panel, past);
     panel
 }
@@ -205,22 +204,20 @@ fn message_lanes(
     for (message, kind) in past.messages(period) {
         let phase =
             if message.from.is_client() { Some(0) } else { PHASE_NAMES.iter().position(|id| *id == kind) };
-        let cause = time_of_send_decision(past, message.sent_by);
+        let cause = (time_of_send_decision(past, message.sent_by), message.from);
         let belongs = |phase: &usize| match request {
             Some((at, _)) if *phase == 0 => {
                 message.ended <= at && at.since(message.ended) <= settings.work * 8
             }
-            Some(_) => {
-                causes.iter().any(|it| (Some(it.0), it.1) == (cause, message.from) && kind.ends_with(it.2))
-            }
+            Some(_) => causes.iter().any(|it| (Some(it.0), it.1) == cause && kind.ends_with(it.2)),
             None => *phase > 4,
         };
         let Some(phase) = phase.filter(belongs) else { continue };
         let mut lane = |actor| whiteboard_helpers::find_or_append_index(&mut actors, actor);
         let (style, ended) = match message.end {
             MessageOutcome::Delivered => (ItemStyle::series_colour_for(phase as u64), message.ended),
-            MessageOutcome::InFlight => (ItemStyle::Pending, past.now()),
-            _ => (ItemStyle::Down, message.ended),
+            MessageOutcome::InFlight => (Pending, past.now()),
+            _ => (Down, message.ended),
         };
         let (from, to) = ((lane(message.from), message.sent), (lane(message.to), ended));
         let item = DiagramItem::new("", style).tooltip(PHASE_NAMES[phase]);

@@ -99,9 +99,8 @@ impl Monitor {
         let shares = self.used_samples_by_attempt.entry(attempt).or_default();
         // A restarted worker may compute the same share again.
         shares.insert(worker, samples);
-        if let Some((other, _)) =
-            shares.iter().find(|(other, theirs)| **other != worker && **theirs & samples != 0)
-        {
+        let overlap = shares.iter().find(|(other, theirs)| **other != worker && **theirs & samples != 0);
+        if let Some((other, _)) = overlap {
             let sentence =
                 format!("{worker} and {other} processed the same samples in step {}", attempt.step + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);

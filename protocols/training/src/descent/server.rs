@@ -278,9 +278,8 @@ impl ParameterServer {
     /// Writes the next part of the checkpoint in progress to disk. After the last part, it notifies the workers and waiting
     /// clients once the checkpoint is durable.
     fn write_next_checkpoint_part(&mut self, context: &mut Context<'_>) {
-        let Some(CheckpointWrite { model, parts_written: piece }) = self.checkpoint_in_progress.take() else {
-            return;
-        };
+        let Some(write) = self.checkpoint_in_progress.take() else { return };
+        let CheckpointWrite { model, parts_written: piece } = write;
         let over = context.settings().potholes.overwrite_checkpoint;
         self.persist(ServerDiskRecord::Piece { model: Arc::clone(&model), piece, over }, context);
         if piece + 1 < PARTS_PER_CHECKPOINT {

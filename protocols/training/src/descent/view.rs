@@ -81,16 +81,14 @@ fn gradient_sum_progress_table(cluster: &Cluster<'_, DistributedTraining>) -> St
 fn model_weights_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let row = |name: &str, model: &Model, actor: Option<ActorId>| {
         let weights = model.weights().iter().map(|it| TableEntry::new((it / FIXED_POINT_SCALE).to_string()));
-        let entries = weights.chain([TableEntry::new(model.loss().to_string())]).collect();
-        TableRow { actor, name: name.into(), entries }
+        TableRow::with_label(actor, name, weights.chain([TableEntry::new(model.loss().to_string())]))
     };
     let saved = cluster.running(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone());
     let mut rows = vec![row("saved", &saved.unwrap_or_default(), Some(Settings::SERVER_NODE))];
     let ahead = cluster.running(Actor::worker).max_by_key(|(id, it)| (it.model.step, std::cmp::Reverse(*id)));
     rows.extend(ahead.map(|(id, worker)| row(&id.to_string(), &worker.model, Some(id))));
     let truth = GROUND_TRUTH_WEIGHTS.map(|it| TableEntry::new(it.to_string()).emphasised(Emphasis::Faint));
-    let entries = truth.into_iter().chain([TableEntry::default()]).collect();
-    rows.push(TableRow { actor: None, name: "true values".into(), entries });
+    rows.push(TableRow::with_label(None, "true values", truth.into_iter().chain([TableEntry::default()])));
     let legend = "The model's weights, in thousands: the base price of a flat, and how much each feature adds or subtracts.";
     StatePanel::table("Model", legend, WEIGHT_NAMES.into_iter().chain(["loss"]), rows)
 }

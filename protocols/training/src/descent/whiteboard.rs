@@ -54,9 +54,8 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
         exchange.add_note(&format!("Not taking part: {}.", join_as_prose_list(outside)), InTransition);
     }
-    exchange
-        .notes
-        .extend(round.describe_bad_or_missing_gradient(past).map(|it| DiagramItem::new(&it, Violation)));
+    let problem = round.describe_bad_or_missing_gradient(past);
+    exchange.notes.extend(problem.map(|it| DiagramItem::new(&it, Violation)));
     let mut panels = vec![loss_chart_panel(cluster.settings, past), exchange];
     if is_ring {
         let checkpoint = format!("Parameter {server} has a checkpoint of step {saved}.");
@@ -223,17 +222,13 @@ impl<'a> GradientExchangeSnapshot<'a> {
     ) -> Panel {
         const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
-        let head = DiagramItem::new(
-            &format!("parameter {server_label}\ncheckpoint of step {checkpoint_step}"),
-            Leader,
-        );
+        let text = format!("parameter {server_label}\ncheckpoint of step {checkpoint_step}");
+        let head = DiagramItem::new(&text, Leader);
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
         for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member
-                .gradient_sum_progress
-                .map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum()))
-            {
+            let progress = member.gradient_sum_progress;
+            match progress.map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum())) {
                 Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
                 Some(Some(true)) => graph.add_edge(0, index, DiagramItem::new("sum", Plain)),
                 Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", InTransition)),
@@ -250,9 +245,8 @@ impl<'a> GradientExchangeSnapshot<'a> {
         let mut grid = Grid::with_columns("chunk", 1..=count);
         for &WorkerSnapshot { id, gradient_sum_progress, .. } in &self.ring_workers {
             let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
-            for (chunk, sum) in
-                (0..).zip(gradient_sum_progress.iter().flat_map(|step| &step.parts).take(count))
-            {
+            let sums = gradient_sum_progress.iter().flat_map(|step| &step.parts).take(count);
+            for (chunk, sum) in (0..).zip(sums) {
                 let text = format!("{}/{count}", sum.of);
                 row.cells.push(Some(match usize::from(sum.of) {
                     _ if !sum.has_valid_checksum() => {
@@ -300,10 +294,8 @@ impl<'a> GradientExchangeSnapshot<'a> {
 /// `receiver` accepted it. The evidence is that the sender's copy matches its checksum, but the chunk that the receiver then
 /// forwarded does not.
 fn is_corrupting_link(sender: &WorkerSnapshot<'_>, receiver: &WorkerSnapshot<'_>) -> bool {
-    let (Some(sender), Some(receiver)) = (sender.gradient_sum_progress, receiver.gradient_sum_progress)
-    else {
-        return false;
-    };
+    let progress = sender.gradient_sum_progress.zip(receiver.gradient_sum_progress);
+    let Some((sender, receiver)) = progress else { return false };
     let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())
 }

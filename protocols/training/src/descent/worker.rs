@@ -140,8 +140,8 @@ impl Worker {
                 self.target_step_count = goal;
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                (self.unacked_checkpoint, self.previously_awaited_messages) =
-                    (None, AwaitedMessages::default());
+                self.unacked_checkpoint = None;
+                self.previously_awaited_messages = AwaitedMessages::default();
                 self.compute_pending_gradients(context);
             }
             Message::Goal { generation, goal } if generation == current => {
@@ -348,8 +348,7 @@ impl Worker {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
         let awaits = AwaitedMessages {
-            awaited_chunk: step
-                .map(|step| AwaitedChunk { step: number, hop_number: step.merged_chunk_count }),
+            awaited_chunk: step.map(|it| AwaitedChunk { step: number, hop_number: it.merged_chunk_count }),
             unacked_checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
         let before = std::mem::replace(&mut self.previously_awaited_messages, awaits);
