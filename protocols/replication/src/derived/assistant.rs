@@ -67,9 +67,8 @@ impl RetrievalAugmentedAssistant {
         match event {
             Event::Message { from, message: Message::Look { number, document } } => {
                 if self.index.follower.admit_read(from, number, context) {
-                    let QuotedDocument { id: source, row } =
-                        self.answer_question_about(from, document, context);
-                    context.send(from, Message::Found { number, source, row });
+                    let quoted = self.answer_question_about(from, document, context);
+                    context.send(from, Message::Found { number, source: quoted.id, row: quoted.row });
                 }
             }
             Event::Verb { verb, .. } if &*verb == UPGRADE_EMBEDDING_MODEL_COMMAND => {
@@ -108,15 +107,14 @@ impl RetrievalAugmentedAssistant {
             next.of.insert(document, toy_title_embedding(next.model, document.subject));
             return context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
         }
-        if let Some(next) = self.next.take() {
-            context.report_fact(Fact::Switches { model: next.model });
-            context.rule("upgrade", || {
-                format!("switches to model {}, because every document has been re-embedded", next.model)
-            });
-            context.write(DiskRecord::Model(next.model));
-            context.sync();
-            self.vectors = next;
-        }
+        let Some(next) = self.next.take() else { return };
+        context.report_fact(Fact::Switches { model: next.model });
+        context.rule("upgrade", || {
+            format!("switches to model {}, because every document has been re-embedded", next.model)
+        });
+        context.write(DiskRecord::Model(next.model));
+        context.sync();
+        self.vectors = next;
     }
 
     /// Answers `client`'s question about `requested_document`, from the answer cache or by vector search. If no document matches,

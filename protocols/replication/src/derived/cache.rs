@@ -67,9 +67,8 @@ impl Cache {
             return context.send(client, Message::Found { number: request_id, source: document, row });
         }
         let (now, settings) = (context.monotonic_time(), context.settings());
-        let held =
-            self.fill_leases.get(&document).filter(|(_, granted)| now.since(*granted) < settings.lease);
-        if held.is_some() && !settings.potholes.no_lease {
+        let granted_at = self.fill_leases.get(&document).map(|(_, at)| *at);
+        if granted_at.is_some_and(|at| now.since(at) < settings.lease) && !settings.potholes.no_lease {
             context.rule("lookup", || {
                 format!("tells {client} to wait, because a lease on {document} is still outstanding")
             });
@@ -124,9 +123,8 @@ impl Cache {
         let version = changed_row.version;
         let newest = self.newest_version_by_document.entry(document).or_default();
         *newest = version.max(*newest);
-        if context.settings().potholes.drop_if_older
-            && self.cached_row(document).is_some_and(|row| row.version >= version)
-        {
+        let is_up_to_date = self.cached_row(document).is_some_and(|row| row.version >= version);
+        if context.settings().potholes.drop_if_older && is_up_to_date {
             return context.rule("invalidate", || format!("skips invalidating document {document}, because the cached version number is already up to date"));
         }
         context.rule("invalidate", || {

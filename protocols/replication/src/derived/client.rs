@@ -290,10 +290,8 @@ fn on_read_response(
     let (freshness, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
     let (is_store, read_target) = (responder == node_id_of(PrimaryStore), client.memory.read_target);
     let seen_version = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
-    if !is_store
-        && freshness == FreshnessPolicy::BoundedStalenessWithSessionGuarantees
-        && row.version < seen_version
-    {
+    let has_session_guarantees = freshness == FreshnessPolicy::BoundedStalenessWithSessionGuarantees;
+    if !is_store && has_session_guarantees && row.version < seen_version {
         if read_target == ReadTarget::DerivedCopy {
             fall_back_to_store(client, None, ClientSawNewerVersion, context);
         }
@@ -332,20 +330,10 @@ fn complete_request(
     client.memory.told = Some((document, returned_document));
     let answer = if is_read { row.to_string() } else { "ok".to_owned() }.into();
     let text = pending.request.short_label().into();
-    context.report_fact(Fact::Answered {
-        text,
-        answer,
-        node: responder,
-        document,
-        source: returned_document,
-    });
-    client.complete_request(
-        pending.id,
-        OperationOutcome::Ok,
-        is_read.then(|| row.to_value()),
-        responder,
-        context,
-    );
+    let fact = Fact::Answered { text, answer, node: responder, document, source: returned_document };
+    context.report_fact(fact);
+    let output = is_read.then(|| row.to_value());
+    client.complete_request(pending.id, OperationOutcome::Ok, output, responder, context);
 }
 
 /// Returns the command that a user would type to issue the same operation.

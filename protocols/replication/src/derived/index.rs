@@ -32,10 +32,9 @@ impl SearchIndex {
         match event {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
-                Message::Look { number, document: source }
-                    if self.follower.admit_read(from, number, context) =>
-                {
-                    context.send(from, Message::Found { number, source, row: self.row_or_default(source) });
+                Message::Look { number, document } if self.follower.admit_read(from, number, context) => {
+                    let row = self.row_or_default(document);
+                    context.send(from, Message::Found { number, source: document, row });
                 }
                 Message::Publish { document, row } => self.apply_change(document, &row, context),
                 Message::Changes { asked, after, upto, rows }

@@ -61,8 +61,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if settings.fresh == FreshnessPolicy::BoundedStalenessWithSessionGuarantees {
         claims.extend(["read-your-writes", "monotonic-reads"].map(always));
     }
-    claims
-        .extend([Invariant::TenantIsolation.name(), Invariant::RequestedDocumentReturned.name()].map(always));
+    let invariants = [Invariant::TenantIsolation, Invariant::RequestedDocumentReturned];
+    claims.extend(invariants.map(|invariant| always(invariant.name())));
     if settings.can_guarantee_progress() {
         // A client that has just given up waits for its think time before the next request.
         let bound = settings.max_recovery_time() + settings.think * 2;

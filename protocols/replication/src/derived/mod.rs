@@ -141,11 +141,8 @@ impl Protocol for DerivedDataLab {
     }
 
     fn addressee(verb: &str, actor: ActorId, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        Some(if verb == lab::UPGRADE_EMBEDDING_MODEL_COMMAND {
-            node_id_of(ServiceKind::AiAssistant)
-        } else {
-            actor
-        })
+        let is_upgrade = verb == lab::UPGRADE_EMBEDDING_MODEL_COMMAND;
+        Some(if is_upgrade { node_id_of(ServiceKind::AiAssistant) } else { actor })
     }
 
     fn check_verb(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {

@@ -105,15 +105,14 @@ impl PrimaryStore {
         };
         let response = match message {
             Message::Put { number, document, text, gone } => {
-                let HandledWrite { request_id: last_id, created_version: last_version } =
-                    self.in_memory_state.last_write_by_client.get(&from).copied().unwrap_or_default();
-                if last_id > number {
+                let last = self.in_memory_state.last_write_by_client.get(&from).copied().unwrap_or_default();
+                if last.request_id > number {
                     return context.rule("write", || {
                         format!("ignores an old request, because {from} has since sent a newer one")
                     });
                 }
-                let version = if last_id == number {
-                    last_version
+                let version = if last.request_id == number {
+                    last.created_version
                 } else if gone && self.in_memory_state.row_or_default(document).is_absent_or_deleted() {
                     self.apply_and_persist(DiskRecord::Nothing { client: from, number }, context);
                     None
@@ -123,17 +122,13 @@ impl PrimaryStore {
                     self.commit_change((from, number), document, row, context);
                     Some(version)
                 };
-                Message::Done {
-                    number,
-                    version,
-                    known: self.in_memory_state.row_or_default(document).version,
-                }
+                let known = self.in_memory_state.row_or_default(document).version;
+                Message::Done { number, version, known }
             }
-            Message::Read { number, document } => Message::Found {
-                number,
-                source: document,
-                row: self.in_memory_state.row_or_default(document),
-            },
+            Message::Read { number, document } => {
+                let row = self.in_memory_state.row_or_default(document);
+                Message::Found { number, source: document, row }
+            }
             Message::Since { place, asked } => {
                 let (state, upto) = (&self.in_memory_state, self.in_memory_state.last_position);
                 let skips_log = context.settings().potholes.dual_write && place > 0;

@@ -69,9 +69,8 @@ fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[CompletedRead<'a>]) -
     let is_proof = |read: &&CompletedRead<'_>| {
         proof.iter().any(|it| (it.client, it.completed) == (read.client, Some(read.received_at)))
     };
-    let misdirected = reads
-        .iter()
-        .find(|it| it.received_at == violation.at && it.returned_document != it.requested_document);
+    let mut at_violation = reads.iter().filter(|it| it.received_at == violation.at);
+    let misdirected = at_violation.find(|it| it.returned_document != it.requested_document);
     let from_copy = reads.iter().filter(is_proof).rfind(|read| read.served_by != node_id_of(PrimaryStore));
     misdirected.or(from_copy).or_else(|| reads.iter().rfind(is_proof)).copied()
 }
@@ -107,15 +106,13 @@ fn draw_node_cards(
         for &document in documents.iter().skip(first).take(MAX_DOCUMENTS_PER_CARD) {
             let row = view::row_held_by(cluster, kind, document);
             let text = row.as_ref().map_or_else(|| "–".to_owned(), ToString::to_string);
+            let returned_this =
+                |it: CompletedRead<'_>| it.returned_document == document && it.content == text;
             let style = match row {
                 None => Faint,
                 Some(row) if row.text == store_row(document).text && row.is_absent_or_deleted() => Faint,
                 Some(row) if row.text == store_row(document).text => Plain,
-                _ if violating_read
-                    .is_some_and(|it| it.returned_document == document && it.content == text) =>
-                {
-                    Violation
-                }
+                _ if violating_read.is_some_and(returned_this) => Violation,
                 _ => InTransition,
             };
             let is_stale = matches!(style, Violation | InTransition);
@@ -219,12 +216,10 @@ fn add_reads_lane(
     violating_read: Option<CompletedRead>,
 ) {
     let mut readers = Lane::new(DiagramItem::new(&format!("clients of {}", id.tenant_name()), Plain));
-    let is_earlier =
-        |read: &CompletedRead<'_>| violating_read.is_none_or(|bad| read.received_at < bad.received_at);
-    let others =
-        reads.iter().rev().filter(|it| it.requested_document == id && is_earlier(it)).take(MAX_SHOWN_READS);
-    for (read, style) in others.map(|read| (*read, Faint)).chain(violating_read.map(|read| (read, Violation)))
-    {
+    let is_earlier = |at| violating_read.is_none_or(|bad| at < bad.received_at);
+    let earlier = reads.iter().rev().filter(|it| it.requested_document == id && is_earlier(it.received_at));
+    let others = earlier.take(MAX_SHOWN_READS).map(|read| (*read, Faint));
+    for (read, style) in others.chain(violating_read.map(|read| (read, Violation))) {
         let text = if read.content.is_empty() { "an empty text" } else { read.content };
         let point_style = if style == Violation { style } else { Plain };
         let point = DiagramItem::new(&format!("{} reads {text}", read.client), point_style);

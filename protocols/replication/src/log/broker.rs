@@ -169,9 +169,8 @@ impl Broker {
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
         let mut grown: Vec<u16> = Vec::new();
-        while let Some((_, partition, end)) =
-            self.offsets_awaiting_fsync.pop_front_if(|(sync, ..)| *sync <= done)
-        {
+        let awaiting = &mut self.offsets_awaiting_fsync;
+        while let Some((_, partition, end)) = awaiting.pop_front_if(|(sync, ..)| *sync <= done) {
             if let Some(replica) = self.replica_by_partition.get_mut(&partition) {
                 replica.durable = end;
             }

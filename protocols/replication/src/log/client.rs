@@ -17,6 +17,7 @@ use sim::prelude::*;
 use std::sync::Arc;
 
 type LogClient = Client<ClientState>;
+type SentRequest = OutstandingRequest<PartitionRequest>;
 
 /// The maximum length of a record's value, in bytes.
 const MAX_VALUE_BYTES: usize = 200;
@@ -161,14 +162,12 @@ impl Requests for ClientState {
                 (id, self.begin_request(partition, ask, context.settings()))
             }
             ClientOperation::Transact(values) => {
-                let partitions =
-                    (0..).map(|at| request.partition_for_record(at, context.settings().partitions));
+                let partition_count = context.settings().partitions;
+                let partitions = (0..).map(|at| request.partition_for_record(at, partition_count));
                 let steps = partitions.zip(values.iter().cloned().map(Value::Text));
-                let steps = Value::List(
-                    steps.map(|(partition, sent)| jepsen_send_micro_op(partition, sent)).collect(),
-                );
+                let steps = steps.map(|(partition, sent)| jepsen_send_micro_op(partition, sent)).collect();
                 let label = modernize_legacy_label(&request.label()).into_owned();
-                let id = context.invoke_operation("txn", "", [steps], label);
+                let id = context.invoke_operation("txn", "", [Value::List(steps)], label);
                 let ask = BrokerRequest::BeginTransaction;
                 let node = self.begin_request(COORDINATOR_PARTITION, ask, context.settings());
                 let begin_request_id = self.pending_request_id_with_partition.0;
@@ -178,12 +177,7 @@ impl Requests for ClientState {
         }
     }
 
-    fn send(
-        &mut self,
-        pending: &mut OutstandingRequest<PartitionRequest>,
-        is_retry: bool,
-        context: &mut Context<'_>,
-    ) -> Option<Span> {
+    fn send(&mut self, pending: &mut SentRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (ask, (request_id, partition)) =
             (self.pending_request.clone()?, self.pending_request_id_with_partition);
         let text = ask.label().into();
@@ -210,7 +204,7 @@ impl Requests for ClientState {
     }
 
     /// Abandons a request. Its record may already be in the log, or still be in flight.
-    fn gave_up(&mut self, pending: &OutstandingRequest<PartitionRequest>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &SentRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
         if matches!(pending.request.what, ClientOperation::Send(_)) {
             // The sequence may now have a gap, so bump the producer epoch.
@@ -222,14 +216,14 @@ impl Requests for ClientState {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         use BrokerResponse::{NotEnoughReplicas, NotLeader, OutOfOrderSequence, TransactionPending};
         let Message::Reply { number, answer } = message else { return };
-        if client.outstanding_request().is_none()
-            || number != client.memory.pending_request_id_with_partition.0
-        {
+        let (awaited, _) = client.memory.pending_request_id_with_partition;
+        if client.outstanding_request().is_none() || number != awaited {
             return context.note_decision(|| format!("ignores a late response to request {number}"));
         }
+        let in_transaction = client.memory.transaction.is_some();
         match answer {
             // The transaction has ended or is missing a record. The coordinator knows which.
-            OutOfOrderSequence if client.memory.transaction.is_some() => {
+            OutOfOrderSequence if in_transaction => {
                 let epoch = client.memory.transactional_sequences.producer_epoch;
                 let abort = BrokerRequest::End { epoch, commit: false };
                 send_transaction_request(client, COORDINATOR_PARTITION, abort, context);
@@ -237,9 +231,7 @@ impl Requests for ClientState {
             NotLeader { .. } | NotEnoughReplicas | OutOfOrderSequence | TransactionPending => {
                 on_error_response(client, from, &answer, context);
             }
-            _ if client.memory.transaction.is_some() => {
-                on_transaction_response(client, from, &answer, context)
-            }
+            _ if in_transaction => on_transaction_response(client, from, &answer, context),
             _ => on_send_or_poll_response(client, from, answer, context),
         }
     }

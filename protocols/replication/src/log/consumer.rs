@@ -88,17 +88,8 @@ impl Consumer {
         context.set_timer(Timer::Ask(partition), context.settings().timeout);
     }
 
-    fn send_to_leader(
-        &self,
-        partition: u16,
-        request_id: u64,
-        request: BrokerRequest,
-        context: &mut Context<'_>,
-    ) {
-        context.send(
-            self.presumed_leader(partition, context),
-            Message::Request { number: request_id, partition, ask: request },
-        );
+    fn send_to_leader(&self, partition: u16, number: u64, ask: BrokerRequest, context: &mut Context<'_>) {
+        context.send(self.presumed_leader(partition, context), Message::Request { number, partition, ask });
     }
 
     fn presumed_leader(&self, partition: u16, context: &Context<'_>) -> ActorId {
@@ -140,14 +131,8 @@ impl Consumer {
 
     // --- responses ---
 
-    fn on_response(
-        &mut self,
-        from: ActorId,
-        request_id: u64,
-        answer: BrokerResponse,
-        context: &mut Context<'_>,
-    ) {
-        let pending = self.pending_requests.iter().find(|(_, open)| open.request_id == request_id);
+    fn on_response(&mut self, from: ActorId, number: u64, answer: BrokerResponse, context: &mut Context<'_>) {
+        let pending = self.pending_requests.iter().find(|(_, open)| open.request_id == number);
         let subject_partition = pending.map(|(partition, _)| *partition);
         match (answer, subject_partition) {
             (BrokerResponse::NoChanges, Some(partition)) => self.poll_partition(partition, context),
@@ -162,7 +147,7 @@ impl Consumer {
                     self.prepare_to_rejoin(context);
                 }
             }
-            (BrokerResponse::NotLeader { leader: Some(leader) }, None) if request_id == 0 => {
+            (BrokerResponse::NotLeader { leader: Some(leader) }, None) if number == 0 => {
                 self.known_leader_by_partition.insert(COORDINATOR_PARTITION, leader);
             }
             (BrokerResponse::NotLeader { leader }, Some(subject_partition)) => {
@@ -200,11 +185,11 @@ impl Consumer {
                 }
             }
             (BrokerResponse::NotEnoughReplicas, Some(_)) => context.note_decision(|| {
-                let number = strip_incarnation_bits(request_id);
+                let number = strip_incarnation_bits(number);
                 format!("will retry request {number}, because too few replicas are in sync")
             }),
             _ => context.note_decision(|| {
-                format!("ignores a late response to request {}", strip_incarnation_bits(request_id))
+                format!("ignores a late response to request {}", strip_incarnation_bits(number))
             }),
         }
     }

@@ -44,9 +44,8 @@ impl Broker {
             context.report_fact(Fact::Copied { partition, end: self.log_end_offset(partition) });
         }
         let known = watermark.min(self.log_end_offset(partition));
-        if let Some(replica) =
-            self.replica_by_partition.get_mut(&partition).filter(|it| it.watermark != known)
-        {
+        let replica = self.replica_by_partition.get_mut(&partition);
+        if let Some(replica) = replica.filter(|it| it.watermark != known) {
             // The high watermark can move backwards, because a new leader's watermark lags.
             replica.watermark = known;
             context.report_fact(Fact::Watermark { partition, offset: known });

@@ -53,11 +53,8 @@ fn base_tolerated_faults() -> ToleratedFaults {
 /// in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
-    base_tolerated_faults().without(if settings.fsync == FsyncPolicy::AtCheckpoint {
-        &loses_cache
-    } else {
-        &[]
-    })
+    let relies_on_cache = settings.fsync == FsyncPolicy::AtCheckpoint;
+    base_tolerated_faults().without(if relies_on_cache { &loses_cache } else { &[] })
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {

@@ -27,13 +27,9 @@ impl LeaderState {
     /// Queues `caller`'s request until its response can be sent. `condition` says what the request waits for, and `awaited_offset` is the log
     /// offset that this depends on. It replaces any request already queued for that client, such as an earlier attempt.
     fn defer_response(&mut self, caller: Caller, awaited_offset: u64, condition: DeferredResponseCondition) {
-        self.waiting.retain(|waiting| waiting.client != caller.client);
-        self.waiting.push(DeferredRequest {
-            client: caller.client,
-            number: caller.request_id,
-            upto: awaited_offset,
-            wants: condition,
-        });
+        let Caller { client, request_id: number } = caller;
+        self.waiting.retain(|waiting| waiting.client != client);
+        self.waiting.push(DeferredRequest { client, number, upto: awaited_offset, wants: condition });
     }
 
     /// Returns the last stable offset, where consumers must stop: the start of the earliest open transaction, or else the high
@@ -82,15 +78,9 @@ impl Broker {
     }
 
     /// Serves a poll from the committed records only, because later ones may still be truncated. If no record is available and
-    /// `request` is a long poll, defers the response until one is.
-    fn on_poll(
-        &mut self,
-        caller: Caller,
-        partition: u16,
-        request: &BrokerRequest,
-        context: &mut Context<'_>,
-    ) {
-        let &BrokerRequest::Poll { offset, waits: is_long_poll } = request else { return };
+    /// `poll` is a long poll, defers the response until one is.
+    fn on_poll(&mut self, caller: Caller, partition: u16, poll: &BrokerRequest, context: &mut Context<'_>) {
+        let &BrokerRequest::Poll { offset, waits: is_long_poll } = poll else { return };
         let client = caller.client;
         let (records, watermark) = (self.partition_log(partition), self.high_watermark(partition));
         let Some(leader) = self.leader_state_mut(partition) else { return };
@@ -113,14 +103,8 @@ impl Broker {
         reply_to_caller(caller, answer, context);
     }
 
-    fn on_produce(
-        &mut self,
-        caller: Caller,
-        partition: u16,
-        request: BrokerRequest,
-        context: &mut Context<'_>,
-    ) {
-        let BrokerRequest::Send { value, sequence, acks } = request else { return };
+    fn on_produce(&mut self, caller: Caller, partition: u16, send: BrokerRequest, context: &mut Context<'_>) {
+        let BrokerRequest::Send { value, sequence, acks } = send else { return };
         let client = caller.client;
         if acks == Acks::All && self.is_below_min_insync(partition, context) {
             let in_sync = self.partition_metadata(partition).map_or(0, |it| it.in_sync.len() as u64);
@@ -244,9 +228,8 @@ impl Broker {
             context.report_fact(Fact::Watermark { partition, offset: reached });
             if partition != COORDINATOR_PARTITION {
                 context.rule("watermark", || {
-                    let ends = join_as_prose_list(
-                        members.iter().map(|member| format!("{} on {member}", end(member))),
-                    );
+                    let ends = members.iter().map(|member| format!("{} on {member}", end(member)));
+                    let ends = join_as_prose_list(ends);
                     format!(
                         "sets the high watermark to {reached}, the lowest log end offset in the ISR ({ends})"
                     )
@@ -345,9 +328,8 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
     pub(super) fn expire_long_polls(&mut self, context: &mut Context<'_>) {
         for replica in self.replica_by_partition.values_mut() {
             let PartitionRole::Leader(leader) = &mut replica.role else { continue };
-            for poll in
-                leader.waiting.extract_if(.., |it| matches!(it.wants, DeferredResponseCondition::Record))
-            {
+            let is_poll = |it: &mut DeferredRequest| matches!(it.wants, DeferredResponseCondition::Record);
+            for poll in leader.waiting.extract_if(.., is_poll) {
                 let answer = BrokerResponse::NoChanges;
                 context.send(poll.client, Message::Reply { number: poll.number, answer });
             }

@@ -32,12 +32,11 @@ impl ReconstructedPartition {
     /// latest leader.
     fn surviving_values(self) -> impl Iterator<Item = Value> {
         let mut ends = BTreeMap::new();
-        let mut next =
-            self.inherited_log_prefix_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
+        let prefixes = &self.inherited_log_prefix_by_epoch;
+        let mut next = prefixes.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
         while let Some((epoch, end)) = next {
             ends.insert(epoch, end);
-            let earlier =
-                self.inherited_log_prefix_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
+            let earlier = prefixes.get(&epoch).filter(|(source, _)| *source < epoch);
             next = earlier.map(|(source, length)| (*source, end.min(*length)));
         }
         let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);

@@ -109,10 +109,8 @@ impl BrokerResponse {
     fn short_label(&self) -> String {
         match self {
             Self::Joined { share, .. } if !share.is_empty() => {
-                format!(
-                    "assigned {}",
-                    join_with(share.iter().map(|(partition, _)| format!("p{partition}")), " ")
-                )
+                let partitions = share.iter().map(|(partition, _)| format!("p{partition}"));
+                format!("assigned {}", join_with(partitions, " "))
             }
             _ => modernize_legacy_label(&self.label()).into_owned(),
         }

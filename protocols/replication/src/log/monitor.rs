@@ -158,12 +158,8 @@ impl Monitor {
                 }
             }
             Fact::Transacted { began, committed, .. } => {
-                self.transactions.check_transaction_outcome_consistent(
-                    (actor, *began),
-                    *committed,
-                    "the producer",
-                    report,
-                );
+                let (transactions, key) = (&mut self.transactions, (actor, *began));
+                transactions.check_transaction_outcome_consistent(key, *committed, "the producer", report);
                 if *committed {
                     self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
                 }
@@ -199,10 +195,8 @@ impl Monitor {
             Fact::Cut { partition, end, .. } => {
                 report.goal_reached(Invariant::SometimesLogTruncation);
                 let history = self.partitions.entry(*partition).or_default();
-                history
-                    .compared_end_offset_by_broker
-                    .entry(actor)
-                    .and_modify(|verified| *verified = *end.min(verified));
+                let compared_end = history.compared_end_offset_by_broker.entry(actor);
+                compared_end.and_modify(|verified| *verified = *end.min(verified));
             }
             Fact::InSync { partition, in_sync } => {
                 let (history, now) = (self.partitions.entry(*partition).or_default(), in_sync.len() as u64);
@@ -234,13 +228,8 @@ impl PartitionHistory {
 
     /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
     /// that record, even if another broker or an earlier epoch acknowledged it.
-    fn on_record_acknowledged(
-        &mut self,
-        observed: &ObservedRecord,
-        broker: ActorId,
-        report: &mut MonitorReport,
-    ) {
-        let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *observed;
+    fn on_record_acknowledged(&mut self, ack: &ObservedRecord, broker: ActorId, report: &mut MonitorReport) {
+        let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *ack;
         self.acked_records.push((offset, request_key));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let (producer, is_lost) = (request_key.0, log.get(offset).is_none_or(|it| it.by != request_key));
@@ -263,7 +252,8 @@ impl PartitionHistory {
         report: &mut MonitorReport,
     ) {
         let ObservedRecord { partition, poll_start_offset, offset, producer_and_request, .. } = *observed;
-        self.first_client_observation_by_offset.pad_to(offset + 1);
+        let observations = &mut self.first_client_observation_by_offset;
+        observations.pad_to(offset + 1);
         let passed = first_consumer_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
         let mut broken = |how: &str| {
             let sentence =
@@ -273,7 +263,7 @@ impl PartitionHistory {
         if let Some(passed) = passed {
             broken(&format!("skips the record at offset {passed}"));
         }
-        match (self.first_client_observation_by_offset.get(offset).copied().flatten(), sent_at) {
+        match (observations.get(offset).copied().flatten(), sent_at) {
             (Some((known, _)), _) if known != producer_and_request => {
                 broken("contradicts an earlier response, which had a different record at that offset")
             }
@@ -282,13 +272,11 @@ impl PartitionHistory {
                 broken("contradicts an earlier response, which had the same record at a different offset")
             }
             (None, Some(sent_at)) => {
-                let later = self
-                    .first_client_observation_by_offset
-                    .range(offset + 1, self.first_client_observation_by_offset.len());
+                let later = observations.range(offset + 1, observations.len());
                 if later.flatten().any(|(_, since)| *since < sent_at) {
                     broken("contains a record that was sent after a higher offset had already been written");
                 }
-                self.first_client_observation_by_offset.set(offset, Some((producer_and_request, at)));
+                observations.set(offset, Some((producer_and_request, at)));
             }
         }
     }
@@ -334,8 +322,7 @@ impl PartitionHistory {
         report: &mut MonitorReport,
     ) {
         let (client, number) = record.by;
-        if let Some(latest) = self.last_committed_request_ids.get(&client).filter(|latest| number <= **latest)
-        {
+        if let Some(latest) = self.last_committed_request_ids.get(&client).filter(|it| number <= **it) {
             let value = record.display_text();
             let place = format!("at offset {offset} of partition p{partition}");
             let how = match number == *latest {
@@ -356,12 +343,8 @@ impl PartitionHistory {
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
                 report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
                 self.last_ended_transaction_by_producer.insert(producer, transaction);
-                transactions.check_transaction_outcome_consistent(
-                    (producer, transaction),
-                    committed,
-                    &format!("partition p{partition}"),
-                    report,
-                );
+                let (key, observer) = ((producer, transaction), format!("partition p{partition}"));
+                transactions.check_transaction_outcome_consistent(key, committed, &observer, report);
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);

@@ -225,9 +225,5 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 /// Translates a label from an earlier release, which stays unchanged because it is part of the trace hash, into the wording that
 /// users now see. A single word is returned as it is, because it may be a record's value.
 pub(super) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') {
-        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
-    } else {
-        Cow::Borrowed(text)
-    }
+    if text.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(text) } else { text.into() }
 }

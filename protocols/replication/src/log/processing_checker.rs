@@ -17,13 +17,9 @@ pub(super) struct ConsumerProcessingChecker {
     max_offset_after_rebalance: u64,
 }
 
-/// Returns the first offset in `from..to` whose record consumers should see. `is_offset_visible` has an entry for each committed offset.
-pub(super) fn first_consumer_visible_offset(
-    is_offset_visible: &ChunkedVec<bool>,
-    from: u64,
-    to: u64,
-) -> Option<u64> {
-    (from..to).find(|offset| is_offset_visible.get(*offset) == Some(&true))
+/// Returns the first offset in `from..to` whose record consumers should see. `visible` has an entry for each committed offset.
+pub(super) fn first_consumer_visible_offset(visible: &ChunkedVec<bool>, from: u64, to: u64) -> Option<u64> {
+    (from..to).find(|offset| visible.get(*offset) == Some(&true))
 }
 
 impl ConsumerProcessingChecker {
@@ -55,10 +51,8 @@ impl ConsumerProcessingChecker {
             skipped(end, format!("{}, so the group has skipped the earlier record", describe()));
         }
         let previous = self.last_processing_consumer.replace(consumer);
-        report.goal_reached_if(
-            previous.is_some_and(|it| it != consumer),
-            Invariant::SometimesPartitionReassigned,
-        );
+        let is_reassigned = previous.is_some_and(|it| it != consumer);
+        report.goal_reached_if(is_reassigned, Invariant::SometimesPartitionReassigned);
         self.first_processing_by_offset.pad_to(offset + 1);
         if let Some(Some((first, earlier))) = self.first_processing_by_offset.get(offset)
             && earlier == value

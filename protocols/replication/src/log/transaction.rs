@@ -16,6 +16,10 @@ use sim::ActorId;
 pub use super::coordinator_state::{Transaction, TransactionMarker, TransactionMarkerProgress};
 
 impl Transaction {
+    fn new(begin_request_id: u64, epoch: u64) -> Self {
+        Self { begin_request_id, epoch, next_producer_epoch: epoch, end: None, marked: false }
+    }
+
     /// Returns a copy of this transaction that is marked as aborted. An abort by the coordinator always gives the producer's next
     /// transaction a new producer epoch.
     fn into_aborted(self) -> Self {
@@ -48,13 +52,7 @@ impl Broker {
             (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
             (BeginTransaction, last) => {
                 let epoch = last.map_or(1, |last| last.next_producer_epoch);
-                let begun = Transaction {
-                    begin_request_id,
-                    epoch,
-                    next_producer_epoch: epoch,
-                    end: None,
-                    marked: false,
-                };
+                let begun = Transaction::new(begin_request_id, epoch);
                 if !self.try_append_transaction_state(from, begun, context) {
                     return;
                 }
@@ -134,10 +132,8 @@ impl Broker {
                 TransactionMarker { producer, epoch: it.epoch, next: it.next_producer_epoch, committed };
             for (partition, it) in self.metadata.topic_partitions().filter(|(it, _)| !marked.contains(it)) {
                 let Some(leader) = it.leader else { continue };
-                context.send(
-                    leader,
-                    Message::Request { number: 0, partition, ask: BrokerRequest::Mark(marker) },
-                );
+                let ask = BrokerRequest::Mark(marker);
+                context.send(leader, Message::Request { number: 0, partition, ask });
             }
         }
     }

@@ -10,6 +10,7 @@
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 use super::fact::join_node_ids;
 use super::metadata::PartitionMetadata;
+use super::names::modernize_legacy_label;
 use super::{Actor, Broker, ClusterMetadata, Consumer, Durable, KafkaLogLab, PartitionRole, fact};
 use sim::kit::capitalized;
 use sim::kit::inspector::*;
@@ -31,9 +32,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         }
         Some(Actor::Consumer(consumer)) => describe_consumer(consumer, view),
         Some(Actor::Client(client)) => {
-            client.fill_view(view, |request| {
-                super::names::modernize_legacy_label(&request.label()).into_owned()
-            });
+            client.fill_view(view, |request| modernize_legacy_label(&request.label()).into_owned());
             for (partition, next) in &client.memory.positions {
                 let position = format!("offset {next} of p{partition}");
                 view.add_field("next", "next offset to read", position, "answered");
@@ -66,11 +65,8 @@ fn describe_cluster_metadata(metadata: &ClusterMetadata, view: &mut ActorView) {
 
 /// Formats a per-partition value, prefixed with the partition's name if there are several.
 fn with_partition_prefix(partition: u16, metadata: &ClusterMetadata, value: impl Display) -> String {
-    if metadata.topic_partitions().count() == 1 {
-        value.to_string()
-    } else {
-        format!("p{partition}: {value}")
-    }
+    let is_only_partition = metadata.topic_partitions().count() == 1;
+    if is_only_partition { value.to_string() } else { format!("p{partition}: {value}") }
 }
 
 fn describe_broker(broker: &Broker, view: &mut ActorView) {
@@ -243,12 +239,7 @@ fn replica_status_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     StatePanel::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
 }
 
-fn replica_cell(
-    id: ActorId,
-    partition: u16,
-    state: &PartitionMetadata,
-    broker: Option<&Broker>,
-) -> TableEntry {
+fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Option<&Broker>) -> TableEntry {
     let (what, tone) = match (state.leader == Some(id), state.in_sync.contains(&id)) {
         (true, _) => ("leader", Emphasis::Leader),
         (false, true) => ("in sync", Emphasis::Plain),
@@ -257,7 +248,7 @@ fn replica_cell(
     let Some(broker) = broker else {
         return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
     };
-    let (end, watermark) = (broker.log_end_offset(partition), broker.high_watermark(partition));
+    let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let text = format!("{what} ({watermark} of {end})");
     let entry = TableEntry::new(text).emphasised(tone).with_tooltip(detail);

@@ -122,12 +122,8 @@ pub enum Fact {
 
 /// Returns whichever of the two write IDs in a [`Fact::Answered`] is set, together with the range whose log it refers to. At most
 /// one is set. If the response acknowledged no write, the returned ID is all zeros.
-pub(super) fn pick_nonzero_write_id(any_region_write: WriteId, eu_only_write: WriteId) -> (RangeId, WriteId) {
-    if any_region_write.place > 0 {
-        (RangeId::AnyRegion, any_region_write)
-    } else {
-        (RangeId::EuOnly, eu_only_write)
-    }
+pub(super) fn pick_nonzero_write_id(any_region: WriteId, eu_only: WriteId) -> (RangeId, WriteId) {
+    if any_region.place > 0 { (RangeId::AnyRegion, any_region) } else { (RangeId::EuOnly, eu_only) }
 }
 
 fn role_name_with_article(role: ReplicaRole) -> String {

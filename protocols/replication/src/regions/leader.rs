@@ -256,8 +256,7 @@ impl Replica {
         let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
         let last = self.log().last_write_id();
         let Some(leading) = &mut self.leader_state else { return };
-        let oldest =
-            leading.closed_timestamp_candidates.front().filter(|candidate| candidate.taken_at + lag <= sent);
+        let oldest = leading.closed_timestamp_candidates.front().filter(|it| it.taken_at + lag <= sent);
         let closed = oldest.and_then(|candidate| {
             let (_, since) = candidate.closed_time_by_follower.iter().find(|(node, _)| *node == follower)?;
             Some(ClosedTimestamp { place: candidate.commit_position, since: *since })
@@ -332,11 +331,9 @@ impl Replica {
         if has_lease && candidates.back().is_none_or(|last| last.taken_at + interval <= now) {
             let closed_time_by_follower =
                 leading.followers.iter().map(|(node, known)| (*node, known.follower_sent_ack_at)).collect();
-            candidates.push_back(ClosedTimestampCandidate {
-                taken_at: now,
-                commit_position,
-                closed_time_by_follower,
-            });
+            let candidate =
+                ClosedTimestampCandidate { taken_at: now, commit_position, closed_time_by_follower };
+            candidates.push_back(candidate);
         }
         while candidates.get(1).is_some_and(|next| next.taken_at + lag <= now) {
             candidates.pop_front();

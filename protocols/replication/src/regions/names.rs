@@ -130,9 +130,5 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 /// A successful read is labelled with the value that it returned, which must not be reworded. Values are single words, so a label
 /// without a space is returned unchanged.
 pub(super) fn reword_response_label(label: &str) -> Cow<'_, str> {
-    if label.contains(' ') {
-        DisplayNames::new(DISPLAY_NAMES).current_wording(label)
-    } else {
-        Cow::Borrowed(label)
-    }
+    if label.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(label) } else { label.into() }
 }

@@ -14,9 +14,8 @@ impl Replica {
     /// no state at the receivers, so a replica that cannot win does not disrupt the others.
     pub(super) fn request_pre_votes(&self, context: &mut Context<'_>) {
         let (me, rows, requested_at) = (context.me(), self.range, context.monotonic_time());
-        for voter in context.settings().voter_nodes(rows).iter().filter(|voter| **voter != me) {
-            context.send(*voter, Message::Poll { rows, asked: requested_at });
-        }
+        let others = context.settings().voter_nodes(rows).iter().copied().filter(|voter| *voter != me);
+        context.broadcast(others, &Message::Poll { rows, asked: requested_at });
     }
 
     pub fn on_pre_vote_request(&self, candidate: ActorId, requested_at: Time, context: &mut Context<'_>) {
@@ -46,10 +45,7 @@ impl Replica {
     /// Returns true if a majority of the voters responded to a pre-vote request within the last election timeout.
     pub(super) fn can_reach_majority(&self, context: &Context<'_>) -> bool {
         let (now, election_timeout) = (context.monotonic_time(), context.settings().patience);
-        self.pre_vote_majority_satisfies(
-            |response| now.since(response.requested_at) < election_timeout,
-            context,
-        )
+        self.pre_vote_majority_satisfies(|it| now.since(it.requested_at) < election_timeout, context)
     }
 
     /// Returns true if this replica, plus the voters whose latest pre-vote response satisfies `condition`, form a majority.

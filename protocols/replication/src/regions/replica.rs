@@ -223,11 +223,8 @@ impl Replica {
         self.own_election = Some(ElectionInProgress { epoch, votes_received: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            self.send_after_sync(
-                *voter,
-                Message::Bid { rows, epoch, released: outgoing_leader_epoch },
-                context,
-            );
+            let request = Message::Bid { rows, epoch, released: outgoing_leader_epoch };
+            self.send_after_sync(*voter, request, context);
         }
         epoch
     }
@@ -258,11 +255,8 @@ impl Replica {
                     "refuses to vote for {candidate}, because epoch {epoch} is not newer than its own, {mine}"
                 )
             });
-            return self.send_after_sync(
-                candidate,
-                Message::Outdated { rows: self.range, epoch: mine },
-                context,
-            );
+            let rejection = Message::Outdated { rows: self.range, epoch: mine };
+            return self.send_after_sync(candidate, rejection, context);
         }
         let is_released = outgoing_leader_epoch > 0 && outgoing_leader_epoch >= mine;
         if !again && !is_released && self.may_leader_lease_be_active(context) {

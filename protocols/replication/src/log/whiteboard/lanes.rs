@@ -53,10 +53,8 @@ impl WhiteboardScene<'_> {
         for (at, _, fact) in &self.recent_facts {
             match fact {
                 Fact::Generation { generation, members } => {
-                    builder.replace_bar(
-                        *at,
-                        group_generation_bar(*generation, &join_as_prose_list(members.iter())),
-                    );
+                    let bar = group_generation_bar(*generation, &join_as_prose_list(members.iter()));
+                    builder.replace_bar(*at, bar);
                 }
                 Fact::Silent { node } => {
                     builder.replace_bar(*at, Some(DiagramItem::new("rebalance", InTransition)));
@@ -155,7 +153,7 @@ impl WhiteboardScene<'_> {
         Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes))
     }
 
-    fn broker_lane(&self, id: ActorId, shown_partition: u16) -> Lane {
+    fn broker_lane(&self, id: ActorId, shown: u16) -> Lane {
         let period = self.timeline_period();
         let lane = draw_leadership_lane(self.trace_so_far, &format!("broker {id}"), id, period, "epoch");
         let mut builder = LaneBuilder { lane, open_bar: None };
@@ -163,17 +161,15 @@ impl WhiteboardScene<'_> {
             let lags = builder.open_bar.is_some();
             match fact {
                 Fact::InSync { partition, in_sync }
-                    if *partition == shown_partition && in_sync.contains(&id) == lags =>
+                    if *partition == shown && in_sync.contains(&id) == lags =>
                 {
                     builder.replace_bar(*at, (!lags).then(|| DiagramItem::new("out of sync", InTransition)));
                 }
-                Fact::Cut { partition, .. } if (*partition, *actor) == (shown_partition, id) => {
+                Fact::Cut { partition, .. } if (*partition, *actor) == (shown, id) => {
                     builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
-                Fact::Appended { value, offset, partition }
-                    if (*partition, *actor) == (shown_partition, id) =>
-                {
-                    let Some(kind) = self.anomaly_at(shown_partition, *offset) else { continue };
+                Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown, id) => {
+                    let Some(kind) = self.anomaly_at(shown, *offset) else { continue };
                     let style = if matches!(kind, DuplicateOfOffset(_)) { Violation } else { Plain };
                     builder.lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));
                 }

@@ -32,25 +32,20 @@ struct WhiteboardScene<'a> {
     anomaly: Option<Anomaly>,
 }
 
-pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, trace_so_far: &TraceSoFar<'_>) -> Whiteboard {
     let is_routine =
         |it: &Fact| matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. });
-    let recent_facts = past.facts(anomaly_search_period(past)).filter(|(.., it)| !is_routine(it)).collect();
+    let recent_facts =
+        trace_so_far.facts(anomaly_search_period(trace_so_far)).filter(|(.., it)| !is_routine(it)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
-    let mut scene = WhiteboardScene {
-        cluster,
-        trace_so_far: past,
-        metadata,
-        coordinator_state,
-        recent_facts,
-        anomaly: None,
-    };
+    let mut scene =
+        WhiteboardScene { cluster, trace_so_far, metadata, coordinator_state, recent_facts, anomaly: None };
     scene.anomaly = scene.find_anomaly();
 
     let first = scene.anomaly.as_ref().map_or(1, |anomaly| anomaly.partition);
     let mut partition = scene.draw_partition_panel(first);
     let explanation = scene.anomaly.as_ref().map(|it| it.explanation.clone());
-    if let Some(note) = explanation.or_else(|| describe_shown_violation(past)) {
+    if let Some(note) = explanation.or_else(|| describe_shown_violation(trace_so_far)) {
         partition.notes = vec![DiagramItem::new(&note, Violation)];
     }
     let kind = scene.anomaly.as_ref().map(|it| it.kind);
