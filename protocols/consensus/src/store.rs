@@ -7,7 +7,6 @@
 
 use sim::prelude::*;
 use std::borrow::Cow;
-use std::sync::Arc;
 
 /// The key that a command uses if it names none. Its value is a shopping list, and labels omit its name.
 pub const DEFAULT_KEY: &str = "list";

@@ -1,8 +1,7 @@
 //! Parses the keys and values in the user's requests to the key-value stores.
 
-use sim::ActorId;
 use sim::client::{excerpt, strip_target_node_argument};
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// The maximum length of a key or value, in bytes.
 pub(crate) const MAX_ARGUMENT_BYTES: usize = 200;

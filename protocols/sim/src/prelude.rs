@@ -8,6 +8,7 @@ pub use crate::kit::{
 pub use crate::lab::{ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, LabDescription, Quorum};
 pub use crate::ordered::{SortedMap, SortedSet};
 pub use crate::protocol::{Cluster, MonitorReport};
+pub use crate::random::KeyedRng;
 pub use crate::roster::{ActorIcon, Roster, client_ids, node_ids};
 pub use crate::timeline_data::{OperationOutcome, OperationRecord, Role, RoleCategory, Value};
 pub use crate::view::ActorView;
@@ -15,6 +16,8 @@ pub use crate::{
     ActorId, ChunkedVec, OperationId, Parameters, Protocol, RecoveryInfo, Span, SyncId, Time, Trace,
 };
 pub use serde::Serialize;
+pub use std::collections::VecDeque;
+pub use std::sync::Arc;
 
 // These traits are imported only for their methods, so a lab can name its own enum `Message`.
 pub use crate::protocol::Message as _;
@@ -25,4 +28,11 @@ pub use rand::RngExt as _;
 pub mod drawing {
     pub use super::*;
     pub use crate::whiteboard::*;
+}
+
+/// The prelude, plus the names that a lab's figures need: `use sim::prelude::figures::*;`.
+pub mod figures {
+    pub use super::*;
+    pub use crate::figure::{Axis, CurvePoint, FigureReproductionMethod, PlottedQuantity, ReferenceCurve};
+    pub use crate::kit::Experiment;
 }

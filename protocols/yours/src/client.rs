@@ -8,7 +8,6 @@ use super::{Context, Timer, UserProgramProtocol};
 use serde_json::Value as Json;
 use sim::client::{ClientTimers, RequestPacing, excerpt};
 use sim::prelude::*;
-use std::sync::Arc;
 use workload::{RequestOutcome, WorkloadRequest};
 
 /// Roughly how many values all clients together write before they switch to only reading, in the workloads that limit writes.

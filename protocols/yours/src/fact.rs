@@ -8,7 +8,6 @@ use super::{
 use serde_json::Value as Json;
 use sim::kit::ordinal;
 use sim::prelude::*;
-use std::sync::Arc;
 use workload::WorkloadRequest;
 
 pub(super) const DEFAULT_NODE_ROLE: Role = Role { rank: RoleCategory::Follower, label: "node", version: 0 };

@@ -9,7 +9,6 @@ use super::value_conversion::{ProgramValue, describe_value, to_json, truncate_ch
 use rhai::Position;
 use serde_json::Value as Json;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A message's fields, as JSON.
 type MessageBody = serde_json::Map<String, Json>;

@@ -5,10 +5,9 @@ use super::lang::{self, Host, ResourceMeter};
 use super::limits::EVENT_LIMITS_AT_RUN_START;
 use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
 use serde_json::Value as Json;
-use sim::random::KeyedRng;
-use sim::{ActorId, Span};
+use sim::prelude::*;
 use std::any::TypeId;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 /// An action that a program asks its node to perform, such as sending a message, setting a timer or writing to disk.
 #[derive(Clone, Debug)]

@@ -69,7 +69,6 @@ use sim::code::{ProgramError, ProgramTimers};
 use sim::network::Network;
 use sim::prelude::*;
 use sim::protocol::ActorCounts;
-use std::sync::Arc;
 pub use storage::{Storage, WriteRecord};
 
 /// The protocol whose nodes run the learner's program.

@@ -3,10 +3,9 @@
 use super::lang::{self, Value};
 use super::program::Program;
 use super::value_conversion::{summarize_json_for_display, truncate_chars};
-use serde::Serialize;
 use serde_json::{Map, Value as Json};
+use sim::prelude::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
-use std::sync::Arc;
 
 /// The fields of a message body that Maelstrom's protocol defines. All other fields are payload.
 const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];

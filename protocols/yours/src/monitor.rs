@@ -8,7 +8,6 @@ use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};
 
 /// The outcome of an `add` request.

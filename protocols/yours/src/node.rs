@@ -14,9 +14,7 @@ use super::value_conversion::{ProgramValue, truncate_chars};
 use super::{Context, Event, Timer};
 use sim::code::ProgramError;
 use sim::prelude::*;
-use std::collections::VecDeque;
 use std::io::Write;
-use std::sync::Arc;
 
 /// The maximum number of distinct timer names per node.
 const MAX_TIMER_NAMES: usize = 100;

@@ -9,7 +9,6 @@ use super::message::Message;
 use super::{Context, Event};
 use serde_json::{Value as Json, json};
 use sim::prelude::*;
-use std::sync::Arc;
 use workload::MaelstromService;
 
 /// The number of bytes that a service can copy in about the CPU time of one typical simulator event. It converts a response's

@@ -3,7 +3,6 @@
 use super::lang::{Map, Value};
 use super::value_conversion::{ProgramValue, to_json, truncate_chars};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The values that a program has written to its node's disk, by key.
 #[derive(Clone, Debug, Default, Serialize)]

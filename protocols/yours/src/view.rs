@@ -7,7 +7,6 @@ use super::{Actor, ServiceActor, Storage, UserProgramProtocol, names::trace_text
 use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// The maximum number of state fields in the inspector.
 const MAX_INSPECTOR_FIELDS: usize = 200;

@@ -9,7 +9,6 @@ use super::message::{ClientRequest, Response};
 use super::{Context, Fact, MaxSeenTimestamps, Message, MessageBoard, Settings, Timer, Timestamps};
 use sim::client::excerpt;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The words used in generated posts.
 const SAMPLE_POST_WORDS: [&str; 8] = ["tea", "milk", "salt", "bread", "rice", "soap", "figs", "mint"];

@@ -4,7 +4,6 @@
 use super::Post;
 use super::post::PostBuffer;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An entry in the durable log of a board server or of the time server.
 #[derive(Clone, Debug, Serialize)]

@@ -5,7 +5,6 @@ use super::post::PostSortOrder;
 use super::{Post, PostId};
 use crate::logical::HybridClock;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// How a node's wall clock was corrected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -4,7 +4,6 @@
 use super::{MaxSeenTimestamps, Post, Timestamps};
 use crate::sync::signed_difference_nanos;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ClientRequest {

@@ -71,7 +71,6 @@ use server::Server;
 use settings::Settings;
 use sim::clock::InherentClockError;
 use sim::prelude::*;
-use sim::random::KeyedRng;
 use time_server::TimeServer;
 
 /// The message board protocol, which timestamps each post with five clocks: wall, Lamport, vector, hybrid logical and TrueTime.

@@ -15,9 +15,7 @@ use crate::logical::{HybridClock, LamportClock, VectorClock};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 use std::cmp::Ordering;
-use std::collections::VecDeque;
 use std::fmt::Display;
-use std::sync::Arc;
 
 /// Every sort order. All are tracked, because a bug that changes the order can be toggled during a run.
 const ALL_SORT_ORDERS: [PostSortOrder; 4] =

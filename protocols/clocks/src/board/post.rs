@@ -4,8 +4,6 @@ use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::truetime::TimeInterval;
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// A post ID: the server that accepted the post, and its sequence number there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]

@@ -3,7 +3,6 @@
 
 use super::{Actor, Invariant, MessageBoard, Post, Settings};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Every post held by a server that is up.
 fn all_stored_posts(cluster: &Cluster<'_, MessageBoard>) -> Vec<Arc<Post>> {

@@ -22,8 +22,6 @@ use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::sync::{ClockCorrectionMethod, CorrectedWallClock, NtpExchange, signed_difference_nanos};
 use crate::truetime::{TimeInterval, TrueTime};
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The maximum number of unpublished posts, which are waiting for a disk sync or in commit wait. At this limit, a server ignores
 /// new posts.

@@ -5,8 +5,7 @@ use super::Post;
 use super::post::SortKey;
 use crate::sync::{max_relative_drift_ppb, scale_by_ppb};
 use sim::clock::InherentClockError;
-use sim::random::KeyedRng;
-use sim::{ActorId, Parameters, Span};
+use sim::prelude::*;
 
 pub use super::post::PostSortOrder;
 

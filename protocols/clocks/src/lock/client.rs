@@ -19,7 +19,6 @@ use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
 
 use std::fmt;
-use std::sync::Arc;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 

@@ -4,7 +4,6 @@
 use super::RejectionReason;
 use super::names::modernize_wording;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);
 

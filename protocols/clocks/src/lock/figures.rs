@@ -3,10 +3,8 @@
 
 use super::store::FencingDecision;
 use super::{Durable, LockCredential, SHOPPING_LIST_DAYS, Settings, ShoppingList, StoreRequest};
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
-use sim::kit::Experiment;
-use sim::{ActorId, bars};
-use std::sync::Arc;
+use sim::bars;
+use sim::prelude::figures::*;
 
 const LOST_WRITES_CURVE_NAME: &str = "orders that lose something";
 

@@ -6,7 +6,6 @@ use super::shopping_list::{DayIndex, day_name};
 use super::token::Macaroon;
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// The credential that a lock holder presents to the store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

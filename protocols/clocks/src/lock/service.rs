@@ -10,7 +10,6 @@ use super::Message::{Done, Granted, Lock};
 use super::token::Macaroon;
 use super::{Caveat, Context, DiskRecord, Durable, Event, Fact, LockCredential, StoreTokenCheck, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The current grant of the lock.
 #[derive(Clone, Copy, Debug, Serialize)]

@@ -2,7 +2,6 @@
 //! means reading and rewriting the whole list, which is why the lock is needed.
 
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The days that can have an entry on the shopping list. They serve as its keys.
 pub const SHOPPING_LIST_DAYS: [&str; 3] = ["mon", "tue", "wed"];

@@ -3,7 +3,6 @@
 
 use super::message::ChannelPayload;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The maximum number of messages retransmitted at once.
 const RETRANSMIT_WINDOW: usize = 16;

@@ -4,7 +4,6 @@ use super::message::{ClientRequest, Response};
 use super::{ChandyLamport, Context, Fact, Message, Settings, Timer};
 use sim::client::{excerpt, parse_node, random_actor_among};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The largest amount in a generated transfer.
 const MAX_TRANSFER_COINS: u64 = 30;

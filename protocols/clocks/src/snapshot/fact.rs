@@ -4,7 +4,6 @@
 use super::SnapshotId;
 use super::names::modernize_wording;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);
 pub(super) const RECORDING_BRANCH_ROLE: Role = Role::new(RoleCategory::Candidate, "recording", 0);

@@ -1,9 +1,7 @@
 //! The lab's figure: the measured number of markers per snapshot, compared with the paper's rules.
 
 use super::measure::measure;
-use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
+use sim::prelude::figures::*;
 
 const MARKER_COUNT_CURVE_NAME: &str = "markers";
 const EXPECTED_MARKERS_BY_NODE_COUNT: &[(f64, f64)] =

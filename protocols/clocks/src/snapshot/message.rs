@@ -2,7 +2,6 @@
 
 use super::names::modernize_wording;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]

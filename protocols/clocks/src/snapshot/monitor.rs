@@ -7,8 +7,6 @@ use super::Invariant::*;
 use super::{Actor, ChandyLamport, Fact, Invariant, Settings, SnapshotId};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// An amount of money for each `(sender, receiver)` channel.
 type MoneyPerChannel = SortedMap<(ActorId, ActorId), u64>;

@@ -4,7 +4,6 @@
 use super::{Coin, Payment};
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
-use std::sync::Arc;
 
 /// The initial difficulty: the work that one block represents before any adjustment.
 pub const INITIAL_DIFFICULTY: u64 = 1_000;

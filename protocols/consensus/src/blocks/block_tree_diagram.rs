@@ -5,7 +5,6 @@ use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 
 /// How many of the newest block heights the diagram normally shows, one per column.
 const LATEST_BLOCK_HEIGHTS_SHOWN: u64 = 12;

@@ -9,8 +9,7 @@
 
 use super::miner::PEER_TABLE_SLOTS;
 use super::{Coin, Context, Fact, Message, Miner, Payment};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-view"];
 

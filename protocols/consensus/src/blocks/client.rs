@@ -3,7 +3,6 @@
 use super::{Coin, Context, Fact, LedgerProtocol, Message, OrderOutcome, Payment, Settings, Timer};
 use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum length of an item's name, in characters.
 const MAX_ITEM_NAME_CHARS: usize = 20;

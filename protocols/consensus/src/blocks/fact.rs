@@ -4,7 +4,6 @@ use super::Payment;
 use super::names::DISPLAY_NAMES;
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const MINER_ROLE: Role = Role::new(RoleCategory::Follower, "miner", 0);
 pub(super) const WITHHOLDING_MINER_ROLE: Role = Role::new(RoleCategory::Candidate, "hides blocks", 0);

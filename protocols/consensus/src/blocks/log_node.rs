@@ -10,7 +10,6 @@ use super::{
     SignedTreeHead, Timer, fact,
 };
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct SignedLogNode {

@@ -5,7 +5,7 @@ use ed25519_dalek::{Signature, Signer, SigningKey};
 use sha2::{Digest as _, Sha256};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Digest([u8; 32]);

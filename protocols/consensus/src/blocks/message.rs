@@ -3,7 +3,6 @@
 
 use super::{Block, BlockId, Payment, SignedTreeHead};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The shop's response to an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]

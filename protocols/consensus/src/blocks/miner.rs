@@ -11,7 +11,6 @@ use super::{
 };
 use sim::client::next_node;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum number of payments in a block.
 pub(super) const MAX_PAYMENTS_PER_BLOCK: usize = 8;

@@ -62,7 +62,6 @@ use payment::{Coin, Payment};
 use settings::{LOG_OPERATOR, LedgerKind, Settings};
 use shop::Shop;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The protocol of this lab: payments recorded in a blockchain or in a signed log.
 #[derive(Clone, Debug)]

@@ -7,7 +7,6 @@ use super::{Actor, Coin, Fact, LedgerProtocol, Miner, Payment, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
-use std::sync::Arc;
 
 /// The sum of the difficulties of a chain's blocks.
 type TotalWork = u64;

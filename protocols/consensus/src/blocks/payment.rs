@@ -1,7 +1,6 @@
 //! Coins and payments. Each coin can be spent once.
 
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A coin, identified by its original owner and a serial number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

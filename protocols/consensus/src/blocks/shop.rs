@@ -3,8 +3,6 @@
 use super::{Coin, Context, DiskRecord, Fact, LedgerKind, Message, OrderOutcome, Payment};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// How many of its latest sales the shop keeps, to list them in the “Orders” table.
 const MAX_REMEMBERED_RECENT_SALES: usize = 5;

@@ -5,7 +5,6 @@ use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
 use sim::client::next_node;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct PaxosClient {

@@ -5,7 +5,6 @@ use super::{Ballot, Slot, SlotValue};
 use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {

@@ -3,9 +3,7 @@
 //! In these runs, messages take no time and an fsync takes 10 ms, so a client's latency consists only of disk writes.
 
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
-use sim::kit::Experiment;
-use sim::prelude::*;
+use sim::prelude::figures::*;
 
 const FSYNC_COUNT_CURVE_NAME: &str = "forced writes";
 

@@ -6,8 +6,7 @@ use super::{
     Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue, SlotVotes, Timer,
 };
 use crate::store::ClientCommand;
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// The maximum number of log slots in a response to a lagging node, not counting the first slot that it asked for.
 const MAX_CATCH_UP_SLOTS: u64 = 100;

@@ -2,8 +2,7 @@
 
 use super::{AcceptedValue, Ballot, Slot, SlotValue};
 use crate::store::{ClientCommand, Operation, Response};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// Accepted or chosen values, each with its slot.
 pub type SlotVotes = Arc<[(Slot, AcceptedValue)]>;

@@ -4,7 +4,6 @@
 use super::{Ballot, Context, DiskRecord, Durable, Event, Fact, Message, Slot, SlotValue, Timer};
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Whether a node is only an acceptor, is running phase 1 or is the leader, with the state that this role needs. A node also
 /// accepts and learns values in every role.

@@ -7,7 +7,6 @@ use super::{
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The number of consecutive failed attempts after which a node stops forwarding requests to the leader and starts its own
 /// ballot. The leader may be able to send heartbeats but not receive requests.

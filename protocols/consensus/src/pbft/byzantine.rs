@@ -31,8 +31,7 @@ use super::{
     SignedStatement, Snapshot, View, Vote,
 };
 use crate::store::{ClientCommand, DEFAULT_KEY, KeyValueStore, Operation, Response};
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
     "equivocate",

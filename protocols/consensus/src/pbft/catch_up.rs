@@ -10,7 +10,6 @@ use super::{
     Context, Digest, DiskRecord, Message, RejectionReason, Replica, SequenceNumber, Timer, Vote, VotePhase,
 };
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum number of sequence numbers whose messages a replica resends to a lagging peer in one `Relay` message.
 const MAX_RESENT_SLOTS: usize = 8;

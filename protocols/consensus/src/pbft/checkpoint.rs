@@ -9,8 +9,7 @@ use super::{
     Context, Digest, DiskRecord, Fact, Message, Replica, Role, SequenceNumber, Settings, Snapshot, Vote,
     VotePhase,
 };
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// The maximum number of CHECKPOINT messages stored per sender. An honest replica never has more outstanding.
 const MAX_CHECKPOINT_VOTES_PER_SENDER: usize = 4;

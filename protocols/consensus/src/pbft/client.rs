@@ -5,7 +5,6 @@ use super::{Context, Fact, Message, Pbft, Reply, Settings, Timer, View, keys, si
 use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::Response;
 use sim::prelude::*;
-use std::sync::Arc;
 
 type OpenRequest = OutstandingRequest<StoreRequest>;
 

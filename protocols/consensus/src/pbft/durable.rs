@@ -10,7 +10,6 @@
 
 use super::{Digest, NewView, PreparedCertificate, Request, SequenceNumber, Snapshot, View, Vote};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A change to a PBFT replica's persistent state, as written to its disk.
 #[derive(Clone, Debug, Serialize)]

@@ -4,7 +4,6 @@ use super::{Digest, SequenceNumber, View};
 use crate::store::Response;
 use sim::kit::quote_client_result;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Why a replica starts a view change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

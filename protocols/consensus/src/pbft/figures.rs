@@ -3,10 +3,8 @@
 //! reproduced.
 
 use super::{Actor, Durable, Fact, Pbft, Replica, SequenceNumber, raft_comparison};
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, PlottedQuantity, ReferenceCurve};
-use sim::kit::Experiment;
 use sim::lab::Running;
-use sim::prelude::*;
+use sim::prelude::figures::*;
 use sim::trace::TraceRecorder;
 use sim::{RunPosition, World, bars, count_facts};
 

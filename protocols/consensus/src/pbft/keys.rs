@@ -20,7 +20,7 @@ use sha2::{Digest as _, Sha512};
 use sim::prelude::*;
 use smallvec::SmallVec;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 /// The approximate size limit of the signature cache, in bytes. A full cache is cleared.
 const MAX_CACHE_BYTES: usize = 8_000_000;

@@ -2,8 +2,7 @@
 
 use super::signed_messages::ViewChange;
 use super::{NewView, Reply, Request, SequenceNumber, Snapshot, View, Vote};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// A replica's progress, which it broadcasts so that others can retransmit what it lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -160,7 +159,7 @@ mod tests {
     use super::super::signed_messages::VotePhase;
     use super::*;
     use crate::store::Operation;
-    use sim::{ActorId, Message as _};
+    use sim::ActorId;
 
     const NONE: Signature = Signature::Tag(0);
 

@@ -68,7 +68,6 @@ use signed_messages::{
 };
 use sim::network::Network;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The protocol of this lab: a key-value store replicated with PBFT.
 #[derive(Clone, Debug)]

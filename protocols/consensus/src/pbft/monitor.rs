@@ -15,7 +15,6 @@ use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
 use sim::kit::quote_client_result;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// How many prepared requests, and how many state digests, the monitor remembers.
 const MAX_REMEMBERED_DIGESTS: usize = 400;

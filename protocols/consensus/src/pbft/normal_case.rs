@@ -13,7 +13,6 @@ use super::{
 };
 use crate::store::{ClientCommand, Response};
 use sim::prelude::*;
-use std::sync::Arc;
 
 impl Replica {
     // --- requests (section 4.1) ---

@@ -10,8 +10,6 @@ use super::{
 use crate::store::KeyValueStore;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// A replica's role, with the state that only that role needs.
 #[derive(Clone, Debug, Serialize)]

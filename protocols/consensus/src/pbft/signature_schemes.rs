@@ -20,7 +20,6 @@ use serde::Serializer;
 use sha2::{Digest as _, Sha512};
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
-use std::sync::Arc;
 
 /// The signature scheme with which actors sign their messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Choice)]

@@ -8,7 +8,6 @@ use super::{Digest, Keyring, Signature, SignedStatement};
 use crate::store::{KeyValueStore, Operation, Response};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// A view: a configuration in which one replica is the primary. The first is 1.
 #[derive(

@@ -19,7 +19,6 @@ use super::{
     Settings, Timer, View, Vote, VotePhase, keys,
 };
 use sim::prelude::*;
-use std::sync::Arc;
 /// The digest of the request that a new view assigns to each sequence number, in ascending order of sequence number.
 type DigestsBySequenceNumber = Vec<(SequenceNumber, Digest)>;
 /// The reason why a message is invalid, with a human-readable explanation.

@@ -11,7 +11,6 @@ use super::{
     BecameFollowerReason, Configuration, Context, EntryPayload, Fact, LogIndex, MessageBody, RaftNode, Timer,
 };
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum number of replication rounds in which a new server's log must catch up before the leader gives up on adding it.
 const MAX_CATCH_UP_ROUNDS: u32 = 10;

@@ -14,8 +14,7 @@
 
 use super::{Entry, EntryPayload, Message, MessageBody, Term};
 use crate::store::{ClientCommand, Operation};
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 pub(super) const BYZANTINE_BEHAVIOURS: &[&str] =
     &["equivocate", "swap", "vote-twice", "higher-term", "silent"];

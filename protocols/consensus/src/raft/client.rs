@@ -6,7 +6,6 @@ use crate::requests::{self, StoreRequest, WorkloadGenerator};
 use crate::store::{Response, format_optional_value};
 use sim::client::{LeaderSearch, random_node};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct RaftClient {

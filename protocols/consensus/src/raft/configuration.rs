@@ -7,7 +7,6 @@
 
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// A configuration: the set of voting servers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]

@@ -7,7 +7,6 @@ use super::{Configuration, Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use crate::store::KeyValueStore;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The state machine's contents after applying the log up to some entry. It replaces all entries up to and including that one
 /// (§7).

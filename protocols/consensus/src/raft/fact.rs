@@ -6,7 +6,6 @@ use super::{Configuration, EntryId, LogIndex, Term};
 use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Why a node became a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -2,8 +2,7 @@
 
 use super::MessageBody::{Matched, Refused};
 use super::{Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, RaftNode, Snapshot};
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 impl RaftNode {
     /// Handles AppendEntries (§5.3). It accepts the entries if the log contains `previous`, and otherwise tells the leader

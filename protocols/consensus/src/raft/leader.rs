@@ -10,7 +10,6 @@ use super::{
 use crate::store::{ClientCommand, Operation, Response};
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The maximum number of batches in flight to one follower before the leader waits for a response.
 const MAX_BATCHES_IN_FLIGHT: u64 = 8;

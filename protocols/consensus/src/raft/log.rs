@@ -6,7 +6,6 @@
 use super::Configuration;
 use crate::store::ClientCommand;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A term, Raft's logical clock (§5.1). Each term has at most one leader.
 #[derive(

@@ -4,7 +4,6 @@ use super::phrases::{describe_entry, describe_entry_range, describe_log_end};
 use super::{Entry, EntryId, LogIndex, Snapshot, Term};
 use crate::store::{Operation, Response};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {

@@ -74,7 +74,6 @@ use message::{ClientResponse, Message, MessageBody};
 use node::{LeaderState, RaftNode};
 use settings::{ReadMode, Settings};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The protocol of this lab: a key-value store replicated with Raft.
 #[derive(Clone, Debug)]

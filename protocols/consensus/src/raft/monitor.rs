@@ -9,7 +9,6 @@ use super::phrases::describe_entry;
 use super::{Actor, Entry, EntryId, EntryPayload, Fact, Log, LogIndex, RaftStore, Settings, Term};
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The monitor's record of a log entry that some node holds or once held. One index can have several, because logs can diverge.
 #[derive(Clone, Debug)]

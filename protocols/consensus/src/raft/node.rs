@@ -8,7 +8,6 @@ use super::{
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
 use std::cmp::Ordering::{Equal, Greater, Less};
-use std::collections::VecDeque;
 
 /// A node's role, with the state that only that role needs.
 #[derive(Clone, Debug, Serialize)]

@@ -10,7 +10,6 @@ use super::node::{Role, WaitingClient};
 use super::{ClientResponse, Context, Fact, LeaderState, LogIndex, RaftNode, ReadMode};
 use crate::store::{Operation, Response, format_optional_value};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct PendingRead {

@@ -3,7 +3,6 @@
 use super::{Context, Fact, Message, Settings, Swim, Timer};
 use sim::client::{parse_node, random_actor_among};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A job, optionally addressed to a specific member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,9 +1,7 @@
 //! Measures how often a probe of a healthy member fails, and compares that with the calculated probability.
 
 use super::measure::measure;
-use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
+use sim::prelude::figures::*;
 
 const FAILED_PROBES_CURVE_NAME: &str = "unanswered pings";
 

@@ -3,7 +3,6 @@
 use super::{FailureDetector, Settings};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The number of recent intervals between heartbeats that φ is computed from.
 const MAX_INTERVAL_SAMPLES: usize = 32;

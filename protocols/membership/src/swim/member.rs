@@ -5,7 +5,6 @@ use super::member_status::MembershipEntry;
 use super::message::ProbeId;
 use super::{Context, Durable, Event, Fact, MemberStatus, Message, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The probe of the current protocol period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -2,7 +2,6 @@
 
 use super::{MemberStatus, MembershipUpdate};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The membership updates that a message carries.
 pub(super) type Gossip = Arc<[MembershipUpdate]>;

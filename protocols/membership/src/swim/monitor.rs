@@ -5,7 +5,6 @@ use super::{Actor, Fact, FailureDetector, Settings, Swim};
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use std::fmt::Arguments;
-use std::sync::Arc;
 
 /// One member's belief about another, reconstructed from its facts.
 #[derive(Clone, Copy, Debug, Default)]

@@ -6,7 +6,6 @@ use super::{ChainLab, ClientResponse, Context, Fact, Message, Settings, Timer, W
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use sim::client::{LeaderSearch, UniqueValueGenerator, next_node, random_node};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(crate) use sim::client::key_value_operation_to_command as to_user_command;
 

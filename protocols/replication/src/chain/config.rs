@@ -1,7 +1,6 @@
 //! The configuration: which servers are replicas, and in which order. The manager decides it and the servers follow it.
 
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The servers that currently act as replicas, and their order. The manager issues a new configuration, with the next number,
 /// whenever either changes.

@@ -1,8 +1,7 @@
 //! Durable state: a server's log and configuration, or the manager's configuration.
 
 use super::{ChainConfig, LogEntry, WriteLog};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// A change to a node's [`Durable`] state, as written to disk.
 #[derive(Clone, Debug, Serialize)]

@@ -4,7 +4,6 @@ use super::{ChainConfig, ReplicaRole, WriteId};
 use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) fn manager_role(config_number: u64) -> Role {
     Role { rank: RoleCategory::Learner, label: "manager", version: config_number }

@@ -2,9 +2,8 @@
 
 use super::Fact;
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
-use sim::{Span, Time, bars};
+use sim::bars;
+use sim::prelude::figures::*;
 
 const WRITE_LATENCY_CURVE_NAME: &str = "write";
 const READ_LATENCY_CURVE_NAME: &str = "read";

@@ -2,7 +2,6 @@
 
 use super::{ChainConfig, LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The operation that a client requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

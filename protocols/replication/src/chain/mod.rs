@@ -76,7 +76,6 @@ use message::{ClientResponse, Message};
 use server::Server;
 use settings::{Settings, StandbyAckPolicy, Topology};
 use sim::prelude::*;
-use std::sync::Arc;
 use write_log::{LogEntry, WriteId, WriteLog};
 
 /// The chain and primary-backup protocol: a key-value store whose replicas apply writes in one order.

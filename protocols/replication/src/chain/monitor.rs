@@ -5,7 +5,6 @@ use super::fact::format_write_count;
 use super::lost_writes::LostWriteDetector;
 use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology, WriteId};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {

@@ -5,7 +5,6 @@ use super::settings::ReadPolicy;
 use super::{ClientResponse, Context, Fact, Message, Server};
 use crate::caller::Caller;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A read that is waiting for the response to a version query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

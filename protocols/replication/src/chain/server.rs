@@ -15,7 +15,6 @@ use super::{ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fa
 use super::{ReplicaRole, StandbyAckPolicy, Timer, Topology, WriteId, WriteLog};
 use crate::caller::Caller;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A follower's replication progress, as seen by its upstream server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

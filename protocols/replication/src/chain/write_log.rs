@@ -3,8 +3,6 @@
 
 use sim::prelude::*;
 use sim::view::{LogCell, LogCellState, LogRow};
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The maximum number of configurations whose first write a [`WriteLog`] remembers. The IDs of writes from older configurations
 /// can no longer be looked up.

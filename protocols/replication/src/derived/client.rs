@@ -9,7 +9,6 @@ use super::{Context, DerivedDataLab, Fact, FreshnessPolicy, Message, Settings, T
 use ClientOperation::{Delete, Put, Read};
 use sim::client::{excerpt, unique_value};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum length of a document's text, in bytes.
 const MAX_DOCUMENT_TEXT_BYTES: usize = 200;

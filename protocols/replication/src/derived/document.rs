@@ -4,7 +4,6 @@ use sim::client::excerpt;
 use sim::prelude::*;
 use sim::timeline_data::ToValue;
 use std::fmt;
-use std::sync::Arc;
 
 /// The names of the tenants, the organisations that share the store, indexed by [`DocumentId::customer`].
 const TENANT_NAMES: [&str; 4] = ["cafe", "club", "shop", "zoo"];

@@ -4,7 +4,6 @@
 use super::DocumentId;
 use sim::kit::quote_client_result;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The service that a node runs: the primary store or one of its three derived copies. The variants are in node order,
 /// n1 to n4.

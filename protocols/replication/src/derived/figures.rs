@@ -1,9 +1,8 @@
 //! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
 use super::Fact;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
-use sim::{Span, count_facts};
+use sim::count_facts;
+use sim::prelude::figures::*;
 
 const CURVE_NAMES: &[&str] = &["without leases", "with leases"];
 /// The setting to apply for each curve in `CURVE_NAMES`: first with the cache's leases disabled, then with them enabled.

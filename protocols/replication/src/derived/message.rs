@@ -3,7 +3,6 @@
 use super::{DocumentId, VersionedRow};
 use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A message between the clients, the primary store and the derived copies. `number` is a client's request ID, which
 /// retries reuse and responses echo.

@@ -68,7 +68,6 @@ use invariants::Invariant;
 use message::Message;
 use settings::{FreshnessPolicy, Settings, node_id_of};
 use sim::prelude::*;
-use std::sync::Arc;
 use store::{DiskRecord, DurableState, PrimaryStore};
 
 /// The derived-data protocol: a primary store and the copies built from its change log.

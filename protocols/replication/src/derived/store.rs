@@ -3,7 +3,6 @@
 use super::settings::node_id_of;
 use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, VersionedRow};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A write or deletion request that the store has handled, and its result.
 #[derive(Clone, Copy, Debug, Default, Serialize)]

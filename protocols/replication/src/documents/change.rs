@@ -1,7 +1,6 @@
 //! Changes to the document, their IDs, and version vectors.
 
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum number of devices that can share a document.
 pub const MAX_DEVICES: usize = 8;

@@ -5,7 +5,6 @@ use super::message::UserRequest::{self, Add, Count, Delete, Put, ReadList, Tag, 
 use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Timer};
 use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum length of an item, key or value, in bytes.
 const MAX_ARGUMENT_BYTES: usize = 60;

@@ -6,7 +6,6 @@ use super::replica::MergeStrategy::{LastModifiedWins, UnionIgnoringDeletes, Unio
 use super::replica::{DiskRecord, DocumentSnapshot, Replica};
 use super::{Context, Event, Fact, Settings, Timer, explain};
 use sim::prelude::*;
-use std::sync::Arc;
 
 type Snapshot = Arc<DocumentSnapshot>;
 

@@ -3,7 +3,6 @@
 use super::list::ListItem;
 use super::{Change, ChangeId, Edit, ListCrdt, VersionVector};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A register's value, with the timestamp and ID of the change that wrote it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

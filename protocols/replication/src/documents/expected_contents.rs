@@ -4,7 +4,6 @@
 
 use super::{Change, ChangeId, Edit, Invariant, Replica, VersionVector};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A value for each change of one kind (such as the additions of one tag), grouped by the device that made the change, oldest
 /// first.

@@ -4,7 +4,6 @@ use super::Change;
 use super::names::current_wording;
 use sim::kit::quote_client_result;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {

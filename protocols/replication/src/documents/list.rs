@@ -6,7 +6,6 @@
 
 use super::{ChangeId, ChildSide, TreePosition, VersionVector};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A list item, which is also a node of the Fugue tree.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -4,7 +4,6 @@ use super::document::format_list;
 use super::replica::DocumentSnapshot;
 use super::{Change, VersionVector};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The position at which to add a list item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

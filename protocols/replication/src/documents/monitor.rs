@@ -6,7 +6,6 @@ use super::expected_contents::ExpectedDocumentContents;
 use super::{Actor, Device, DeviceResponse, DocumentsLab, Fact, Invariant, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An actor's state, if it is running.
 type ActorStateIfRunning<'a> = Option<&'a Actor>;

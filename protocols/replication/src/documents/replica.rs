@@ -1,8 +1,7 @@
 //! A device's durable state: the document, its version vector, and a log of the changes that other devices may still need.
 
 use super::{Change, ChangeId, Document, Edit, VersionVector};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// A snapshot of the full document, for a device that lacks changes which are no longer in the log.
 #[derive(Clone, Debug, Serialize)]

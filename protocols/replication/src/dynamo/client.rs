@@ -17,7 +17,6 @@ use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees, Set
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use sim::client::{UniqueValueGenerator, next_node, random_actor_among};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub use super::store::DEFAULT_KEY;
 

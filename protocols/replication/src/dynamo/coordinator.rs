@@ -14,7 +14,6 @@ use super::version::TOMBSTONE_TEXT;
 use super::{ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet};
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 pub use super::in_flight::{CoordinatedRequest, QuorumOperation, ReplicaRequest, RequestDeduplicationEntry};
 

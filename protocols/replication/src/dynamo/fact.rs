@@ -5,7 +5,6 @@ use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 pub(super) const MEMBER_ROLE: Role = Role::new(RoleCategory::Follower, "member", 0);
 pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "not a member", 0);

@@ -3,7 +3,6 @@
 use super::{ClientResponse, Dot, Key, VersionSet};
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The progress of a coordinated request at one of the key's replicas: which node was asked, whether it has responded, and any
 /// read repair.

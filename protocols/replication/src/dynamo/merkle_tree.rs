@@ -9,7 +9,6 @@ use super::ring::key_ring_position;
 use super::{Key, RingRange, Version, VersionSet};
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
-use std::sync::Arc;
 
 /// The depth of a tree: how many times an arc is halved from root to leaf.
 pub const TREE_DEPTH: u8 = 4;

@@ -5,7 +5,6 @@ use super::merkle_tree::MerkleNode;
 use super::store::DEFAULT_KEY;
 use super::{Dot, Key, MembershipView, RingRange, VectorClock, VersionSet};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A client operation (§4.1): `get(key)` or `put(key, context, object)`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

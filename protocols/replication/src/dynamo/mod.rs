@@ -80,7 +80,6 @@ use ring::{Ring, RingRange};
 use settings::Settings;
 use sim::network::Network;
 use sim::prelude::*;
-use std::sync::Arc;
 use store::{DiskRecord, Durable, Key};
 use version::{ConflictResolution, Version, VersionSet};
 

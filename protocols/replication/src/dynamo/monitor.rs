@@ -15,8 +15,6 @@ use super::{QuorumGuarantees, Ring, Settings, VectorClock, VersionSet};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The monitor's record of which writes to one key a single node stores or has seen.
 #[derive(Clone, Debug, Default)]

@@ -8,8 +8,6 @@ use super::ring::key_ring_position;
 use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer};
 use DeferredAction::{AckLocalReplicaWrite, DeliverLocalReplicaRead};
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The interval at which a node checks whether a disabled background task has been enabled.
 const TASK_ENABLED_CHECK_INTERVAL: Span = Span::millis(300);

@@ -8,7 +8,6 @@ use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::{Context, Fact, Key, Message, Node, RingRange, VersionSet};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub use super::in_flight::Handoff;
 

@@ -7,7 +7,6 @@ use super::Dot;
 use ValueOverwriteStatus::{ReplacedBy, WrittenOnce, WrittenRepeatedly};
 use sim::prelude::*;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// How many of a key's most recently replaced values are remembered.
 const MAX_REMEMBERED_OVERWRITTEN_VALUES: usize = 400;

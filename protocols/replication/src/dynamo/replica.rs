@@ -2,8 +2,7 @@
 
 use super::message::format_versions;
 use super::{ConflictResolution, Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet};
-use sim::ActorId;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// Says whether an entry is stored as a hint, and whether the node's write counter is updated with it.
 #[derive(Clone, Copy, Debug, Default)]

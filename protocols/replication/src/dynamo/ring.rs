@@ -7,9 +7,8 @@
 //! A node's tokens are hashes of its ID, so the membership alone determines the ring. (Dynamo originally chose tokens at random
 //! and gossiped them; §6.2, strategy 1.)
 
-use sim::ActorId;
+use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
-use std::sync::Arc;
 
 /// The salt for token hashes. It is chosen so that five nodes with four tokens each share the ring evenly, and the lessons' key
 /// `list` has the preference list n1 to n5.

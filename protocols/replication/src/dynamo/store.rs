@@ -4,7 +4,6 @@
 
 use super::{ConflictResolution, MembershipView, VersionSet};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub type Key = Arc<str>;
 

@@ -10,7 +10,6 @@
 use super::{Dot, VectorClock};
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// How conflicting versions are resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]

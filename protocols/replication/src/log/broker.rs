@@ -8,8 +8,6 @@ use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event
 use super::{PartitionLog, Timer};
 use crate::caller::Caller;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// What a broker does for one partition.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -14,7 +14,6 @@ use super::names::modernize_legacy_label;
 use super::{Acks, BrokerRequest, BrokerResponse, Context, Fact, Message, ProducerSequence, Settings, Timer};
 use sim::client::{UniqueValueGenerator, excerpt, next_node};
 use sim::prelude::*;
-use std::sync::Arc;
 
 type LogClient = Client<ClientState>;
 type SentRequest = OutstandingRequest<PartitionRequest>;

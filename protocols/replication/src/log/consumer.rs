@@ -9,7 +9,6 @@ use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer}
 use sim::client::next_node;
 use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A consumer's progress in one of its assigned partitions.
 #[derive(Clone, Debug, Serialize)]

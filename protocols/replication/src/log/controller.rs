@@ -4,7 +4,6 @@
 use super::metadata::BrokerRegistration;
 use super::{ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Controller {

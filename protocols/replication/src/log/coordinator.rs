@@ -6,8 +6,7 @@
 use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
 use crate::caller::Caller;
-use sim::kit::join_or_fallback;
-use std::sync::Arc;
+use sim::prelude::*;
 
 pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinatorState};
 

@@ -2,7 +2,6 @@
 
 use super::{ClusterMetadata, PartitionLog, Record};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A partition's log on a broker's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

@@ -2,7 +2,6 @@
 
 use super::names::modernize_legacy_label;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const CONTROLLER_ROLE: Role = Role::new(RoleCategory::Learner, "controller", 0);
 pub(super) const CONSUMER_ROLE: Role = Role::new(RoleCategory::Learner, "consumer", 0);

@@ -2,9 +2,8 @@
 
 use super::measure::is_acknowledged_send;
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
-use sim::kit::{Experiment, Samples};
-use sim::prelude::*;
+use sim::kit::Samples;
+use sim::prelude::figures::*;
 
 /// The names of the figure's two series, for the lowest and the highest producer latency.
 const LATENCY_SERIES_NAMES: &[&str] = &["shortest", "longest"];

@@ -7,7 +7,6 @@ use super::{Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fa
 use super::{PartitionRole, ProducerSequence, Record, RecordContent};
 use crate::caller::Caller;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub use super::leader_state::{DeferredRequest, DeferredResponseCondition, FollowerProgress, LeaderState};
 

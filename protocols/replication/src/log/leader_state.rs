@@ -2,7 +2,6 @@
 
 use super::{Acks, BrokerResponse};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A follower's replication progress, as seen by the leader in its current epoch.
 #[derive(Clone, Debug, Serialize)]

@@ -6,7 +6,6 @@ use super::names::modernize_legacy_label;
 use super::{Acks, ClusterMetadata, ProducerSequence, Record};
 use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A request to a partition's leader. Requests about the consumer group or a transaction's start and end go to the coordinator,
 /// which is the leader of the internal partition 0.

@@ -79,7 +79,6 @@ use settings::{Acks, Settings};
 use sim::figure::PlottedQuantity;
 use sim::prelude::*;
 use std::cmp::Reverse;
-use std::sync::Arc;
 
 /// Kafka's replication protocol, based on in-sync replicas.
 #[derive(Clone, Debug)]

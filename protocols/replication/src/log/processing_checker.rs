@@ -2,7 +2,6 @@
 
 use super::Invariant;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ConsumerProcessingChecker {

@@ -3,7 +3,6 @@
 use super::coordinator_state::CoordinatorSnapshot;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// How many of a producer's latest records are checked for duplicates.
 const PRODUCER_DEDUP_WINDOW: usize = 5;

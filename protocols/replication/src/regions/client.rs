@@ -9,7 +9,6 @@ use crate::chain::settings::DEFAULT_KEY;
 use crate::chain::write_log::WriteId;
 use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The key of the one row in the generated workload that must stay in Europe, as its `eu/` prefix says.
 pub const EU_ONLY_KEY: &str = "eu/anna";

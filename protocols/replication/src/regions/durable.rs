@@ -3,7 +3,6 @@
 use super::RangeId;
 use crate::chain::write_log::{LogEntry, WriteLog};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// One change to a node's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]

@@ -5,7 +5,6 @@ use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteId;
 use sim::kit::quote_client_result;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A replica's part in replicating its range, which is a set of rows with its own leader and log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,9 +1,7 @@
 //! A figure of write latency by replica placement and by the client's region.
 
 use sim::bars;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
-use sim::kit::Experiment;
-use sim::prelude::*;
+use sim::prelude::figures::*;
 
 const SURVIVES_ZONE_FAILURE_LABEL: &str = "survives a zone";
 const SURVIVES_REGION_FAILURE_LABEL: &str = "survives a region";

@@ -5,7 +5,6 @@ use super::{Invariant, NODE_COUNT, Region, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 use sim::sites::Sites;
-use std::sync::Arc;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "regions",

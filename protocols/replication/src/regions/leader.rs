@@ -7,8 +7,6 @@ use crate::chain::message::ClientOperation;
 use crate::chain::write_log::{LogEntry, WriteId};
 use PendingClientReply::{ReadResult, WriteAck};
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The maximum number of [`ClosedTimestampCandidate`]s that wait at once to become old enough to send. A higher number lets the
 /// closed timestamp advance in smaller steps, which makes follower reads fresher but uses more memory.

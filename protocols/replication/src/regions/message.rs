@@ -4,7 +4,6 @@ use super::RangeId;
 use crate::chain::message::{ClientOperation, summarize_written_values};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The result of a client's request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

@@ -76,7 +76,6 @@ use region::{NODE_COUNT, RangeId, Region};
 use replica::Replica;
 use settings::Settings;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The multi-region protocol: a key-value store replicated across three regions.
 #[derive(Clone, Debug)]

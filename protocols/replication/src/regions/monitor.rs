@@ -3,7 +3,6 @@
 use super::{Actor, Fact, Invariant, MultiRegionLab, RangeId, Region, ReplicaRole, Settings};
 use crate::chain::lost_writes::LostWriteDetector;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {

@@ -6,7 +6,6 @@ use super::{Context, DiskRecord, Durable, Event, Fact, RangeId, Replica, Timer};
 use crate::chain::message::ClientOperation;
 use sim::client::random_actor_among;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// How many times a request may be forwarded, for example to a former leader and from there to the current one.
 const MAX_FORWARDING_HOPS: u8 = 3;

@@ -14,7 +14,6 @@ use super::message::ClosedTimestamp;
 use super::{ClientResponse, Context, DiskRecord, Fact, Message, RangeId, Region, ReplicaRole};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An entry's position in a log, counted from 1. Position 0 is before the first entry.
 pub(super) type LogPosition = u64;

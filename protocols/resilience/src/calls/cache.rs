@@ -6,7 +6,6 @@
 
 use super::{ItemKey, ReceivedRequest};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Cache {

@@ -1,10 +1,9 @@
 //! Figures of overload, retries and tail latency. Most come from runs of this lab; `tail_latency_points` and `backoff_jitter_points` use small models.
 
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
-use sim::random::{KeyedRng, RandomPurpose};
-use sim::{Span, bars};
+use sim::bars;
+use sim::prelude::figures::*;
+use sim::random::RandomPurpose;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 

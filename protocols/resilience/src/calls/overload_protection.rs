@@ -7,7 +7,6 @@
 
 use super::{INITIAL_RETRIES_IN_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
-use sim::random::KeyedRng;
 
 /// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRIES_IN_BUDGET`]
 /// retries if that is more.

@@ -5,7 +5,6 @@
 use super::settings::{DEFAULT_DEADLINE, QueueDiscipline, time_until};
 use super::{Context, Fact, ItemKey, Message, ResponseStatus, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// An incoming request, with what the node needs to reply to it and to check its deadline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]

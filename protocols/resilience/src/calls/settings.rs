@@ -2,7 +2,6 @@
 
 use super::Invariant::*;
 use sim::prelude::*;
-use sim::random::KeyedRng;
 
 /// The overload lab's settings, such as the cluster size, load, timeouts and retry policy.
 #[derive(Clone, Debug, sim::Settings)]

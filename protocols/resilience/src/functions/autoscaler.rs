@@ -4,7 +4,6 @@
 use super::{Fact, Settings};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The autoscaler keeps the highest instance count that this many recent samples asked for, so that a brief dip in load
 /// does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.

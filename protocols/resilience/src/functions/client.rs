@@ -8,7 +8,6 @@ use crate::calls;
 use sim::client::{excerpt, unique_value};
 use sim::kit::open_loop::{self, OpenLoopClient, OpenLoopPacing, OpenLoopTimers};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The percentage of generated requests that are orders; the rest are lookups.
 const PLACE_ORDER_PERCENT: u64 = 40;

@@ -8,7 +8,6 @@ use super::settings::INSTANCE_POOL_SIZE;
 use super::store::{DurableOrderStore, InMemoryOrderStore, OrderStoreDiskWrite};
 use super::{Context, DatabaseQuery, DatabaseResponse, Event, Fact, Message, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// How long after an instance's last query the database closes the connections in that instance's own pool.
 const CONNECTION_IDLE_TIMEOUT: Span = Span::secs(10);

@@ -6,7 +6,6 @@ use super::names::request_label_for_display;
 use super::{Order, OrderId, OrderPayload};
 use sim::kit::ordinal;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Returns the ordered item's name for display, or "malformed" if no function can process the order.
 pub(super) fn item_display_name(payload: &str) -> &str {

@@ -2,9 +2,8 @@
 
 use super::autoscaler::desired_instance_count;
 use super::measure::measure;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
-use sim::{Span, bars};
+use sim::bars;
+use sim::prelude::figures::*;
 
 const POISON_ORDER_BAR_LABELS: &[&str] = &[
     "deliveries (whole batch fails)",

@@ -2,7 +2,6 @@
 
 use super::OrderId;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An order's payload: the name of the item.
 pub type OrderPayload = Arc<str>;

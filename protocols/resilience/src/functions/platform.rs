@@ -12,7 +12,6 @@ use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
 use InvocationResult::Done;
 use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The first delay before the platform redelivers a postponed order: one that found no free instance, or whose instance stopped
 /// responding. It doubles up to `MAX_POSTPONEMENT_DELAY`. AWS uses one second to five minutes.

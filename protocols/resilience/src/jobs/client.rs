@@ -6,7 +6,6 @@ use super::names::trace_text_for_display;
 use super::{Context, Fact, JobsLab, Message, Settings, Timer, WORKFLOW_SERVICE_NODE};
 use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum JobsClientRequest {

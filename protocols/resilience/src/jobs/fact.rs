@@ -4,7 +4,6 @@ use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
 use super::names::trace_text_for_display;
 use sim::kit::ordinal;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const WORKFLOW_SERVICE_ROLE: Role = Role::new(RoleCategory::Leader, "service", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);

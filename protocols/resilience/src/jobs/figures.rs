@@ -2,9 +2,7 @@
 
 use super::Fact;
 use super::measure::measure;
-use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
+use sim::prelude::figures::*;
 
 const HISTORY_EVENTS_CURVE_NAME: &str = "events";
 const DELIVERIES_CURVE_NAME: &str = "runs";

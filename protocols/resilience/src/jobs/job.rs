@@ -3,7 +3,6 @@
 use sim::client::{excerpt, unique_value};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// The number of workflows per page of the payment ledger.
 const JOBS_PER_LEDGER_PAGE: u64 = 8;

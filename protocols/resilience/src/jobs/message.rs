@@ -3,7 +3,6 @@
 use super::job::{PendingTask, RecordedActivity, format_activities};
 use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, ReplayOutcome, WorkflowOutcome};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A message in the durable execution lab. `at` identifies a task by the number of activities completed before it, and is echoed
 /// in the result. `free` is the number of additional tasks that the worker can take.

@@ -10,7 +10,6 @@ use super::{Context, DiskWrite, DurableJobStore, Event, Fact, Message, ReplayOut
 use PendingTask::{NoTask, ReplayWorkflow, Step, WaitForTimer};
 use TaskState::{Acknowledged, BackingOff, Queued, Sleeping, With};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The maximum number of open poison orders. Each crashes workers several times, so hundreds would starve all other workflows.
 const MAX_OPEN_POISON_JOBS: usize = 16;

@@ -4,7 +4,6 @@ use super::job::HistoryEvent::{self, *};
 use super::job::Job;
 use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, WorkflowOutcome};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The number of ended workflows that are retained for inspection, in addition to each client's latest.
 const MAX_RETAINED_ENDED_JOBS: usize = 8;

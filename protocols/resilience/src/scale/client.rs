@@ -9,7 +9,6 @@ use crate::calls::message::ItemKey;
 use ShopClientRequest::{Buy, Look};
 use sim::client::{excerpt, strip_target_node_argument};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ShopClientRequest {

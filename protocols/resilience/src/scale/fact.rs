@@ -4,7 +4,6 @@ use super::OrderStep;
 use super::names::{DISPLAY_NAMES, trace_text_for_display};
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// What a node does: it is the leader or a follower of the monolith, or the front end or one of the microservices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -9,7 +9,6 @@ use super::message::{ClientResponse, Message};
 use super::order::{Order, OrderId, OrderStep};
 use super::{Context, Event, Fact, GroupCommitJournal, NodeRole, Settings, Timer, UtilisationMeter};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 pub use super::order::{OrderRecord, OrderStage};
 

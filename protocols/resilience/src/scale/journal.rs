@@ -2,7 +2,6 @@
 
 use super::{Context, DiskWrite, Fact, Message};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct GroupCommitJournal {

@@ -3,7 +3,6 @@
 use super::log::LogEntry;
 use super::{Order, OrderId, OrderStep, ServerSet};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ClientResponse {

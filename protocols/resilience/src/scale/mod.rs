@@ -63,7 +63,6 @@ use settings::{Architecture, ReadPolicy, Settings};
 use shop_state::ShopState;
 use sim::prelude::*;
 use sim::protocol::ActorCounts;
-use std::sync::Arc;
 use utilisation::UtilisationMeter;
 
 /// The scaling and microservices lab.

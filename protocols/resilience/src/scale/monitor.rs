@@ -5,7 +5,6 @@ use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::{ClusterHealth, push_bounded};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
-use std::collections::VecDeque;
 
 /// How many orders the monitor must have counted before it may report that the latency target was missed.
 const MIN_LATENCY_SAMPLES: u32 = 10;

@@ -2,7 +2,6 @@
 
 use crate::calls::message::{ItemKey, parse_item_key};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The number of different items that the shop sells.
 pub const CATALOGUE_ITEM_COUNT: u16 = 8;

@@ -10,7 +10,6 @@ use super::{
     NodeRole, Order, OrderId, OrderStep, ReadPolicy, ServerSet, Settings, ShopState, Timer, UtilisationMeter,
 };
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub use super::settings::MAX_ENTRIES_APPLIED_PER_BATCH;
 

@@ -2,7 +2,6 @@
 
 use super::{Context, Fact, Message, MetadataOutageLab, Settings, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The client's behaviour. It has no state, because all its requests are the same.
 #[derive(Clone, Debug, Serialize)]

@@ -7,7 +7,6 @@
 use super::Message::{Report, Restart};
 use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// How often index servers report their status to the console, and how often the console resends a restart command that has not
 /// completed.

@@ -51,7 +51,6 @@ use message::{DurableRestartState, Message, RestartCommand};
 use server::IndexServer;
 use settings::Settings;
 use sim::prelude::*;
-use std::sync::Arc;
 use storage::StorageServer;
 
 /// The metadata service outages lab.

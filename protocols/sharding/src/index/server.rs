@@ -10,7 +10,6 @@ use super::Message::{Answer, Ask, Report, Restart};
 use super::console::STATUS_REPORT_INTERVAL;
 use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// A storage server's lookup that an index server has received but not yet answered.
 #[derive(Clone, Copy, Debug, Serialize)]

@@ -15,7 +15,6 @@ use super::client::random_server;
 use super::{Context, Event, Fact, Settings, Timer};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The maximum number of client requests that may wait for a lookup. Beyond that, the oldest is dropped.
 const MAX_REQUESTS_AWAITING_LOOKUP: usize = 100;

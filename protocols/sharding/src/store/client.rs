@@ -8,9 +8,7 @@ use super::settings::KeyDistribution;
 use super::{Context, Fact, Message, Settings, Shard, ShardMap, ShardingLab, Timer};
 use sim::client::{UniqueValueGenerator, excerpt, strip_target_node_argument, unique_value};
 use sim::prelude::*;
-use sim::random::KeyedRng;
 use sim::timeline_data::ToValue;
-use std::sync::Arc;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 

@@ -4,7 +4,6 @@
 
 use super::{ShardId, ShardMap};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A shard's status on one server: being served, being handed off until the transfer is confirmed, or deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -5,7 +5,6 @@ use super::names::DISPLAY_NAMES;
 use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A shard's ID with its display name, which is its range, such as `k0–k3`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]

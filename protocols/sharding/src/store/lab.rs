@@ -3,7 +3,6 @@
 use super::client::parse_key;
 use super::{ClientState, Invariant, Settings};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "sharding",

@@ -3,7 +3,6 @@
 use super::{ShardId, ShardMap, StoredShard};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// A key-value operation: a write if `value_to_put` has a value, and otherwise a read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

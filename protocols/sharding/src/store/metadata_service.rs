@@ -14,7 +14,6 @@ use super::settings::MAX_SHARDS;
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, Timer, plan};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The minimum total number of requests in a load reporting interval. With fewer, the sample is too small and no shard is treated
 /// as hot.

@@ -10,7 +10,6 @@ use super::{Actor, Invariant, Server, Settings, ShardingLab};
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The key-space positions that a server owns, as (inclusive start, exclusive end) ranges.
 type OwnedRanges = SmallVec<[(u16, u16); 8]>;

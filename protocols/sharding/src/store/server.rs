@@ -15,7 +15,6 @@ use super::fact::{ShardIdWithRange, describe_wrong_server_rejection};
 use super::message::{ServerResponse, ShardCommand};
 use super::{Context, Event, Fact, Message, Settings, Shard, ShardId, ShardMap, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {

@@ -3,8 +3,7 @@
 use super::{Invariant, Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
 use crate::placement::{PlacementParameters, PlacementScheme, assign_shards};
-use sim::{ActorId, Parameters, Span};
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// The key distribution of the generated requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]

@@ -5,7 +5,6 @@ use super::settings::MAX_STEPS_PER_REQUEST;
 use super::{Context, DistributedTraining, Fact, Message, ServerResponse, Settings, Timer};
 use sim::client::excerpt;
 use sim::prelude::*;
-use std::sync::Arc;
 
 type PendingRequest = OutstandingRequest<ClientRequest>;
 

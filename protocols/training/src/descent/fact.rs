@@ -6,7 +6,6 @@ use super::names::DISPLAY_NAMES;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use std::borrow::Cow;
-use std::sync::Arc;
 
 pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Leader, "server", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);

@@ -1,9 +1,7 @@
 //! A figure of the largest stable learning rate at each staleness, measured in runs and compared with the theoretical bound.
 
 use super::measure::measure;
-use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
+use sim::prelude::figures::*;
 
 /// The name of the figure's curve: the largest learning rate at which training converges.
 const LEARNING_RATE_CURVE_NAME: &str = "the largest that learns";

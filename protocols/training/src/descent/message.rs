@@ -2,7 +2,6 @@
 
 use super::{GradientSum, Model};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// What a client asks of the parameter server: to train for more steps, or to report how many steps are saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

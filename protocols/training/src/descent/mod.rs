@@ -65,7 +65,6 @@ use model::{Model, WEIGHT_COUNT, Weights};
 use server::ParameterServer;
 use settings::{GradientExchange, Settings};
 use sim::prelude::*;
-use std::sync::Arc;
 use store::{ServerDiskRecord, ServerDurableState};
 use worker::Worker;
 

@@ -4,8 +4,7 @@
 //! All numbers are fixed-point with the scale [`FIXED_POINT_SCALE`]. Sums therefore do not depend on the order of addition, and a model trained
 //! by several workers can be compared bit for bit with one trained on a single machine.
 
-use serde::Serialize;
-use std::collections::VecDeque;
+use sim::prelude::*;
 
 /// The number of weights in the model, which predicts the price of an apartment: one for the base price, and one for each
 /// feature, such as a balcony.

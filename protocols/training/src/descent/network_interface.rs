@@ -5,7 +5,6 @@
 
 use super::{Context, Event, Message, Timer};
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// A message with a gradient or a chunk of one, queued to be sent to or received from `peer`.
 #[derive(Clone, Debug, Serialize)]

@@ -10,7 +10,6 @@ use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
 use super::worker::reject_if_corrupt;
 use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// When the server last heard a worker's heartbeat, and how many times that worker had started (its incarnation).
 #[derive(Clone, Copy, Debug, Serialize)]

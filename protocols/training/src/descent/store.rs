@@ -2,7 +2,6 @@
 
 use super::Model;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The number of writes per checkpoint. A checkpoint is valid only once all of them are stored.
 pub const PARTS_PER_CHECKPOINT: u8 = 4;

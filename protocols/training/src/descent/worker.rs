@@ -11,7 +11,6 @@ use super::model::{Model, WEIGHT_COUNT, gradient};
 use super::network_interface::NetworkInterface;
 use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A worker's progress in summing one training step's gradient with those of the other workers.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -6,10 +6,8 @@ use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
 use sim::names::DisplayNames;
 use sim::prelude::*;
-use sim::random::KeyedRng;
 use sim::{Context, Message};
 use std::marker::PhantomData;
-use std::sync::Arc;
 
 /// The events that clients record in the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]

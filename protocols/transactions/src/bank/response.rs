@@ -2,7 +2,6 @@
 
 use super::{Account, Coins};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A server's response to a client request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

@@ -3,7 +3,6 @@
 
 use sim::Context;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// State that is built by applying log records in order. The same type represents the log in memory and on
 /// disk.

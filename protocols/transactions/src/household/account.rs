@@ -3,7 +3,6 @@
 use crate::bank::{Coins, unknown_account_error};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// The names of the account holders. Each consecutive pair is a household.
 pub(super) const NAMES: [&str; 24] = [

@@ -5,8 +5,6 @@ use super::{Account, LedgerEntries, TransactionRequest, balance, insufficient_fu
 use crate::bank::Coins;
 use sim::client::unique_value;
 use sim::prelude::*;
-use sim::random::KeyedRng;
-use std::sync::Arc;
 
 /// The combined balance at or below which a household counts as out of money, so that clients move on to the next one.
 const BALANCE_TRIGGERING_HOUSEHOLD_SWITCH: Coins = Coins(10);

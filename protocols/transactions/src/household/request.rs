@@ -5,7 +5,6 @@ use super::account::{Account, LedgerEntries, LedgerEntry, balance};
 use crate::bank::{Coins, parse_coins};
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// The maximum number of accounts in one withdrawal.
 const MAX_WITHDRAWAL_ACCOUNTS: usize = 12;

@@ -4,7 +4,6 @@ use super::{Account, LedgerEntries, balance, format_entries};
 use crate::bank::Coins;
 use sim::prelude::*;
 use sim::view::{Emphasis, StatePanel, TableEntry, TableRow};
-use std::sync::Arc;
 
 /// The maximum number of households (pairs of accounts) in the Accounts table.
 const MAX_SHOWN_HOUSEHOLDS: usize = 3;

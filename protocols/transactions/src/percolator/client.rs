@@ -7,7 +7,6 @@ use crate::household::names::operation_label;
 use crate::household::{HouseholdWorkload, TransactionRequest};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
-use std::sync::Arc;
 
 type Request = bank::AddressedRequest<TransactionRequest>;
 

@@ -6,7 +6,6 @@ use crate::bank::names::recorded_request_to_display_text;
 use crate::bank::{ClientFact, Coins};
 use crate::household::Account;
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub(super) const ORACLE_ROLE: Role = Role::new(RoleCategory::Leader, "oracle", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Learner, "worker", 0);

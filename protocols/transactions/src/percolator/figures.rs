@@ -1,8 +1,6 @@
 //! The lab's figure: the measured round trips per commit, compared with the paper's pseudocode.
 
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
-use sim::prelude::*;
+use sim::prelude::figures::*;
 
 const COMMIT_MODE_CURVE_NAMES: &[&str] = &["one after the other", "all at once"];
 const COMMIT_MODE_SETTING_BY_CURVE: [&str; 2] = ["pace=one-by-one", "pace=together"];

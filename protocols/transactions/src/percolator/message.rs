@@ -4,8 +4,7 @@
 use super::Timestamp;
 use crate::bank::Coins;
 use crate::household::{Account, LedgerEntries, TransactionRequest, format_account, insufficient_funds_text};
-use serde::Serialize;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// A worker's response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]

@@ -76,7 +76,6 @@ use oracle::TimestampOracle;
 use settings::{Isolation, ReadMode, Settings};
 use shard::Shard;
 use sim::prelude::*;
-use std::sync::Arc;
 use store::{AccountRow, DiskRecord, DurableState};
 use timestamp::Timestamp;
 use worker::Worker;

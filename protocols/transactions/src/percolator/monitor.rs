@@ -8,7 +8,6 @@ use crate::household::{Account, balance};
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The maximum number of transactions that the monitor tracks, and also the maximum number of accounts. Beyond that it forgets
 /// the oldest, which are no longer in use.

@@ -9,8 +9,6 @@
 use super::{AbortReason, Context, DiskRecord, DurableState, Event, Fact, Isolation, Message, Timestamp};
 use crate::household::Account;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The number of timestamps reserved by each disk write.
 pub(super) const TIMESTAMPS_PER_RESERVATION: u64 = 100;

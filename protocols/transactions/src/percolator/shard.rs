@@ -7,7 +7,6 @@ use super::{AbortReason, Context, DiskRecord, DurableState, Event, Fact, Message
 use crate::bank::Coins;
 use crate::household::{Account, LedgerEntries, balance};
 use sim::prelude::*;
-use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Shard {

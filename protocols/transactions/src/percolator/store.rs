@@ -4,7 +4,6 @@
 use super::Timestamp;
 use crate::household::{Account, LedgerEntries};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An uncommitted prewrite: the new value, and the primary whose row decides whether it commits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -14,8 +14,6 @@ use crate::collections::keys_where;
 use crate::household::{Account, LedgerEntries, TransactionRequest};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// The number of finished transactions kept for display.
 const MAX_FINISHED_TRANSACTIONS: usize = 6;

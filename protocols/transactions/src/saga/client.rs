@@ -4,8 +4,6 @@ use super::{Fact, Message, Saga, Settings, ShopRequest, TheatreShow, Timer};
 use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, parse_account};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
-use sim::random::KeyedRng;
-use std::sync::Arc;
 
 impl Bank for Saga {
     type Ask = ShopRequest;

@@ -4,7 +4,6 @@ use super::{IdempotencyKey, OrderId, Purchase, ShopRequest};
 use crate::bank::response::{BankResponse, RejectionReason, format_balances, total_balance};
 use crate::bank::{Account, Coins};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The result of a step or compensation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]

@@ -14,7 +14,6 @@ use crate::collections::keys_where;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
-use std::sync::Arc;
 
 /// What the monitor knows about an order.
 #[derive(Clone, Debug)]

@@ -16,7 +16,6 @@ use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The maximum number of unfinished orders. At this limit, the orchestrator drops new purchase requests.
 const MAX_OPEN_ORDERS: usize = 100;

@@ -12,7 +12,6 @@ use crate::household::names::operation_label;
 use crate::household::{Account, HouseholdWorkload, LedgerEntries, TransactionRequest};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
-use std::sync::Arc;
 
 type AddressedTransaction = bank::AddressedRequest<TransactionRequest>;
 

@@ -1,8 +1,6 @@
 //! The lab's figure: write latency with and without commit wait, compared with the paper's table 3.
 
-use sim::Span;
-use sim::figure::{Axis, CurvePoint, FigureReproductionMethod, ReferenceCurve};
-use sim::kit::Experiment;
+use sim::prelude::figures::*;
 
 const LATENCY_CURVE_NAME: &str = "a write";
 /// The x-axis labels of the write latency figure, one for each replica configuration taken from table 3 of the Spanner paper.

@@ -4,7 +4,6 @@ use super::transaction_manager::{LeaderTerm, TransactionManager};
 use super::{Context, Fact, Message, ReplicaCore, Timer, truetime_now};
 use crate::bank::DeadlineTimer;
 use sim::prelude::*;
-use std::collections::VecDeque;
 
 /// The most unacknowledged records that a heartbeat resends. A replica that lags further gets an empty
 /// heartbeat instead, and asks for what it lacks. Otherwise every heartbeat to a crashed replica would copy a

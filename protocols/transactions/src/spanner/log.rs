@@ -9,7 +9,6 @@ use super::{BalanceChanges, PreparedParticipantState, TransactionAttempt};
 use crate::household::Account;
 use sim::prelude::*;
 use std::fmt;
-use std::sync::Arc;
 
 /// A Paxos ballot number, unique to the node that created it. Every real ballot is greater than the default
 /// value.

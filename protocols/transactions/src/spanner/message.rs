@@ -3,7 +3,6 @@
 use super::{BalanceChanges, Ballot, LockSet, LogRecord, TransactionAttempt};
 use crate::household::{Account, LedgerEntries, format_account};
 use sim::prelude::*;
-use std::sync::Arc;
 
 pub type LedgerEntriesByAccount = Arc<[(Account, LedgerEntries)]>;
 

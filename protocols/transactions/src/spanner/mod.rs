@@ -72,8 +72,6 @@ use replica_core::ReplicaCore;
 use settings::{ReadMode, Settings};
 use sim::clock::InherentClockError;
 use sim::prelude::*;
-use sim::random::KeyedRng;
-use std::sync::Arc;
 use txn::{BalanceChanges, LockSet, PreparedParticipantState, TransactionAttempt};
 
 /// The Spanner protocol, applied to a bank that is sharded over Paxos groups.

@@ -6,7 +6,6 @@ use crate::household::Account;
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 use smallvec::SmallVec;
-use std::sync::Arc;
 
 /// The maximum number of transactions, and separately of accounts, that the monitor tracks. Beyond that it drops the oldest,
 /// which the workload no longer uses.

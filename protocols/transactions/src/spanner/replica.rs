@@ -14,7 +14,6 @@ use super::{Ballot, Context, DiskRecord, DurableState, Event, Fact, LogRecord, M
 use super::{ReplicaCore, truetime_now};
 use clocks::truetime::TrueTime;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A replica's role in its Paxos group.
 #[derive(Clone, Debug, Serialize)]

@@ -4,7 +4,6 @@
 use super::{AttemptResponse, Context, DiskRecord, DurableState, Fact, LogRecord, Message, truetime_now};
 use crate::household::Account;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A pending snapshot read of `accounts` at timestamp `at`.
 #[derive(Clone, Debug, PartialEq, Serialize)]

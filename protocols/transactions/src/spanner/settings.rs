@@ -6,8 +6,7 @@ use crate::bank::Coins;
 use crate::household::WorkloadMix;
 use clocks::truetime::TimeInterval;
 use sim::clock::InherentClockError;
-use sim::random::KeyedRng;
-use sim::{Span, Time};
+use sim::prelude::*;
 
 /// Whether a read-only transaction reads at the current time or at a past timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]

@@ -4,7 +4,6 @@
 use super::{BalanceChanges, LogRecord, PreparedParticipantState, TransactionAttempt};
 use crate::household::{Account, LedgerEntries, LedgerEntry};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An account's value from timestamp `at` onwards.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -24,7 +24,6 @@ use crate::collections::keys_where;
 use crate::household::Account;
 use clocks::truetime::TrueTime;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A leader's ballot and the expiry time of its lease.
 #[derive(Clone, Copy, Debug)]

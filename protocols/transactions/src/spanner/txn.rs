@@ -3,7 +3,6 @@
 use crate::bank::Coins;
 use crate::household::Account;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// Identifies one attempt at a transaction. The ordering is the wound-wait priority: a smaller value is older
 /// and wins.

@@ -5,8 +5,6 @@ use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, Coi
 use crate::bank::{parse_account, parse_coins};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
-use sim::random::KeyedRng;
-use std::sync::Arc;
 
 const AUDIT_COMMAND_USAGE_ERROR: &str =
     "audit takes only a client and an optional coordinator, as in “audit c1 to n1”";

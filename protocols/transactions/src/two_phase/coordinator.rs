@@ -14,7 +14,6 @@ use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The coordinator's record of one participant in a transaction: its operation, whether it has executed it and how it voted.
 #[derive(Clone, Debug, Serialize)]

@@ -7,7 +7,6 @@ use crate::bank::names::recorded_request_to_display_text;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The role that the UI shows for a coordinator, which is drawn as a leader. The role's version is always 0, because no
 /// coordinator supersedes another.

@@ -6,7 +6,6 @@
 use super::{TransactionId, WaitDiePriority};
 use crate::bank::{Account, Coins, Fold};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// A transaction's update to one account. As in R*, both the old and the new value are logged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

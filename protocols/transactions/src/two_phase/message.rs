@@ -5,7 +5,6 @@ use super::{ParticipantOperation, TransactionId, WaitDiePriority};
 use crate::bank::response::{BankResponse, RejectionReason, format_balances};
 use crate::bank::{Account, AccountPlacement, Coins};
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// An operation that a client asks the bank to run as one transaction: a transfer or an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]

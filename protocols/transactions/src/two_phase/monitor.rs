@@ -14,8 +14,6 @@ use sim::kit::monitor::{ClusterHealth, push_bounded};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use smallvec::SmallVec;
-use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// A transaction's state at one participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

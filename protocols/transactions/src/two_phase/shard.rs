@@ -22,7 +22,6 @@ use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
 use sim::prelude::*;
-use std::sync::Arc;
 
 /// The progress of a transaction at a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

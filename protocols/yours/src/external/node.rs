@@ -11,9 +11,7 @@ use crate::value_conversion::truncate_chars;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
 use sim::Message as _;
-use sim::{ActorId, Span, SyncId};
-use std::collections::VecDeque;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// A message's fields, as JSON.
 type MessageBody = Map<String, Json>;

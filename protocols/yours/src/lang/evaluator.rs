@@ -8,8 +8,7 @@ use super::syntax::{Expr, ExprKind, ForLoop, LoopExpr, NameId, Script, SwitchExp
 use super::value::{Array, FnPointer, Map, SCALAR_SIZE_BYTES, Value};
 use super::{format, rhai_builtins};
 use rhai::{EvalAltResult, ImmutableString, Position};
-use sim::ordered::SortedSet;
-use std::sync::Arc;
+use sim::prelude::*;
 
 /// The maximum number of variables in one function.
 const MAX_VARIABLES_PER_FUNCTION: usize = 200;

@@ -15,7 +15,6 @@ use anomaly::{Anomaly, AnomalyKind};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use std::ops::Range;
-use std::sync::Arc;
 
 /// How many offsets of a partition are drawn.
 const SHOWN_OFFSET_COUNT: u64 = 12;
