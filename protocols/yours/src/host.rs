@@ -154,19 +154,14 @@ impl<'a> NodeHost<'a> {
         Ok(turn)
     }
 
-    fn record_effect(
-        &mut self,
-        effect: HostEffect,
-        position: Position,
-        meter: &mut ResourceMeter,
-    ) -> EvalResult {
+    fn record_effect(&mut self, effect: HostEffect, at: Position, meter: &mut ResourceMeter) -> EvalResult {
         self.require_context(meter, 20)?;
         if self.effects.len() >= MAX_EFFECTS_PER_EVENT {
             return limit_exceeded_error(format!(
                 "more than {MAX_EFFECTS_PER_EVENT} messages, timers, writes and lines of output for one event"
             ));
         }
-        let line = position.line().and_then(|line| u32::try_from(line).ok()).unwrap_or_default();
+        let line = at.line().and_then(|line| u32::try_from(line).ok()).unwrap_or_default();
         self.effects.push((line, effect));
         Ok(Value::Unit)
     }

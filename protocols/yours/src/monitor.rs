@@ -170,8 +170,7 @@ fn must_read_see_write(
     acknowledged_at: Time,
     read_sent_at: Time,
 ) -> bool {
-    healed_at
-        .is_some_and(|healed_at| healed_at.max(acknowledged_at) + allowed_convergence_time <= read_sent_at)
+    healed_at.is_some_and(|at| at.max(acknowledged_at) + allowed_convergence_time <= read_sent_at)
 }
 
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
@@ -192,11 +191,8 @@ impl Monitor {
                 self.set_adds.entry(SetElement::from_json(value)).or_insert(AddRequestOutcome::Pending);
             }
             (task, "add", Some(value)) if task.is_counter_workload() => {
-                self.counter_adds.push((
-                    value.as_i64().unwrap_or_default(),
-                    client,
-                    AddRequestOutcome::Pending,
-                ));
+                let amount = value.as_i64().unwrap_or_default();
+                self.counter_adds.push((amount, client, AddRequestOutcome::Pending));
             }
             (WorkloadKind::Kafka, ..) => self.log_checker.record_invocation(request),
             (WorkloadKind::Lock, "release", _) if self.lock_holder == Some(client) => self.lock_holder = None,
@@ -216,11 +212,9 @@ impl Monitor {
     /// Removes a client's pending request after it failed or timed out. Reports a violation if too many requests of its type fail
     /// in a row after the cluster has had time to recover from all faults.
     fn on_request_failed(&mut self, client: ActorId, report: &mut MonitorReport) {
-        let Some((request, requested_at)) = self.pending_requests.remove(&client) else { return };
+        let Some((request, sent_at)) = self.pending_requests.remove(&client) else { return };
         // A failed `acquire` or `cas` can be a valid result: the lock is taken, or the value has changed.
-        if matches!(request.function, "acquire" | "cas")
-            || !self.must_read_see_write(Time::ZERO, requested_at)
-        {
+        if matches!(request.function, "acquire" | "cas") || !self.must_read_see_write(Time::ZERO, sent_at) {
             return;
         }
         let count = self.failure_streak_by_request_type.entry(request.function).or_insert(0);
@@ -250,12 +244,8 @@ impl Monitor {
 
     /// Whether a read sent at `requested_at` must see a write acknowledged at `acknowledged_at`, because the nodes had time to converge.
     fn must_read_see_write(&self, acknowledged_at: Time, requested_at: Time) -> bool {
-        must_read_see_write(
-            self.health.healthy_since(),
-            self.allowed_convergence_time,
-            acknowledged_at,
-            requested_at,
-        )
+        let healed_at = self.health.healthy_since();
+        must_read_see_write(healed_at, self.allowed_convergence_time, acknowledged_at, requested_at)
     }
 
     fn on_success(
@@ -268,11 +258,8 @@ impl Monitor {
         let client = completed.client;
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                self.record_add_outcome(
-                    client,
-                    request,
-                    AddRequestOutcome::Acknowledged(completed.response_received_at),
-                );
+                let outcome = AddRequestOutcome::Acknowledged(completed.response_received_at);
+                self.record_add_outcome(client, request, outcome);
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
                 self.check_returned_set_elements(completed, seen, report);
@@ -296,9 +283,8 @@ impl Monitor {
                 self.lock_holder = Some(client);
             }
             (WorkloadKind::Election, "leader", _) => {
-                if let Some((term, leader, first)) =
-                    self.leader_by_term.record_leader_returning_conflict(output)
-                {
+                let conflict = self.leader_by_term.record_leader_returning_conflict(output);
+                if let Some((term, leader, first)) = conflict {
                     let (leader, first) =
                         (truncate_for_violation_message(leader), truncate_for_violation_message(&first));
                     let sentence = format!(
@@ -315,25 +301,24 @@ impl Monitor {
     fn check_returned_set_elements(
         &self,
         completed: CompletedRequest,
-        returned_elements: &[Json],
+        returned: &[Json],
         report: &mut MonitorReport,
     ) {
         let CompletedRequest { client, node, sent_at, .. } = completed;
-        let mut returned_elements: Vec<SetElement> =
-            returned_elements.iter().map(SetElement::from_json).collect();
-        returned_elements.sort_unstable();
-        returned_elements.dedup();
-        if returned_elements.iter().eq(self.set_adds.keys()) {
+        let mut returned: Vec<SetElement> = returned.iter().map(SetElement::from_json).collect();
+        returned.sort_unstable();
+        returned.dedup();
+        if returned.iter().eq(self.set_adds.keys()) {
             return;
         }
-        if let Some(other) = returned_elements.iter().find(|value| !self.set_adds.contains_key(*value)) {
+        if let Some(other) = returned.iter().find(|value| !self.set_adds.contains_key(*value)) {
             let sentence =
                 format!("{node} returned the value {other} to {client}, but no client ever added that value");
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
         let lost = self.set_adds.iter().find(|(value, added)| {
             matches!(added, AddRequestOutcome::Acknowledged(at) if self.must_read_see_write(*at, sent_at))
-                && returned_elements.binary_search(value).is_err()
+                && returned.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
             let sentence = format!(

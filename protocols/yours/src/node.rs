@@ -104,9 +104,8 @@ impl Node {
             Event::Synced(sync) => {
                 self.latest_pending_sync.take_if(|last| *last == sync);
                 let writes = &mut self.unsynced_writes;
-                while let Some((_, written)) =
-                    writes.pending_syncs_with_byte_offsets.pop_front_if(|(id, _)| id.0 <= sync.0)
-                {
+                let pending = &mut writes.pending_syncs_with_byte_offsets;
+                while let Some((_, written)) = pending.pop_front_if(|(id, _)| id.0 <= sync.0) {
                     writes.durable_bytes = written;
                 }
             }
@@ -176,16 +175,15 @@ impl Node {
         &mut self,
         effect: HostEffect,
         line: u32,
-        environment: &EffectEnvironment<'_>,
+        env: &EffectEnvironment<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
             HostEffect::Send { to, body, size_bytes, cached_value } => {
-                let message =
-                    Message::from_body(body, environment.program).with_cached_body_value(cached_value);
-                environment.run_budgets.charge_message(size_bytes, context)?;
+                let message = Message::from_body(body, env.program).with_cached_body_value(cached_value);
+                env.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
-                    environment.run_budgets.charge_reply(message.heap_bytes().into(), context)?;
+                    env.run_budgets.charge_reply(message.heap_bytes().into(), context)?;
                 }
                 let sync = self.latest_pending_sync;
                 context.rule("send", || {
@@ -199,7 +197,7 @@ impl Node {
                     format!("{name} is not running. A service starts only if the program contains its name as a string: \"{name}\"")
                 })?;
                 let send = HostEffect::Send { to, body, size_bytes, cached_value: None };
-                self.apply_effect(send, line, environment, context)?;
+                self.apply_effect(send, line, env, context)?;
             }
             HostEffect::SetTimer { name, delay } => {
                 let Some(timer) = self.intern_timer(&name) else {
@@ -214,9 +212,10 @@ impl Node {
                     context.cancel_timer(timer);
                 }
             }
-            HostEffect::Write(record) => self.write_to_disk(record, environment, context)?,
+            HostEffect::Write(record) => self.write_to_disk(record, env, context)?,
             HostEffect::Sync => {
-                if self.unsynced_writes.pending_syncs_with_byte_offsets.len() >= MAX_PENDING_SYNCS {
+                let writes = &mut self.unsynced_writes;
+                if writes.pending_syncs_with_byte_offsets.len() >= MAX_PENDING_SYNCS {
                     return Err(format!(
                         "more than {MAX_PENDING_SYNCS} calls of flush() are waiting for the disk: flush less often"
                     ));
@@ -225,17 +224,15 @@ impl Node {
                     format!("starts to flush its writes to disk (line {line} of the program)")
                 });
                 let sync = context.sync();
-                self.unsynced_writes
-                    .pending_syncs_with_byte_offsets
-                    .push_back((sync, self.unsynced_writes.written_bytes));
+                writes.pending_syncs_with_byte_offsets.push_back((sync, writes.written_bytes));
                 self.latest_pending_sync = Some(sync);
             }
             HostEffect::Log(text) => {
-                environment.run_budgets.charge_log_line(&text, context)?;
+                env.run_budgets.charge_log_line(&text, context)?;
                 context.report_fact(Fact::Says { text: text.into(), line });
             }
             HostEffect::Print(text) => {
-                environment.run_budgets.charge_log_line(&text, context)?;
+                env.run_budgets.charge_log_line(&text, context)?;
                 // Standard output is reserved for results, which may be JSON.
                 let _ = writeln!(std::io::stderr(), "{text}");
             }
@@ -246,7 +243,7 @@ impl Node {
     fn write_to_disk(
         &mut self,
         mut record: WriteRecord,
-        environment: &EffectEnvironment<'_>,
+        env: &EffectEnvironment<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         let disk = context.disk_contents();
@@ -255,11 +252,11 @@ impl Node {
         }
         disk.validate_array_write(&record)?;
         self.unsynced_writes.written_bytes += disk.deduplicate_against_stored_value(&mut record);
-        if disk.used_bytes_after(&record) > environment.event_limits.max_value_bytes {
-            let capacity = format_bytes(environment.event_limits.max_value_bytes);
+        if disk.used_bytes_after(&record) > env.event_limits.max_value_bytes {
+            let capacity = format_bytes(env.event_limits.max_value_bytes);
             return Err(format!("the disk is full: it holds at most {capacity} at this point in the run"));
         }
-        let limit = environment.run_budgets.max_unsynced_bytes(&environment.event_limits);
+        let limit = env.run_budgets.max_unsynced_bytes(&env.event_limits);
         if self.unsynced_writes.written_bytes - self.unsynced_writes.durable_bytes > limit {
             let limit = format_bytes(limit);
             return Err(format!("more than {limit} are written but not synced: call flush(), or write less"));

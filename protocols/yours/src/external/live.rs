@@ -29,10 +29,8 @@ struct OutputCache {
 
 impl OutputCache {
     fn get(&self, input_history_hash: u64) -> Option<Arc<ProcessOutput>> {
-        self.recent_outputs
-            .get(&input_history_hash)
-            .or_else(|| self.older_outputs.get(&input_history_hash))
-            .cloned()
+        let recent = self.recent_outputs.get(&input_history_hash);
+        recent.or_else(|| self.older_outputs.get(&input_history_hash)).cloned()
     }
 
     /// Caches `output` under `input_history_hash` and returns the cached value. If another thread has already stored an output for `input_history_hash`, that
@@ -79,11 +77,8 @@ impl LiveProgram {
                 let output = process.step(input);
                 if output.failure.is_none() {
                     let step_before_latest_input = history.weak_latest_step();
-                    self.return_to_idle_pool(IdleProcess {
-                        input_history_hash,
-                        step_before_latest_input,
-                        process,
-                    });
+                    let idle = IdleProcess { input_history_hash, step_before_latest_input, process };
+                    self.return_to_idle_pool(idle);
                 }
                 output
             }
@@ -125,9 +120,8 @@ impl LiveProgram {
     fn return_to_idle_pool(&self, process: IdleProcess) {
         let mut pool = lock_ignoring_poison(&self.idle_processes);
         let is_freed = |step: &Weak<HistoryStep>| step.strong_count() == 0;
-        let mut evicted = Vec::from_iter(
-            pool.extract_if(.., |it| it.step_before_latest_input.as_ref().is_some_and(is_freed)),
-        );
+        let is_stale = |idle: &mut IdleProcess| idle.step_before_latest_input.as_ref().is_some_and(is_freed);
+        let mut evicted = Vec::from_iter(pool.extract_if(.., is_stale));
         if pool.len() >= MAX_IDLE_PROCESSES {
             evicted.push(pool.remove(0));
         }

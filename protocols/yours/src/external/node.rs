@@ -116,9 +116,8 @@ impl ExternalNode {
             Event::Message { from, message } => self.receive(from, &message, context),
             Event::Timer(_) => context.rule("timer", || "wakes its program from a sleep".to_owned()),
             Event::Synced(sync) => {
-                while let Some((_, line)) =
-                    self.replies_awaiting_disk_sync.pop_front_if(|(id, _)| id.0 <= sync.0)
-                {
+                let replies = &mut self.replies_awaiting_disk_sync;
+                while let Some((_, line)) = replies.pop_front_if(|(id, _)| id.0 <= sync.0) {
                     self.queued_stdin_lines.push_back(line);
                 }
             }

@@ -159,24 +159,16 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Whether the expression `root` can be modified in place, which is true of `this` and of non-constant local variables.
-    /// `called_method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
+    /// `method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
     /// mutating built-in on one, is an error; any other method gets a copy.
-    pub(super) fn is_modifiable_in_place(
-        &self,
-        root: &Expr,
-        called_method: Option<NameId>,
-    ) -> EvalResult<bool> {
+    pub(super) fn is_modifiable_in_place(&self, root: &Expr, method: Option<NameId>) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
-        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), called_method)
-        {
+        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), method) {
             (Some(false), _) => Ok(true),
             (Some(true), None) => self.constant_assignment_error(name),
-            (Some(true), Some(called_method)) if self.script.names[called_method.0].is_mutating_builtin => {
-                let called_method = self.script.name_text(called_method).to_owned();
-                rhai_runtime_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(
-                    called_method,
-                    Position::NONE,
-                ))
+            (Some(true), Some(method)) if self.script.names[method.0].is_mutating_builtin => {
+                let method = self.script.name_text(method).to_owned();
+                rhai_runtime_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(method, Position::NONE))
             }
             _ => Ok(false),
         }
@@ -194,12 +186,12 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Applies `change` to the element at `path` inside `root`, which must be `this` or a mutable variable. The root's value is
-    /// moved out during the change so that it need not be cloned. `inserts_missing_key` allows a missing last key to be inserted.
+    /// moved out during the change so that it need not be cloned. `inserts_key` allows a missing last key to be inserted.
     fn modify_at_path(
         &mut self,
         root: &Expr,
         path: &[EvaluatedChainLink<'a>],
-        inserts_missing_key: bool,
+        inserts_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let variable = match root.kind {
@@ -208,19 +200,19 @@ impl<'a> Evaluator<'a> {
         };
         let Some((name, index)) = variable else {
             let Some(mut this) = self.this.take() else { return unbound_this_error() };
-            let outcome = self.mutate_path_within_limits(&mut this, path, inserts_missing_key, change);
+            let outcome = self.mutate_path_within_limits(&mut this, path, inserts_key, change);
             self.this = Some(this);
             return outcome;
         };
         self.charge_deferred_copy(index)?;
         if let Value::CapturedVariable(cell) = self.variables[index].value {
             let Some(mut value) = self.captured_cells[cell].take() else { return self.data_race_error(name) };
-            let outcome = self.mutate_path_within_limits(&mut value, path, inserts_missing_key, change);
+            let outcome = self.mutate_path_within_limits(&mut value, path, inserts_key, change);
             self.captured_cells[cell] = Some(value);
             return outcome;
         }
         let mut value = std::mem::take(&mut self.variables[index].value);
-        let outcome = self.mutate_path_within_limits(&mut value, path, inserts_missing_key, change);
+        let outcome = self.mutate_path_within_limits(&mut value, path, inserts_key, change);
         self.variables[index].value = value;
         outcome
     }
@@ -231,10 +223,10 @@ impl<'a> Evaluator<'a> {
         &mut self,
         root: &mut Value,
         path: &[EvaluatedChainLink<'a>],
-        inserts_missing_key: bool,
+        inserts_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
-        let outcome = self.mutate_path(root, path, inserts_missing_key, change);
+        let outcome = self.mutate_path(root, path, inserts_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
             self.meter.check_value_limits(root)?;
         }
@@ -242,12 +234,12 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Follows `path` from `value`, applies `change` to the element that it reaches, and returns the result of `change`. If
-    /// `inserts_missing_key` is set, a missing map key at the end of the path is inserted first.
+    /// `inserts_key` is set, a missing map key at the end of the path is inserted first.
     fn mutate_path(
         &mut self,
         value: &mut Value,
         path: &[EvaluatedChainLink<'a>],
-        inserts_missing_key: bool,
+        inserts_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let Some((step, rest)) = path.split_first() else { return change(self, value) };
@@ -259,39 +251,37 @@ impl<'a> Evaluator<'a> {
                 machine.meter.charge_string_scan(key)?;
                 let index = match map.find_interned_key_index(key) {
                     Ok(index) => index,
-                    Err(index) if inserts_missing_key && rest.is_empty() => {
+                    Err(index) if inserts_key && rest.is_empty() => {
                         machine.meter.charge_item_moves(map.keys().len() - index)?;
                         machine.meter.charge_allocation(2 * SCALAR_SIZE_BYTES)?;
                         Arc::make_mut(map).insert_at(index, key.clone(), Value::Unit);
                         index
                     }
                     Err(_) => {
-                        return machine.mutate_path(&mut Value::Unit, rest, inserts_missing_key, change);
+                        return machine.mutate_path(&mut Value::Unit, rest, inserts_key, change);
                     }
                 };
-                Arc::make_mut(map).update_value_at(index, |item| {
-                    machine.mutate_path(item, rest, inserts_missing_key, change)
-                })
+                Arc::make_mut(map)
+                    .update_value_at(index, |item| machine.mutate_path(item, rest, inserts_key, change))
             }
-            (_, ChainAccess::Property(name)) if inserts_missing_key && rest.is_empty() => {
+            (_, ChainAccess::Property(name)) if inserts_key && rest.is_empty() => {
                 let (name, type_name) = (truncate_name(name), value.type_name());
                 let text = format!("“{name}” cannot be set on a value of type {type_name}");
                 rhai_runtime_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
-                machine.mutate_path(&mut copy, rest, inserts_missing_key, change)
+                machine.mutate_path(&mut copy, rest, inserts_key, change)
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
-                Arc::make_mut(array).update_item_at(index, |item| {
-                    machine.mutate_path(item, rest, inserts_missing_key, change)
-                })
+                Arc::make_mut(array)
+                    .update_item_at(index, |item| machine.mutate_path(item, rest, inserts_key, change))
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
                 let mut part = rhai_builtins::read_element_via_rhai(value, &step.index, machine.meter)?;
-                let result = machine.mutate_path(&mut part, rest, inserts_missing_key, change)?;
+                let result = machine.mutate_path(&mut part, rest, inserts_key, change)?;
                 *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }

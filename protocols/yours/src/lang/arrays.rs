@@ -71,9 +71,9 @@ impl Evaluator<'_> {
         &mut self,
         name: &str,
         receiver: &mut Value,
-        arguments: &[Value],
+        args: &[Value],
     ) -> BuiltinResult {
-        if let Some(result) = self.call_callback_builtin(name, receiver, arguments)? {
+        if let Some(result) = self.call_callback_builtin(name, receiver, args)? {
             return Ok(Some(result));
         }
         let size = receiver.size().bytes;
@@ -81,7 +81,7 @@ impl Evaluator<'_> {
         let (items, length) = (&**array, array.len());
         let single = |removed: Vec<Value>| removed.into_iter().next().unwrap_or_default();
         let nothing = |_| Value::Unit;
-        let (range, new, result): SplicePlan = match (name, arguments) {
+        let (range, new, result): SplicePlan = match (name, args) {
             ("push", [item]) => {
                 self.meter.charge_allocation(SCALAR_SIZE_BYTES)?;
                 Arc::make_mut(array).push(item.clone());
@@ -139,7 +139,7 @@ impl Evaluator<'_> {
                 }
                 None => return Ok(None),
             },
-            _ => return self.call_read_only_array_builtin(name, items, arguments),
+            _ => return self.call_read_only_array_builtin(name, items, args),
         };
         self.meter.charge_item_moves(length - range.end)?;
         self.meter.charge_steps((2 + range.len() + new.len()) as u64 / 2)?;
@@ -149,16 +149,11 @@ impl Evaluator<'_> {
 
     /// Calls the read-only array built-in `name`, such as `len` or `contains`. Returns `None` if no such built-in accepts these
     /// arguments.
-    fn call_read_only_array_builtin(
-        &mut self,
-        name: &str,
-        items: &Array,
-        arguments: &[Value],
-    ) -> BuiltinResult {
+    fn call_read_only_array_builtin(&mut self, name: &str, items: &Array, args: &[Value]) -> BuiltinResult {
         let length = items.len();
         let offset = |index: &i64| clamp_offset(length, *index);
         let index_value = |index: Option<usize>| index.map_or(Value::Int(-1), Value::from_usize);
-        Ok(Some(match (name, arguments) {
+        Ok(Some(match (name, args) {
             ("len", []) => Value::from_usize(length),
             ("is_empty", []) => Value::Bool(items.is_empty()),
             ("get", [Value::Int(index)]) => items.get(offset(index)).cloned().unwrap_or_default(),
@@ -171,7 +166,7 @@ impl Evaluator<'_> {
                 self.sort_scalars(&items.to_contiguous(), name == "order_desc")?.into()
             }
             _ => {
-                let range = match (name, arguments) {
+                let range = match (name, args) {
                     ("extract", [Value::Int(start)]) => Some(offset(start)..length),
                     ("extract", selected) => range_from_arguments(length, selected),
                     _ => None,

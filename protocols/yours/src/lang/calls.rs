@@ -78,8 +78,7 @@ impl<'a> Evaluator<'a> {
         if let Some(function) = definition.filter(|_| !call.shares_caller_scope && are_arguments_pure) {
             let mut arguments = Vec::with_capacity(call.arguments.len());
             for argument in &call.arguments {
-                let borrows = self.can_pass_by_borrow(argument);
-                arguments.push(if borrows {
+                arguments.push(if self.can_pass_by_borrow(argument) {
                     self.evaluate_without_copy_charge(argument)?
                 } else {
                     self.evaluate(argument)?
@@ -99,11 +98,8 @@ impl<'a> Evaluator<'a> {
             false => Some(self.evaluate(first)?),
         };
         let mut arguments = self.evaluate_expressions(rest)?;
-        if definition.is_none()
-            && mutates
-            && is_variable
-            && self.is_modifiable_in_place(first, None).unwrap_or(false)
-        {
+        let mutates_variable = definition.is_none() && mutates && is_variable;
+        if mutates_variable && self.is_modifiable_in_place(first, None).unwrap_or(false) {
             return self.modify_variable(first, &mut |machine, receiver| {
                 machine.call_position = position;
                 machine.call_builtin(text, receiver, std::mem::take(&mut arguments))

@@ -152,12 +152,10 @@ impl<'a> Evaluator<'a> {
     /// Evaluates an expression to a value that the caller may keep. Unlike `evaluate_without_copy_charge`, it charges for a copy if the
     /// value is read from a variable or from `this`.
     #[inline]
-    pub(super) fn evaluate(&mut self, expression: &'a Expr) -> EvalResult {
-        let value = self.evaluate_without_copy_charge(expression)?;
-        if matches!(expression.kind, ExprKind::Variable(_) | ExprKind::This | ExprKind::AccessChain(..)) {
-            self.meter
-                .charge_copy(&value)
-                .map_err(|interrupt| interrupt.with_position_if_missing(expression.position))?;
+    pub(super) fn evaluate(&mut self, expr: &'a Expr) -> EvalResult {
+        let value = self.evaluate_without_copy_charge(expr)?;
+        if matches!(expr.kind, ExprKind::Variable(_) | ExprKind::This | ExprKind::AccessChain(..)) {
+            self.meter.charge_copy(&value).map_err(|error| error.with_position_if_missing(expr.position))?;
         }
         Ok(value)
     }
@@ -261,17 +259,14 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn data_race_error<T>(&self, name: NameId) -> EvalResult<T> {
-        rhai_runtime_error(EvalAltResult::ErrorDataRace(
-            truncate_name(self.script.name_text(name)),
-            Position::NONE,
-        ))
+        let name = truncate_name(self.script.name_text(name));
+        rhai_runtime_error(EvalAltResult::ErrorDataRace(name, Position::NONE))
     }
 
     pub(super) fn push_variable(&mut self, name: NameId, value: Value, is_constant: bool) -> EvalResult<()> {
         if self.variables.len() - self.frame_start_index >= MAX_VARIABLES_PER_FUNCTION {
-            return limit_exceeded_error(format!(
-                "a function has at most {MAX_VARIABLES_PER_FUNCTION} variables"
-            ));
+            let text = format!("a function has at most {MAX_VARIABLES_PER_FUNCTION} variables");
+            return limit_exceeded_error(text);
         }
         self.variables.push(Variable { name, value, is_constant, is_copy_deferred: false });
         Ok(())
@@ -422,12 +417,11 @@ impl<'a> Evaluator<'a> {
         let subject = self.evaluate(&switch.subject)?;
         self.meter.charge_steps((subject.size().bytes / 8) + switch.range_cases.len() as u64 / 2)?;
         let hash = rhai_builtins::switch_case_hash(&subject);
-        let arms =
-            hash.and_then(|hash| switch.arms_by_literal_hash.get(&hash)).map_or(&[][..], Vec::as_slice);
+        let arms = hash.and_then(|hash| switch.arms_by_literal_hash.get(&hash)).into_iter().flatten();
         let number = subject.as_int().map(rhai::Dynamic::from_int);
         let ranges =
             switch.range_cases.iter().filter(|range| number.as_ref().is_some_and(|it| range.contains(it)));
-        for arm in arms.iter().copied().chain(ranges.map(rhai::RangeCase::index)) {
+        for arm in arms.copied().chain(ranges.map(rhai::RangeCase::index)) {
             let (guard, result) = &switch.arms[arm];
             if self.evaluate_condition(guard)? {
                 self.record_executed_line(result);

@@ -107,8 +107,8 @@ impl Evaluator<'_> {
                 self.meter.check_value_bytes(bytes)?;
                 accepted.push((key, result));
             } else {
-                if is_bool_true(&result) { &mut accepted } else { &mut rejected }
-                    .push((key, map.values()[index].clone()));
+                let entries = if is_bool_true(&result) { &mut accepted } else { &mut rejected };
+                entries.push((key, map.values()[index].clone()));
             }
         }
         let (result, remaining) = if name == "retain" { (rejected, accepted) } else { (accepted, rejected) };

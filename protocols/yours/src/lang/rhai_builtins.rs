@@ -173,15 +173,9 @@ fn call_syntax_wrapper(name: &str, arguments: &[&Value], meter: &mut ResourceMet
     meter.charge_steps(3 * STEPS_PER_RHAI_CALL)?;
     charge_rhai_call(arguments.iter().copied(), meter)?;
     let values: Vec<Dynamic> = arguments.iter().map(|value| to_dynamic(value)).collect();
-    let RhaiEngines { engine_without_size_limits, syntax_wrappers_ast, .. } = &*RHAI_ENGINES;
+    let RhaiEngines { engine_without_size_limits: engine, syntax_wrappers_ast, .. } = &*RHAI_ENGINES;
     let options = CallFnOptions::new().eval_ast(false);
-    let result = engine_without_size_limits.call_fn_with_options(
-        options,
-        &mut Scope::new(),
-        syntax_wrappers_ast,
-        name,
-        values,
-    );
+    let result = engine.call_fn_with_options(options, &mut Scope::new(), syntax_wrappers_ast, name, values);
     convert_rhai_result(result, meter)
 }
 
@@ -204,21 +198,19 @@ pub(super) fn read_element_via_rhai(value: &Value, index: &Value, meter: &mut Re
 pub(super) fn with_element_replaced(
     value: &Value,
     index: &Value,
-    new_element: &Value,
+    element: &Value,
     meter: &mut ResourceMeter,
 ) -> EvalResult {
     check_indexable(value, index)?;
     match (value, index) {
-        _ if !new_element.is_container() => {
-            call_syntax_wrapper("with_index", &[value, index, new_element], meter)
-        }
+        _ if !element.is_container() => call_syntax_wrapper("with_index", &[value, index, element], meter),
         // A range of a string takes the text of any value.
         (Value::Str(_), Value::Opaque(_)) => {
             let mut text = String::new();
-            super::format::write_display(new_element, &mut text, meter)?;
+            super::format::write_display(element, &mut text, meter)?;
             call_syntax_wrapper("with_index", &[value, index, &text.as_str().into()], meter)
         }
-        _ => type_mismatch_error("a character, a number or a boolean", new_element),
+        _ => type_mismatch_error("a character, a number or a boolean", element),
     }
 }
 
@@ -240,16 +232,16 @@ pub(super) enum ForLoopItems {
 impl ForLoopItems {
     pub fn from_value(source: Value) -> EvalResult<Self> {
         match &source {
-            Value::Array(array) => return Ok(ForLoopItems::Array(Arc::clone(array), 0)),
+            Value::Array(array) => return Ok(Self::Array(Arc::clone(array), 0)),
             Value::Map(_) | Value::Function(_) => {
                 rhai_runtime_error(EvalAltResult::ErrorFor(Position::NONE))?
             }
             Value::Opaque(value) => {
                 if let Some(range) = value.read_lock::<Range<i64>>() {
-                    return Ok(ForLoopItems::ExclusiveRange(range.clone()));
+                    return Ok(Self::ExclusiveRange(range.clone()));
                 }
                 if let Some(range) = value.read_lock::<RangeInclusive<i64>>() {
-                    return Ok(ForLoopItems::InclusiveRange(range.clone()));
+                    return Ok(Self::InclusiveRange(range.clone()));
                 }
             }
             _ => {}
@@ -259,10 +251,10 @@ impl ForLoopItems {
 
     pub fn next(&mut self, meter: &mut ResourceMeter) -> EvalResult<Option<Value>> {
         let (array, next_index) = match self {
-            ForLoopItems::ExclusiveRange(range) => return Ok(range.next().map(Value::Int)),
-            ForLoopItems::InclusiveRange(range) => return Ok(range.next().map(Value::Int)),
-            ForLoopItems::Array(array, next_index) => (array, next_index),
-            ForLoopItems::LazyBatches { source, fetched_items, requested_count, next_index } => {
+            Self::ExclusiveRange(range) => return Ok(range.next().map(Value::Int)),
+            Self::InclusiveRange(range) => return Ok(range.next().map(Value::Int)),
+            Self::Array(array, next_index) => (array, next_index),
+            Self::LazyBatches { source, fetched_items, requested_count, next_index } => {
                 if *next_index == *requested_count {
                     *requested_count = (*requested_count * 2).max(32);
                     let count = Value::from_usize(*requested_count);

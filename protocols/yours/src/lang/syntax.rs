@@ -230,9 +230,8 @@ impl AstLowering {
         self.script.lookup_name(text).unwrap_or_else(|| {
             let name = NameId(self.script.names.len());
             let is_mutating_builtin = function_names::is_mutating_builtin(text);
-            let interned =
-                InternedName { text: text.into(), overload_indices: Vec::new(), is_mutating_builtin };
-            self.script.names.push(interned);
+            let entry = InternedName { text: text.into(), overload_indices: Vec::new(), is_mutating_builtin };
+            self.script.names.push(entry);
             self.script.name_by_text.insert(text.into(), name);
             name
         })
