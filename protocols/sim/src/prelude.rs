@@ -2,8 +2,8 @@
 
 pub use crate::client::{Client, OutstandingRequest, Requests};
 pub use crate::kit::{
-    TickTimer, ToleratedFaults, UnsyncedWrites, join_as_prose_list, join_or_fallback, join_with, percent,
-    pluralize,
+    ResponseStats, TickTimer, ToleratedFaults, UnsyncedWrites, join_as_prose_list, join_or_fallback,
+    join_with, percent, pluralize, quote_client_result,
 };
 pub use crate::lab::{ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, LabDescription, Quorum};
 pub use crate::ordered::{SortedMap, SortedSet};
@@ -14,6 +14,7 @@ pub use crate::timeline_data::{OperationOutcome, OperationRecord, Role, RoleCate
 pub use crate::view::ActorView;
 pub use crate::{
     ActorId, ChunkedVec, OperationId, Parameters, Protocol, RecoveryInfo, Span, SyncId, Time, Trace,
+    count_facts, sample_facts,
 };
 pub use serde::Serialize;
 pub use std::collections::VecDeque;

@@ -188,7 +188,7 @@ impl Store {
             }
             FencingDecision::Refuse(refusal) => {
                 context.rule("fence", || {
-                    let reason = super::names::modernize_wording(&refusal.to_string()).into_owned();
+                    let reason = super::names::current_wording(&refusal.to_string()).into_owned();
                     format!("rejects {client}'s request with token {lock}, because {reason}")
                 });
                 context.report_fact(Fact::Refused { client, why: refusal });

@@ -2,9 +2,8 @@
 
 use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, Samples};
+use sim::kit::Samples;
 use sim::prelude::*;
-use sim::sample_facts;
 
 sim::measures! {
     |trace, end|

@@ -1,6 +1,6 @@
 //! The messages on the channels between nodes, and between clients and nodes.
 
-use super::names::modernize_wording;
+use super::names::current_wording;
 use sim::prelude::*;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.
@@ -81,8 +81,8 @@ pub enum Message {
     #[detail("request {number}: {}", ask.label())]
     #[asks]
     Request { number: u64, ask: ClientRequest },
-    #[says("{}", modernize_wording(&answer.label()))]
-    #[detail("response to request {number}: {}", modernize_wording(&answer.label()))]
+    #[says("{}", current_wording(&answer.label()))]
+    #[detail("response to request {number}: {}", current_wording(&answer.label()))]
     Reply { number: u64, answer: Response },
 }
 

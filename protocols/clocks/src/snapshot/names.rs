@@ -5,7 +5,7 @@ use std::borrow::Cow;
 
 /// Converts text from its originally released wording to the wording shown to users. The original cannot be changed because it is
 /// part of the trace hash.
-pub(super) fn modernize_wording(text: &str) -> Cow<'_, str> {
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 

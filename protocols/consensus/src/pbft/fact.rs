@@ -2,7 +2,6 @@
 
 use super::{Digest, SequenceNumber, View};
 use crate::store::Response;
-use sim::kit::quote_client_result;
 use sim::prelude::*;
 
 /// Why a replica starts a view change.

@@ -6,7 +6,7 @@ use super::{Actor, Durable, Fact, Pbft, Replica, SequenceNumber, raft_comparison
 use sim::lab::Running;
 use sim::prelude::figures::*;
 use sim::trace::TraceRecorder;
-use sim::{RunPosition, World, bars, count_facts};
+use sim::{RunPosition, World, bars};
 
 sim::plots! {
     /// The view that each replica is in. Each step up is a view change.

@@ -13,7 +13,6 @@ use super::{
 };
 use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
-use sim::kit::quote_client_result;
 use sim::prelude::*;
 
 /// How many prepared requests, and how many state digests, the monitor remembers.

@@ -3,7 +3,6 @@
 use super::names::DISPLAY_NAMES;
 use super::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
-use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 

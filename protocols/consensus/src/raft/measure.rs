@@ -1,11 +1,9 @@
 //! The measures computed from a run.
 
 use super::Fact;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
 use sim::timeline_data::TimelineActorState;
 use sim::trace::FactRecord;
-use sim::{count_facts, sample_facts};
 
 sim::measures! {
     |trace, end|

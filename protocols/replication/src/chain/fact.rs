@@ -1,7 +1,6 @@
 //! Facts that servers, the manager and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{ChainConfig, ReplicaRole, WriteId};
-use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::Fact;
 use super::lost_writes::LostWriteDetector;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, Samples};
+use sim::kit::Samples;
 use sim::prelude::*;
 
 sim::measures! {

@@ -2,7 +2,6 @@
 //! conditions.
 
 use super::DocumentId;
-use sim::kit::quote_client_result;
 use sim::prelude::*;
 
 /// The service that a node runs: the primary store or one of its three derived copies. The variants are in node order,

@@ -1,7 +1,6 @@
 //! The thundering herd after a cache invalidation: measured in runs and compared with our own calculation.
 
 use super::Fact;
-use sim::count_facts;
 use sim::prelude::figures::*;
 
 const CURVE_NAMES: &[&str] = &["without leases", "with leases"];

@@ -2,9 +2,7 @@
 
 use super::settings::node_id_of;
 use super::{Fact, ServiceKind};
-use sim::count_facts;
 use sim::figure::PlottedQuantity;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
 
 sim::measures! {

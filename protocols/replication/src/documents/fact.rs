@@ -2,7 +2,6 @@
 
 use super::Change;
 use super::names::current_wording;
-use sim::kit::quote_client_result;
 use sim::prelude::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]

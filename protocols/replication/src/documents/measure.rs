@@ -1,9 +1,8 @@
 //! The lab's measures and time-series plots.
 
 use super::Fact;
-use sim::count_facts;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, Samples};
+use sim::kit::Samples;
 use sim::prelude::*;
 
 sim::measures! {

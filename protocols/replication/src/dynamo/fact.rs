@@ -1,7 +1,6 @@
 //! Facts that nodes and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{Dot, Key, VectorClock};
-use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use smallvec::SmallVec;

@@ -1,8 +1,6 @@
 //! The lab's measures.
 
 use super::{Fact, Key, VectorClock};
-use sim::count_facts;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
 
 sim::measures! {

@@ -2,9 +2,7 @@
 
 use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
-use sim::{count_facts, sample_facts};
 use std::collections::BTreeSet;
 
 sim::measures! {

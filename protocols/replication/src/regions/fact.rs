@@ -3,7 +3,6 @@
 use super::{RangeId, Region};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteId;
-use sim::kit::quote_client_result;
 use sim::prelude::*;
 
 /// A replica's part in replicating its range, which is a set of rows with its own leader and log.

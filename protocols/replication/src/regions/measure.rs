@@ -3,9 +3,7 @@
 use super::{Fact, RangeId, Region, ReplicaRole};
 use crate::chain::lost_writes::LostWriteDetector;
 use sim::figure::PlottedQuantity;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
-use sim::sample_facts;
 
 sim::measures! {
     |trace, end|

@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
-use super::names::trace_text_for_display;
+use super::names::current_wording;
 use sim::kit::ordinal;
 use sim::prelude::*;
 
@@ -80,9 +80,9 @@ pub enum Fact {
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", trace_text_for_display(what))]
+    #[says("{me} retries the request “{}”", current_wording(what))]
     AsksAgain { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", trace_text_for_display(what))]
+    #[says("{me} gives up on the request “{}”", current_wording(what))]
     #[matters]
     GivesUp { what: Arc<str> },
 

@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, Name};
 
 /// Converts text from the trace to the wording that users see. The original text is hashed into the trace, so editing it at its
 /// source would change recorded runs.
-pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 

@@ -1,7 +1,6 @@
 //! The summary measures of a run, and its plots over time.
 
 use sim::figure::PlottedQuantity;
-use sim::kit::ResponseStats;
 use sim::prelude::*;
 
 sim::measures! {

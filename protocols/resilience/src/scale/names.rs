@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, Name};
 
 /// Returns the wording to display for a string from the trace, such as `lookup` for `look`. The recorded strings cannot be
 /// changed, because they contribute to the trace hash.
-pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 

@@ -2,7 +2,6 @@
 
 use super::ShardId;
 use super::names::DISPLAY_NAMES;
-use sim::kit::quote_client_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 

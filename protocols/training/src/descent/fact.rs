@@ -65,29 +65,26 @@ pub enum Fact {
     #[matters]
     Finds { node: ActorId, step: u64 },
 
-    #[says("{me} sends the request “{}”", trace_text_for_display(text))]
+    #[says("{me} sends the request “{}”", current_wording(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”", trace_text_for_display(text))]
+    #[says("{me} retries the request “{}”", current_wording(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{node} responds to {me}'s request “{}” with “{}”",
-        trace_text_for_display(text),
-        trace_text_for_display(answer)
+        current_wording(text),
+        current_wording(answer)
     )]
     #[values(text, answer, step)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
-    #[says(
-        "{me} gives up on the request “{}” without knowing whether it took effect",
-        trace_text_for_display(text)
-    )]
+    #[says("{me} gives up on the request “{}” without knowing whether it took effect", current_wording(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }
 
 /// Converts the text that the trace records for a request or response, such as `how far?`, into the wording that users see, such
 /// as `get progress`. The two differ because rewording the recorded text would change trace hashes.
-pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
+pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 

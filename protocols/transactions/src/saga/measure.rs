@@ -2,7 +2,6 @@
 
 use super::{Fact, OrderId, OrderOutcome};
 use crate::bank::views_and_metrics;
-use sim::count_facts;
 use sim::figure::PlottedQuantity;
 use sim::kit::IntervalTracker;
 use sim::prelude::*;
