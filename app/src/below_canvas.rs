@@ -39,8 +39,9 @@ impl WidgetsBelowCanvas {
         self.timeline = Timeline::default();
     }
 
-    /// Keeps the timeline's visible range in step with shareable URLs. If a URL that was just opened specifies a range, both this
-    /// timeline and `compared`'s show it. The range that the user chose in this timeline is stored in `state` for new URLs.
+    /// Synchronises the timeline's visible time range with shareable URLs. A range from a newly opened URL is applied to this
+    /// timeline and to the one in `compared`, which shows the other run of a comparison. The range that the user chose in this
+    /// timeline is saved in `state` for new URLs.
     pub(crate) fn sync_time_range_with_url(&mut self, compared: &mut WidgetsBelowCanvas, state: &mut State) {
         let viewing = &mut state.linkable_view_state;
         if let (true, Some(range)) =
@@ -78,7 +79,8 @@ pub fn preferred_timeline_height(state: &State) -> f32 {
     timeline_height_for(&state.playback)
 }
 
-/// Returns the preferred height, in points, of a timeline that shows `playback`, which need not be the main run.
+/// Returns the preferred height, in points, of a timeline that shows `playback`. That may be the open run or one that it is
+/// compared with.
 pub fn timeline_height_for(playback: &Playback) -> f32 {
     let actors = &playback.view().actors;
     let clients = actors.iter().filter(|actor| actor.id.is_client()).count();
@@ -126,7 +128,8 @@ pub fn lab_view_ui(
     }
 }
 
-/// Shows the Overview tab's diagram for `playback`, which is one of two runs being compared.
+/// Shows the Overview tab (the lab's own diagram of its state) for `playback`. The side-by-side comparison of two runs calls this
+/// for each run.
 pub(crate) fn overview_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
@@ -137,7 +140,7 @@ pub(crate) fn overview_ui(
     actions.extend(widgets.overview_tab.show(ui, playback, &[], &state.selection));
 }
 
-/// Shows the timeline of the main run.
+/// Shows the timeline of the open run, `state.playback`.
 pub fn timeline_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
@@ -147,7 +150,7 @@ pub fn timeline_ui(
     playback_timeline_ui(ui, widgets, state, &state.playback, actions);
 }
 
-/// Shows the timeline of `playback`, which is the main run or the one it is compared with.
+/// Shows the timeline of `playback`, which is either the open run (`state.playback`) or one that it is compared with.
 pub fn playback_timeline_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
@@ -170,7 +173,7 @@ fn is_main_playback(state: &State, playback: &Playback) -> bool {
     std::ptr::eq(playback, &state.playback)
 }
 
-/// The timeline's inputs for the main run.
+/// Returns the timeline's inputs for the open run, `state.playback`, as opposed to a run that it is compared with.
 fn main_timeline_inputs(state: &State) -> timeline::TimelineInputs<'_> {
     timeline_inputs_for(state, &state.playback, &[])
 }

@@ -13,13 +13,15 @@ pub enum CausalVisibility {
     Normal,
     /// Dimmed, because it is concurrent with the selected event.
     Dimmed,
-    /// The observing actor knows that the message was sent or the operation was invoked, but not how it ended.
+    /// Only the start is known to the actor whose view a [`CausalFilter::Knowledge`] shows. It knows that the message was sent or
+    /// the operation was invoked, but not how it ended.
     OnlyStartKnownToObserver,
-    /// Hidden, because the observer cannot know about it.
+    /// Hidden, because the actor whose view a [`CausalFilter::Knowledge`] shows cannot know about it.
     Hidden,
 }
 
-/// A filter that dims or hides the parts of a run that are not causally related to a chosen event or actor.
+/// A filter that dims or hides parts of a run according to the happens-before relation. It shows either one event's causes and
+/// effects, or what one actor can know.
 #[derive(Clone, Copy, Debug)]
 pub enum CausalFilter<'a> {
     /// Highlights an event's causal past and future, and dims concurrent events.
@@ -28,7 +30,7 @@ pub enum CausalFilter<'a> {
     Knowledge {
         /// The observing actor.
         of: ActorId,
-        /// The causal cone of the actor's latest event.
+        /// The causal past and future of the actor's latest event. The actor can know only that event and its past.
         cone: &'a CausalCone,
     },
 }
@@ -105,7 +107,8 @@ impl CausalFilter<'_> {
         }
     }
 
-    /// Whether an actor's state at time `at` is dimmed, because this filter treats it as concurrent or unknown.
+    /// Whether this filter dims `actor` at time `at`. A `Causes` filter dims the period that is concurrent with the selected
+    /// event. A `Knowledge` filter dims the period that the observing actor has not heard about.
     pub fn is_dimmed_at(&self, actor: ActorId, at: Time) -> bool {
         self.dimmed_lane_interval(actor).is_some_and(|(until, from)| {
             until.is_none_or(|until| at > until) && from.is_none_or(|from| at < from)

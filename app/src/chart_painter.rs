@@ -32,7 +32,7 @@ impl<'a> ChartPainter<'a> {
         self.painter.extend(std::mem::take(&mut self.shapes));
     }
 
-    /// Flushes, then clips everything painted afterwards to `area`.
+    /// Paints the buffered shapes, then clips everything painted afterwards to `area`.
     pub fn clip_to(&mut self, area: Rect) {
         self.flush_shapes();
         self.painter = self.painter.with_clip_rect(area.intersect(self.painter.clip_rect()));

@@ -22,7 +22,8 @@ impl Default for TimeSlicer {
 }
 
 impl TimeSlicer {
-    /// Calls `advance_and_check_done` repeatedly until it returns true (all done) or this frame's slice is used up.
+    /// Runs background work until it is finished or this frame's time budget is used up. Each call of `advance_and_check_done`
+    /// does one step and returns true if no work remains.
     pub fn run_slice(&mut self, mut advance_and_check_done: impl FnMut() -> bool) {
         let began = js_sys::Date::now();
         let slice_ms =

@@ -45,26 +45,28 @@ pub struct ActorLayout {
     pub centre: Pos2,
     /// Whether the actors are laid out in columns.
     pub columns: bool,
-    /// The frames of sites and groups, if any.
+    /// The titled rectangles around the actors of each site (data centre) or each group that the lab defines.
     pub regions: Vec<ActorGroupFrame>,
-    /// Each actor's column index, in the order of [`ActorLayout::spots`].
+    /// The zero-based index of each actor's column, in the same order as the actors' positions in [`ActorLayout::spots`].
     pub(super) column_index_per_actor: Vec<u16>,
     /// The name plates of the actors that have one. Such an actor shows an icon in its disc, and its name on the plate beside it.
     pub(super) name_plates: Vec<NamePlate>,
     /// The font size of the actors' names on their name plates, in points.
     pub(super) name_plate_font_size: f32,
-    /// The roster that this layout was computed for: what kind of component each actor is (such as "broker"), and how the actors
-    /// are grouped and connected. It is empty if actors are shown by their IDs alone.
+    /// The lab's description of its actors, from which this layout was computed. It gives each actor's kind (such as "broker")
+    /// and how the actors are grouped and connected. It is empty if actors are shown by their IDs alone.
     pub(super) actor_descriptions: Roster,
 }
 
-/// Clusters with more nodes than this may use several concentric rings.
+/// The most nodes that the default layout puts on a single ellipse. Larger clusters may be spread over several concentric
+/// ellipses.
 pub(super) const MAX_SINGLE_RING_NODES: usize = 24;
 /// The largest disc radius, in points.
 const MAX_NODE_RADIUS: f32 = 46.0;
 /// The radius of the smallest disc that can hold a name, in points.
 pub const MIN_RADIUS_TO_FIT_NAME: f32 = 11.0;
-/// The smallest disc radius at which the crown is drawn above the disc. On a smaller disc it overlaps the rim.
+/// The smallest node radius, in points, at which a leader's crown icon is drawn above the node's disc. On a smaller disc the
+/// crown overlaps the rim.
 pub const MIN_RADIUS_FOR_RAISED_CROWN: f32 = 14.0;
 /// Half the side of a client's square, as a fraction of a node's radius.
 const CLIENT_TO_NODE_SIZE_RATIO: f32 = 0.57;
@@ -84,7 +86,8 @@ pub fn radius_with_status_rings(radius: f32) -> f32 {
     radius + (radius * 0.3).within(3.0, 8.75)
 }
 
-/// The inverse of [`radius_with_status_rings`]: the disc radius whose outer radius is `outer_radius`.
+/// Returns the radius of a node's disc, given its radius including the timer and selection rings. It is the inverse of
+/// [`radius_with_status_rings`].
 fn radius_without_status_rings(outer_radius: f32) -> f32 {
     // The space for the rings is constant below a radius of 10 and above 29.
     if outer_radius <= 13.0 { outer_radius - 3.0 } else { (outer_radius / 1.3).max(outer_radius - 8.75) }
@@ -116,8 +119,8 @@ enum ReservedLabelSpace {
 }
 
 impl ReservedLabelSpace {
-    /// Returns the smallest node radius, in points, that the layout tries with this amount of label space before it gives up on
-    /// it.
+    /// Returns the smallest node radius to try with this option, in points. If the nodes do not fit at this radius, the layout
+    /// falls back to reserving less space or to another arrangement.
     fn min_disc_radius(self) -> f32 {
         if self == ReservedLabelSpace::Captions { 17.0 } else { MIN_RADIUS_TO_FIT_NAME }
     }
@@ -142,7 +145,8 @@ impl ReservedLabelSpace {
 }
 
 impl ActorLayout {
-    /// Lays out `actors` (nodes first) on a canvas of `size`, leaving the top `reserved_top` points free.
+    /// Creates the default layout for a canvas of `size`, leaving the top `reserved_top` points free. The nodes go on an ellipse
+    /// if they fit, with the clients to their left. `actors` should be sorted by ID, which puts the nodes first.
     pub fn new(actors: &[ActorId], size: Vec2, reserved_top: f32) -> Self {
         let nodes: Vec<ActorId> = actors.iter().copied().filter(|actor| actor.is_node()).collect();
         let clients: Vec<ActorId> = actors.iter().copied().filter(|actor| actor.is_client()).collect();
@@ -163,8 +167,8 @@ impl ActorLayout {
         Self::in_rows(&nodes, &clients, area)
     }
 
-    /// Returns `self` if every node's disc can hold its name and no actors overlap. Otherwise falls back to the default
-    /// layout, without columns or regions.
+    /// Returns `self` if every node's disc can hold its name and no actors overlap. Otherwise returns the default layout
+    /// ([`ActorLayout::new`]), which does not group the actors by column or site.
     pub fn or_ungrouped_if_cramped(self, actors: &[ActorId], canvas_size: Vec2, reserved_top: f32) -> Self {
         let holds_names = self
             .spots
@@ -366,8 +370,8 @@ impl ActorLayout {
         Some(plate.rect.right_center() + vec2(4.0, 0.0))
     }
 
-    /// Returns circles that cover the lists of stored items drawn below nodes, so that links can be routed around them. Only the
-    /// nodes in the left half get one, because the others have their lists beside them.
+    /// Returns circles that cover the lists of stored items drawn below nodes, so that links can curve around them. Only nodes
+    /// left of the cluster's centre get a circle, because the others have their lists beside them.
     pub fn stored_items_as_link_obstacles(&self) -> Vec<ActorPosition> {
         let nodes = || self.spots.iter().filter(|position| position.actor.is_node());
         let middle = nodes().map(|position| position.at.x).sum::<f32>() / nodes().count().max(1) as f32;
@@ -384,8 +388,8 @@ impl ActorLayout {
     }
 }
 
-/// The radius of the circle that links avoid around a node's list of stored items, in points. It is large enough for a list of
-/// three words and their padding.
+/// The radius, in points, of the circle that links avoid around the list of stored items drawn under a node. It covers a padded
+/// list of three one-word items.
 const STORED_ITEMS_CLEARANCE_RADIUS: f32 = 36.0;
 
 /// Returns the part of the canvas in which actors can be placed: everything except the top `reserved_top` points and the edge
@@ -400,7 +404,8 @@ fn client_square_half_width(radius: f32) -> f32 {
     (radius * CLIENT_TO_NODE_SIZE_RATIO).within(MIN_CLIENT_HALF_WIDTH, 27.0)
 }
 
-/// Returns half the side length of a client's square when the square must hold an icon, given the nodes' `radius`.
+/// Returns half the side length of a client's square that is large enough to hold an icon. Clients scale with the nodes, whose
+/// radius is `radius`.
 pub(super) fn client_half_width_with_icon(radius: f32) -> f32 {
     (radius * 0.75).max(10.5)
 }
@@ -457,8 +462,8 @@ impl ClientGrid {
         })
     }
 
-    /// Appends the clients' positions to `positions`: left of the nodes, starting at x = `preferred_left` if possible, and centred on y =
-    /// `centre_y`.
+    /// Lays out `clients` in a grid and appends their positions to `positions`. The grid goes to the left of the nodes. Its left
+    /// edge is at `preferred_left` and its vertical centre at `centre_y`, as far as `area` allows.
     fn append_positions(
         &self,
         clients: &[ActorId],
@@ -502,8 +507,8 @@ impl ColumnGrid {
     /// nodes reach this size.
     const MIN_LEGIBLE_RADIUS: f32 = 13.5;
 
-    /// Returns how many actors a column should hold before it is split into several, chosen to give the largest nodes up to
-    /// `MIN_LEGIBLE_RADIUS`.
+    /// Returns how many actors a column should hold before it is split into several. It picks the number that allows the largest
+    /// nodes, counting any radius above `MIN_LEGIBLE_RADIUS` as no better. Ties go to the taller column.
     fn best_column_capacity(columns: &[Vec<ActorId>], area: Rect) -> usize {
         let tallest = columns.iter().map(Vec::len).max().unwrap_or(1).max(1);
         let radius = |rows: usize| {
@@ -573,8 +578,9 @@ struct NodeEllipse {
 }
 
 impl NodeEllipse {
-    /// Returns the largest ellipse that keeps the centres of `node_count` nodes within `inner`. Its aspect ratio is limited so
-    /// that neighbours do not hide each other's links, but that limit never reduces the half-width below `max_flat_half_width`.
+    /// Returns the largest ellipse that keeps the centres of `node_count` nodes within `inner`. Its aspect ratio is limited,
+    /// because on a very flat ellipse neighbours would hide each other's links. A half-width of up to `max_flat_half_width` is
+    /// exempt from that limit.
     fn fit_to_area(node_count: usize, inner: Rect, max_flat_half_width: f32) -> Self {
         // The bounding box of this many nodes on the unit circle.
         let mut taken = Rect::NOTHING;
@@ -678,8 +684,8 @@ impl NodeEllipse {
         positions
     }
 
-    /// Samples the ellipse clockwise from its leftmost point, for spacing nodes evenly along it. Each entry is the arc length so
-    /// far, and the unit vector that `point_in_direction` maps to that point of the ellipse.
+    /// Returns a lookup table for spacing nodes evenly along the ellipse, sampled clockwise from its leftmost point. Each entry
+    /// is `(arc length from the start, direction)`. Pass the direction to `point_in_direction` to get the point.
     fn arc_length_table(&self) -> Vec<(f32, Vec2)> {
         const ARC_SAMPLE_COUNT: usize = 720;
         let mut arc_length = 0.0;

@@ -34,9 +34,9 @@ pub enum DragGesture {
     },
 }
 
-/// The spacing between the recorded points of a drawn line, in screen points.
+/// The spacing between the recorded points of a line that the user draws to partition the network, in screen points.
 const PARTITION_GESTURE_POINT_SPACING: f32 = 5.0;
-/// The maximum number of points in a drawn line.
+/// The maximum number of points recorded for a line that the user draws to partition the network.
 const MAX_PARTITION_GESTURE_POINTS: usize = 400;
 
 impl DragGesture {
@@ -61,7 +61,8 @@ impl DragGesture {
     }
 }
 
-/// Returns the actor nearest to the screen position `pointer`, if it is within a small margin.
+/// Returns the actor at or just beside the screen position `pointer`. If several are close enough, it returns the one with the
+/// nearest centre.
 pub fn actor_at(pointer: Pos2, layout: &ActorLayout, to_screen: TSTransform) -> Option<ActorId> {
     let far = |position: &super::actor_layout::ActorPosition| pointer.distance(to_screen * position.at);
     let reach =
@@ -121,9 +122,9 @@ pub fn partition_commands_for_drawn_line(
     partition::partition_commands(&known, &crossed)
 }
 
-/// Returns the partition commands for a drawn line in a lab that draws only its declared links. A line that separates the
-/// nodes blocks every link between its sides, drawn or not. Any other line blocks only the drawn or declared links that it
-/// crosses.
+/// Returns the partition commands for a line that the user drew, in a lab that declares which actors are connected. A line that
+/// splits the nodes blocks every link between the two sides, drawn or not. Any other line blocks only the drawn or declared links
+/// that it crosses.
 fn partition_commands_for_declared_links(
     line: &[Pos2],
     view: &ClusterView,

@@ -517,7 +517,8 @@ fn is_clicked_via_accesskit(ui: &Ui, id: Id) -> bool {
     ui.input(|input| input.has_accesskit_action_request(id, egui::accesskit::Action::Click))
 }
 
-/// Whether a previewed command targets exactly this actor.
+/// Whether `command` is a single-actor command, such as a crash or a restart, that names `actor` by ID. Selecting the actor by
+/// role or site does not count.
 fn command_targets_actor(command: &Command, actor: ActorId) -> bool {
     let selector = match command {
         Command::Crash { who: selector, .. }

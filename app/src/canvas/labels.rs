@@ -92,7 +92,8 @@ pub struct LabelCache {
 }
 
 impl LabelCache {
-    /// Clears or evicts stale entries. Call it once per frame, before requesting any label.
+    /// Prepares the cache for a new frame. Call it before requesting any label. It clears the cache if the display scale changed
+    /// or egui reset its font atlas, and evicts long-unused entries if the cache is large.
     pub fn begin_frame(&mut self, context: &Context) {
         let pixels_per_point = context.pixels_per_point();
         let fill = context.fonts(|fonts| fonts.font_atlas_fill_ratio());
@@ -144,7 +145,7 @@ impl LabelCache {
         (self.galley_shape(rect.min, galley, colour), rect)
     }
 
-    /// Returns the shape of a galley with its top left at `top_left`, rounded to whole pixels.
+    /// Returns a shape that paints the laid-out text `galley` at `top_left`. The position is rounded to whole pixels.
     pub fn galley_shape(&self, top_left: Pos2, galley: Arc<Galley>, colour: Color32) -> Shape {
         let pixel = |points: f32| (points * self.pixels_per_point).round() / self.pixels_per_point.max(0.1);
         Shape::Text(TextShape::new(Pos2::new(pixel(top_left.x), pixel(top_left.y)), galley, colour))

@@ -9,7 +9,7 @@ use crate::within::Within;
 
 /// The number of segments that approximate a curved route.
 const CURVE_SEGMENT_COUNT: u8 = 16;
-/// The maximum bend, as a fraction of the route's length.
+/// The maximum distance of a curved path's midpoint from the straight line between its ends, as a fraction of that line's length.
 const MAX_BEND_TO_LENGTH_RATIO: f32 = 0.55;
 
 /// A straight or parabolic path from one actor's rim to another's.
@@ -75,7 +75,7 @@ impl LinkPath {
         vec2(-heading.y, heading.x)
     }
 
-    /// The point at the fraction `fraction` along the route.
+    /// Returns the point at `fraction` of the way along the path, where 0 is the start and 1 is the end.
     pub fn point_at(&self, fraction: f32) -> Pos2 {
         let straight = self.ends[0].lerp(self.ends[1], fraction);
         if self.is_straight() {

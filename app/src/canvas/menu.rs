@@ -20,7 +20,7 @@ use crate::action::UiAction;
 use crate::icons::{self, Icon};
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
-/// The object that a menu acts on.
+/// The actor, link or message that the fault injection menu acts on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FaultMenuTarget {
     /// A node or client.
@@ -42,7 +42,7 @@ pub struct MenuButton {
     pub command: Command,
 }
 
-/// A menu row: either a single action, or a label followed by several variants.
+/// A row of the fault menu. It is either a single action, or a label such as "Disk" followed by a button for each option.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MenuRow {
     /// The icon at the start of the row.

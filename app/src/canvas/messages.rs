@@ -60,7 +60,8 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Paints a partition's dashed boundary. A link that is blocked in one direction only gets an arrow that ends at a bar.
+    /// Paints a partition's boundary as a dashed line. For a one-way partition, each affected link also gets an arrow that ends
+    /// at a bar, to show the blocked direction.
     pub fn paint_partition_boundary(
         &mut self,
         boundary: &PartitionBoundary,
@@ -104,8 +105,8 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Paints the in-flight messages. Returns the clickable screen rectangle and the index in `view.flights` of each one, except
-    /// for queued messages and, when `geometry.dots` is set, messages drawn as dots.
+    /// Paints the in-flight messages and returns their click targets, each as `(screen rectangle, index in view.flights)`.
+    /// Messages queued at their receiver have no target. Neither do messages drawn as dots while `geometry.dots` is set.
     pub fn paint_messages(
         &mut self,
         labels: &LabelCache,

@@ -96,7 +96,7 @@ pub struct CanvasInputs<'a> {
     pub you: Option<ActorId>,
     /// Simplified mode for the welcome screen, which omits term numbers, timers and tooltips.
     pub plain: bool,
-    /// Whether lists of the nodes' stored items are drawn over the canvas. If so, links are routed around the lists that hang
+    /// Whether each node's stored items are listed next to it on the canvas. If so, links curve around the lists that are drawn
     /// below nodes.
     pub lists: bool,
     /// Whether single-letter keyboard shortcuts are enabled.
@@ -113,7 +113,8 @@ pub struct CanvasInputs<'a> {
 }
 
 impl<'a> CanvasInputs<'a> {
-    /// Creates the inputs with default options.
+    /// Creates the inputs from the cluster's current state, the run's history (`story`) and the user's selection. All other
+    /// fields get their defaults.
     pub fn new(view: &'a ClusterView, story: &'a TimelineData, selection: &'a Selection) -> Self {
         Self {
             view,
@@ -147,8 +148,8 @@ pub struct Canvas {
     first_message_times: FirstMessageTimeByLink,
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
-    /// The fault command that releasing the current drag would issue (the first, if there are several). It is kept so that the
-    /// preview is reported only when it changes.
+    /// The fault command that releasing the current drag would issue (the first, if there are several). It is stored so that
+    /// `UiAction::Preview` is emitted only when the command changes.
     previewed_command: Option<Command>,
     /// The outlines painted in the last frame.
     painted_elements: Vec<PaintedElement>,
@@ -183,12 +184,12 @@ impl Canvas {
         Some((to_screen * position.at, position.radius * to_screen.scaling))
     }
 
-    /// Whether a drag is in progress or a menu is open. If so, the shell suspends its own keyboard shortcuts.
+    /// Whether a drag is in progress or a menu is open. If so, the app's global keyboard shortcuts are suspended.
     pub fn is_interacting(&self) -> bool {
         self.drag.is_some() || self.open_fault_menu.is_some()
     }
 
-    /// The framed regions of the sites and groups, as painted in the last frame.
+    /// Returns the titled rectangles around each site (data centre) or lab-defined group of actors, as last painted.
     pub fn actor_group_frames(&self) -> &[actor_layout::ActorGroupFrame] {
         &self.actor_layout.regions
     }
@@ -436,8 +437,9 @@ impl Canvas {
         }
     }
 
-    /// Rearranges the actors to make space for name plates and group frames. If no such layout fits, or if sites already group
-    /// the actors, they keep their positions and get whichever plates fit.
+    /// Rearranges the actors to make space for their name plates and the frames around groups. The actors stay where they are if
+    /// no such layout fits, or if they are already arranged by site (data centre). An actor then gets a plate only if there is
+    /// room for it.
     fn lay_out_name_plates(
         &mut self,
         actors: &[ActorId],
@@ -476,7 +478,8 @@ impl Canvas {
             (font, self.actor_descriptions.clone());
     }
 
-    /// The boundary line of the previewed partition, if any.
+    /// Returns the boundary of the partition that `inputs.preview` would create, so that it can be shown before the command is
+    /// issued. Returns `None` if no partition is being previewed, or during a drag.
     fn previewed_partition_boundary(&self, inputs: &CanvasInputs<'_>) -> Option<PartitionBoundary> {
         let names = |selectors: &Vec<ActorSelector>| sites::actors_matching_selectors(inputs.view, selectors);
         // While the user is drawing a line, that line is the preview.

@@ -23,15 +23,15 @@ pub(super) const ACTOR_GROUP_TITLE_HEIGHT: f32 = 19.0;
 /// The horizontal and vertical space between a group of actors and the frame around it, in points.
 pub(super) const ACTOR_GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
-/// Lays out the actors' name plates and group frames. It holds the actors, and the measured sizes of their names and group
-/// titles.
+/// Lays out the actors' name labels ("name plates") and the frames around groups of actors. It holds the measured sizes of the
+/// names and group titles.
 pub(super) struct NamePlatePlanner<'a> {
     pub actor_descriptions: &'a Roster,
-    /// The actors to lay out.
+    /// The actors to lay out, in ascending order of ID.
     pub sorted_actor_ids: &'a [ActorId],
     /// For each actor in `sorted_actor_ids`, the text size of its ID alone ("n1") and of its component name and ID ("broker n1").
     short_and_full_name_sizes: Vec<[Vec2; 2]>,
-    /// The width needed for each actor group's title, in points, in the order of the roster's groups.
+    /// The width needed for each group's title, in points, in the order of `actor_descriptions.groups()`.
     pub group_title_widths: Vec<f32>,
 }
 
@@ -87,8 +87,8 @@ impl<'a> NamePlatePlanner<'a> {
         NamePlate { actor: position.actor, side, contents, rect }
     }
 
-    /// Places the nodes on an ellipse, with the largest discs that leave space for the most complete name plates. Returns
-    /// `None` if no disc size fits.
+    /// Places the nodes on an ellipse and gives the actors name plates. It uses the largest node size at which every plate has a
+    /// full name and a caption, or else the size at which the plates show the most. Returns `None` if no size fits.
     pub fn place_nodes_on_ellipse(&self, area: Rect) -> Option<ActorLayout> {
         let framed = if self.actor_descriptions.groups().is_empty() { 0.0 } else { 1.0 };
         let area = Rect::from_min_max(area.min + vec2(0.0, ACTOR_GROUP_TITLE_HEIGHT * framed), area.max)
@@ -158,8 +158,8 @@ impl<'a> NamePlatePlanner<'a> {
         best / layout.spots.len().max(1) as f32
     }
 
-    /// Tries each side of the actor, and returns the name plate that overlaps nothing and is crossed by the fewest of the
-    /// actor's links.
+    /// Returns the best name plate to the left of, to the right of or below the actor, or `None` if none fits without overlap.
+    /// The best is the one that is in the way of the fewest of the actor's links.
     fn best_non_overlapping_plate(
         &self,
         position: &ActorPosition,
@@ -214,8 +214,8 @@ impl<'a> NamePlatePlanner<'a> {
         best.map(|(_, plate)| plate)
     }
 
-    /// Adds a titled frame around each of the roster's actor groups to `layout.regions`. A frame is skipped if it would leave
-    /// `area`, or touch another frame or an actor outside the group.
+    /// Adds a titled frame to `layout.regions` for each group of actors that the lab defines. A frame is skipped if it would
+    /// extend outside `area`, or touch another frame or an actor outside the group.
     pub fn add_actor_group_frames(&self, layout: &mut ActorLayout, area: Rect) {
         for (group, title) in self.actor_descriptions.groups().iter().zip(&self.group_title_widths) {
             let (mut frame, mut others) = (Rect::NOTHING, Vec::new());
@@ -265,7 +265,7 @@ fn outline_with_fault_badges(position: &ActorPosition) -> ElementOutline {
     }
 }
 
-/// Whether the nodes are far enough apart that a fault badge on one cannot touch another.
+/// Whether the nodes are far enough apart that no node's fault badges can touch another node or its rings.
 pub(super) fn has_room_for_fault_badges(positions: &[ActorPosition]) -> bool {
     let nodes = || positions.iter().filter(|position| position.actor.is_node());
     nodes().all(|one| {
@@ -277,7 +277,8 @@ pub(super) fn has_room_for_fault_badges(positions: &[ActorPosition]) -> bool {
     })
 }
 
-/// The box around an actor, its rings and the crown that it may get.
+/// Returns the bounding box of an actor and its status rings. For a node, it includes space for a leader's crown icon, whether or
+/// not the node is the leader now.
 pub(super) fn bounds_with_leader_crown(position: &ActorPosition) -> Rect {
     let body =
         Rect::from_center_size(position.at, Vec2::splat(2.0 * radius_with_status_rings(position.radius)));

@@ -22,18 +22,24 @@ use crate::within::Within;
 
 /// With more messages in flight than this, they are drawn as dots instead of labelled pills.
 pub const MAX_LABELLED_MESSAGES: usize = 12;
-/// With more actors than this, links are not routed around obstacles, except in a column layout.
+/// With more actors than this, links are drawn straight instead of curving around the actors in their way. The limit does not
+/// apply when the actors are laid out in columns.
 const MAX_ACTORS_FOR_LINK_DETOURS: usize = 30;
-/// With at most this many actors, links give the actors that they curve around a wider margin. Column layouts always do.
+/// With at most this many actors, a link keeps a wide distance from any actor that it curves around. With more, it passes
+/// closely, unless the actors are laid out in columns.
 const MAX_ACTORS_FOR_WIDE_DETOURS: usize = 4;
-/// With at most this many nodes, every link is drawn. Larger clusters show only the active links.
+/// With at most this many nodes, links between nodes are drawn even when idle. Larger clusters show only the links that carry a
+/// message, are selected or lead to a client.
 const MAX_NODES_SHOWING_ALL_LINKS: usize = 12;
-/// If more links than this are active, they are omitted and the messages alone show the traffic.
+/// The most links with a message in flight that a large cluster draws. If there are more, the messages are drawn without these
+/// links.
 const MAX_ACTIVE_LINKS_DRAWN: usize = 240;
-/// If a column layout has more links than this, most idle links are hidden. A link is then drawn while it carries a message and
-/// for `IDLE_LINK_LINGER_DURATION` afterwards.
+/// The number of links above which a layout in columns hides idle links. A link is then drawn while it carries a message and for
+/// `IDLE_LINK_LINGER_DURATION` afterwards. Selected and faulty links stay visible, as may the links that the lab declares between
+/// nodes.
 const MAX_LINKS_BEFORE_HIDING_IDLE: usize = 28;
-/// How long a link stays visible after its last message, in virtual time, in a column layout that hides idle links.
+/// How long a link stays visible after its last message, in virtual time. It applies only when the actors are laid out in columns
+/// and have more than `MAX_LINKS_BEFORE_HIDING_IDLE` links.
 const IDLE_LINK_LINGER_DURATION: Span = Span::millis(60);
 /// A lost message's cross fades within this much virtual time.
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
@@ -50,7 +56,8 @@ const ACTOR_TO_LINK_GAP: f32 = 4.0;
 /// An active network partition and the curves that mark its boundary.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct PartitionBoundary {
-    /// The index of the side that each actor is on.
+    /// The side of the partition that each actor is on, numbered from 0. The partition does not affect actors that are missing
+    /// from the map.
     pub side: SortedMap<ActorId, u8>,
     /// Whether the partition is asymmetric, blocking only messages from the actors with side index 0 to those with side index 1.
     pub one_way: bool,
@@ -142,7 +149,7 @@ pub struct DrawnLink {
     pub busy: bool,
 }
 
-/// The delivery state of a message.
+/// Where an undelivered message is: moving along its link, held on the link, or queued at the receiver.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliveryState {
     /// Travelling along the link to the receiver.
@@ -162,16 +169,18 @@ pub struct DrawnMessage {
     pub at: Pos2,
     /// The message's path, from the edge of the sender to the edge of the receiver.
     pub route: LinkPath,
-    /// The fraction of the message's flight time that has elapsed, from 0 to 1. It stops at 0.5 while the message is held.
+    /// The fraction of the message's flight time that has elapsed, from 0 to 1. It stops at 0.5 while a `hold` command keeps the
+    /// message on its link.
     pub part: f32,
     /// The fraction of `route` that the message will travel. It is 1 unless a partition will drop the message at its boundary
     /// line.
     pub open: f32,
     /// The message's direction of travel, as a unit vector.
     pub heading: Vec2,
-    /// The straight-line distance from the start of `route` to the message, in scene coordinates.
+    /// The straight-line distance from the start of `route` to the message, in scene coordinates. It limits the length of the
+    /// tail drawn behind the message.
     pub flown: f32,
-    /// Whether the message is moving, held on the link or queued at the receiver.
+    /// Whether the message is moving, kept on its link by a `hold` command, or queued at the receiver.
     pub place: DeliveryState,
     /// The category of the sender's role, such as leader or follower, when it sent the message. It determines the message's
     /// colour.
@@ -212,7 +221,8 @@ pub struct NetworkGeometry {
     pub links: Vec<DrawnLink>,
     /// The messages in flight.
     pub couriers: Vec<DrawnMessage>,
-    /// The groups of messages that are drawn as broadcasts. It is empty unless messages are drawn as dots (see `dots`).
+    /// The broadcasts: groups of messages of one kind that one sender sent at the same instant. Each group can share one label.
+    /// The list is empty unless `dots` is true.
     pub fans: Vec<BroadcastMessageGroup>,
     /// Whether messages are drawn as dots instead of labelled pills.
     pub dots: bool,
@@ -225,7 +235,8 @@ pub struct NetworkGeometry {
 pub struct NetworkGeometryInputs<'a> {
     /// The actors' positions.
     pub arrangement: &'a ActorLayout,
-    /// Circular areas that links are routed around in addition to the actors, such as the lists of stored items under nodes.
+    /// Extra circular obstacles that links must curve around, besides the actors. They cover, for example, the lists of stored
+    /// items drawn under nodes.
     pub under: &'a [ActorPosition],
     /// The cluster's state at the current moment.
     pub view: &'a ClusterView,
@@ -234,14 +245,15 @@ pub struct NetworkGeometryInputs<'a> {
     pub selection: &'a Selection,
     /// The active partitions.
     pub frontiers: &'a [PartitionBoundary],
-    /// The time of the first message between each pair of actors. Only column layouts use it.
+    /// The send time of the first message between each pair of actors. When the actors are laid out in columns, it is used to
+    /// draw links between those that have communicated so far.
     pub talked: &'a SortedMap<ActorPair, Time>,
 }
 
 /// Records when each pair of actors first exchanged a message. It is updated incrementally as the run's history grows.
 #[derive(Debug, Clone, Default)]
 pub struct FirstMessageTimeByLink {
-    /// The time of each pair's first message.
+    /// The send time of the first message between each pair of actors, in either direction. Each key has the lower ID first.
     pub since: SortedMap<ActorPair, Time>,
     scanned_message_count: usize,
 }
@@ -314,8 +326,8 @@ impl NetworkGeometryInputs<'_> {
         Some(LinkPath { ends, bend: -back.bend })
     }
 
-    /// Returns the messages that may have been in flight between `window` ago and now, with their IDs. Only the newest
-    /// `MAX_RECENT_MESSAGES_SCANNED` are included.
+    /// Returns the messages that were in flight during the last `window` of virtual time, with their IDs. The result may include
+    /// other messages too. It is limited to the newest `MAX_RECENT_MESSAGES_SCANNED`.
     fn recent_messages(
         &self,
         window: Span,
@@ -419,8 +431,8 @@ impl NetworkGeometryInputs<'_> {
         links
     }
 
-    /// Returns the links that the lab's roster declares, plus any that carry a message (`busy_links`), are selected or have a
-    /// fault of their own.
+    /// Returns the links between actors that the lab declares as connected. It also includes any link that carries a message
+    /// (`busy_links`), is selected, or is the only target of a fault.
     fn declared_or_active_links(&self, busy_links: &SortedMap<ActorPair, ()>) -> SortedSet<ActorPair> {
         let mut pairs: SortedSet<ActorPair> = busy_links.keys().copied().collect();
         let positions = &self.arrangement.spots;
@@ -456,8 +468,9 @@ impl NetworkGeometryInputs<'_> {
             || self.view.broken.iter().any(is_pair)
     }
 
-    /// Returns the links to draw in a column layout: the selected link, and every pair of actors that has exchanged a message so
-    /// far. An actor with no messages yet is linked to the actors in the adjacent columns, where its calls would go.
+    /// Returns the links to draw when the actors are laid out in columns and the lab declares no connections. They are the
+    /// selected link and every pair that has exchanged a message so far. An actor with no messages yet is linked to the actors in
+    /// the adjacent columns, as its likely peers.
     fn communicating_pairs(&self) -> SortedSet<ActorPair> {
         let mut pairs: SortedSet<ActorPair> = SortedSet::new();
         let now = self.now();
@@ -491,7 +504,8 @@ impl NetworkGeometryInputs<'_> {
     }
 
     /// Returns the client links to draw. A client is linked to the node that it most recently sent to, and to any actor with
-    /// which it has a message in flight. A client with neither is linked to the nearest node that it connects to.
+    /// which it has a message in flight. A client with neither is linked to the nearest node on the canvas that the lab says it
+    /// talks to.
     fn client_links(&self) -> SortedMap<ActorPair, ()> {
         let mut links = SortedMap::new();
         let clients = || self.arrangement.spots.iter().filter(|position| position.actor.is_client());

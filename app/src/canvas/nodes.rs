@@ -96,7 +96,7 @@ impl<'a> CanvasPainter<'a> {
         }
     }
 
-    /// Paints a node with its crown, fault badges and highlight rings.
+    /// Paints a node with its fault badges, its highlight rings and, if it is a leader, a crown icon.
     pub fn paint_node(&mut self, position: &ActorPosition, actor: &ActorView, highlights: ActorHighlights) {
         let position = self.position_on_screen(position);
         match actor.status {
@@ -227,7 +227,8 @@ impl<'a> CanvasPainter<'a> {
         }
     }
 
-    /// Paints all text in and beside the actors, and the queue indicators. The text of `is_dimmed` actors is dimmed.
+    /// Paints the text in and beside the actors, and their queue length indicators. An actor's text is dimmed if `is_dimmed`
+    /// returns true for it.
     pub fn paint_actor_texts(
         &mut self,
         labels: &LabelCache,
@@ -237,8 +238,8 @@ impl<'a> CanvasPainter<'a> {
         self.paint_texts_in_regions(&[], labels, texts, &is_dimmed);
     }
 
-    /// Paints the text in and beside the actors, and their queue indicators, dimming the text of the actors for which `is_dimmed`
-    /// is true. Text that needs a backdrop gets the region's background colour if it lies inside one of `regions`.
+    /// Like [`CanvasPainter::paint_actor_texts`], but for a canvas with frames (`regions`) around sites or groups. Text that is
+    /// painted on a backdrop uses the frame's fill colour when it lies inside a frame.
     pub(super) fn paint_texts_in_regions(
         &mut self,
         regions: &[ActorGroupFrame],
@@ -376,7 +377,8 @@ pub(crate) fn role_with_article(names: DisplayNames, role: Role) -> String {
     if role.rank == RoleCategory::Leader { format!("the {title}") } else { with_indefinite_article(&title) }
 }
 
-/// Returns an actor's accessible name, such as `Node n1, leader, term 1`.
+/// Returns an actor's name for screen readers, such as `Node n1, leader, term 1`. `version_word` is the protocol's word for a
+/// period of leadership, such as "term" or "view". If it is empty, the number is left out.
 pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
     accessible_name_in_lab_terms(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
@@ -387,8 +389,8 @@ pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
     if now == sim::Time::ZERO { "not started" } else { "spare" }
 }
 
-/// Returns an actor's name for screen readers, like [`accessible_name`], but takes its role's title from the lab's `names`.
-/// `unstarted_label` is the status given for a node that has never been started.
+/// Like [`accessible_name`], but takes the title of the actor's role from the lab's `names`. `unstarted_label` is the status to
+/// report for a node that has never been started.
 pub(super) fn accessible_name_in_lab_terms(
     actor: &ActorView,
     version_word: &str,

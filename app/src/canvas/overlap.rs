@@ -33,7 +33,7 @@ pub enum PaintedElementKind {
     TimeMarker,
     /// A time label on an axis.
     AxisLabel,
-    /// The flag that marks a command on the timeline.
+    /// The flag on the timeline that marks when a command, such as a crash or a partition, was executed.
     CommandFlag,
     /// The label of a client operation and its result.
     OperationLabel,

@@ -13,7 +13,7 @@ use sim::command::{ActorSelector, Command};
 
 use crate::within::Within;
 
-/// A link between two actors.
+/// The two actors at the ends of a link. The canvas normally puts the lower ID first.
 pub type ActorPair = (ActorId, ActorId);
 
 /// Returns where two segments intersect, as a fraction of the length of each.
@@ -131,7 +131,7 @@ fn ordered_pair((a, b): ActorPair) -> ActorPair {
     if a <= b { (a, b) } else { (b, a) }
 }
 
-/// The connected components of the nodes once the `crossed_links` links are removed.
+/// Returns the groups of nodes that are still connected by `links` once `crossed_links` are removed. Clients are ignored.
 fn connected_components(links: &[ActorPair], crossed_links: &SortedSet<ActorPair>) -> Vec<Vec<ActorId>> {
     let mut group: SortedMap<ActorId, ActorId> = SortedMap::new();
     let between = || links.iter().filter(|(a, b)| a.is_node() && b.is_node());
@@ -159,7 +159,8 @@ fn connected_components(links: &[ActorPair], crossed_links: &SortedSet<ActorPair
     groups.into_values().collect()
 }
 
-/// Adds a client to a group if its uncrossed links all lead into that group and its crossed links all lead elsewhere.
+/// Adds each client to the partition side in `groups` that it can still reach. This requires that the client has both cut links
+/// (`crossed_links`) and intact ones, and that the intact ones, and only those, lead to that side. Other clients are left out.
 fn add_clients_to_groups(
     mut groups: Vec<Vec<ActorId>>,
     links: &[ActorPair],
@@ -190,18 +191,19 @@ fn add_clients_to_groups(
 
 /// The number of columns and rows in the grid on which a partition boundary is traced.
 const BOUNDARY_GRID_CELL_COUNTS: [usize; 2] = [56, 32];
-/// How far a boundary extends beyond the last link that it crosses, in points.
+/// How far a partition's boundary line extends beyond the last link that it crosses, in points.
 const BOUNDARY_LINE_OVERHANG: f32 = 24.0;
 /// Two pieces of a partition's boundary line are joined if the path between them is shorter than this, in points. On a large
 /// canvas, `JOIN_DISTANCE_TO_DIAGONAL_RATIO` raises the limit.
 const BOUNDARY_JOIN_DISTANCE: f32 = 170.0;
-/// Pieces of a boundary line are also joined if the path between them is shorter than this fraction of the cluster's diagonal.
+/// Scales the gap that is bridged in a partition's boundary line with the size of the cluster's bounding box. Two pieces of the
+/// line are joined if the gap is shorter than this fraction of the box's diagonal, or than `BOUNDARY_JOIN_DISTANCE`.
 const JOIN_DISTANCE_TO_DIAGONAL_RATIO: f32 = 0.45;
-/// The number of smoothing passes that remove the grid's corners from a line.
+/// The number of smoothing passes applied to a partition's boundary line, which is jagged because it was traced on a grid.
 const BOUNDARY_SMOOTHING_PASSES: usize = 40;
 
-/// Returns the polylines along which a partition is drawn: the curves that are equidistant from its two sides, limited to the
-/// parts near or between `crossing_links`. Each side lists its actors as `(centre, radius)`.
+/// Returns the polylines that mark the boundary between two sides of a partition. Each side lists its actors as `(centre,
+/// radius)`. The lines are equidistant from both sides, and are trimmed to the parts near or between `crossing_links`.
 pub fn partition_boundary_curves(
     first_side: &[(Pos2, f32)],
     second_side: &[(Pos2, f32)],
@@ -331,7 +333,8 @@ fn join_segments(segments: Vec<[Pos2; 2]>) -> Vec<Vec<Pos2>> {
     lines
 }
 
-/// Smooths the grid's corners and jitter out of a polyline, and extends its open ends.
+/// Smooths a partition's boundary line, which is jagged because it was traced on a grid. Both ends are also extended, unless the
+/// line is very short or almost a closed loop.
 fn smooth_polyline(line: &[Pos2]) -> Vec<Pos2> {
     let mut line: Vec<Pos2> = line.to_vec();
     for _ in 0..BOUNDARY_SMOOTHING_PASSES {

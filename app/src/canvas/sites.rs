@@ -11,11 +11,11 @@ use super::actor_layout::{ActorGroupFrame, ActorLayout, ActorPosition};
 use super::nodes::CanvasPainter;
 use crate::theme::spacing;
 
-/// A site, with its label and its actors.
+/// A site (a region or data centre), with its title on the canvas and the actors located there.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SiteGroup {
     name: Arc<str>,
-    /// The region's title, such as `west, 30 ms from east`.
+    /// The title shown on the site's frame, such as `west, 30 ms from east`.
     title: Arc<str>,
     /// The actors at the site.
     actors: Vec<ActorId>,
@@ -112,7 +112,8 @@ pub fn arrange_by_site(
     whole
 }
 
-/// Paints the regions' backgrounds, under everything else. Their titles are painted with the other text.
+/// Paints the fill and outline of the frames around sites and groups of actors, under everything else. Their titles are painted
+/// with the other text.
 pub fn paint_region_backgrounds(painter: &mut CanvasPainter<'_>, regions: &[ActorGroupFrame]) {
     for region in regions {
         let (from, to) = (painter.to_screen * region.rect.min, painter.to_screen * region.rect.max);

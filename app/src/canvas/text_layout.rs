@@ -83,7 +83,7 @@ pub struct MessageLabelPill {
     pub galley: Arc<Galley>,
 }
 
-/// An actor's queue indicator: a stack of bars beside the queue length.
+/// The graphic that shows how many messages are queued at an actor. It is a small stack of bars, drawn next to the number.
 pub struct QueueLengthIndicator {
     /// The length of the queue.
     pub count: u32,
@@ -96,7 +96,7 @@ pub struct QueueLengthIndicator {
 pub struct PlacedCanvasTexts {
     /// All text other than message pills, such as actor names, captions and queue lengths.
     pub texts: Vec<PlacedText>,
-    /// The labels of in-flight messages, sorted by the message's index in [`NetworkGeometry::couriers`].
+    /// The labels of in-flight messages, in the same order as the list of drawn messages, [`NetworkGeometry::couriers`].
     pub pills: Vec<MessageLabelPill>,
     /// The queue length indicators drawn beside actors that have a non-empty queue.
     pub stacks: Vec<QueueLengthIndicator>,
@@ -114,10 +114,11 @@ pub struct TextLayoutInputs<'a> {
     pub to_screen: TSTransform,
     /// The screen area that text must stay inside.
     pub room: Rect,
-    /// The lab's word for a role's version number, such as `term`.
+    /// The protocol's word for a numbered period of leadership, such as `term` in Raft. It appears in node captions, as in "term
+    /// 3".
     pub version_word: &'a str,
-    /// Whether to draw the simplified view of the app's first screen, which omits details such as badge text, version numbers and
-    /// queue lengths.
+    /// Whether to draw the simplified view for the welcome screen. It omits details such as lab-specific captions, term numbers
+    /// and queue lengths.
     pub plain: bool,
     /// The client that is labelled "you".
     pub you: Option<ActorId>,
@@ -435,7 +436,7 @@ impl TextPlacer<'_> {
         .find(|(rect, _)| self.is_area_free(*rect))
     }
 
-    /// Places clients' pending operations, node captions and queue indicators.
+    /// Positions the text around each actor: a client's pending operation, a node's status and the length of any message queue.
     fn place_captions(&mut self) {
         let view = self.inputs.scene.view;
         let positions: Vec<ActorPosition> = self.actors_on_screen().map(|(position, _)| position).collect();
@@ -474,7 +475,8 @@ impl TextPlacer<'_> {
         }
     }
 
-    /// Places the two-line caption for a client's pending operation. Falls back to one line, truncated if necessary.
+    /// Places the caption for a client's pending operation: `operation` ("write tea") above `recipient` ("waits for n3"). If both
+    /// lines do not fit, only `operation` is shown, truncated if necessary.
     fn place_pending_operation(&mut self, position: &ActorPosition, operation: &str, recipient: &str) {
         let size =
             if self.name_plate_of(position.actor).is_some() { TextSize::Small } else { TextSize::Secondary };
@@ -513,7 +515,8 @@ impl TextPlacer<'_> {
         }
     }
 
-    /// The caption for a node's state, which may be empty.
+    /// Returns the caption that describes a node's state, such as "down" or "term 3". Returns an empty string if there is nothing
+    /// to show.
     fn status_caption(&self, actor: &ActorView) -> String {
         let mut text = String::new();
         match (actor.status, actor.role) {
@@ -532,8 +535,8 @@ impl TextPlacer<'_> {
         text
     }
 
-    /// Places a node's caption on its name plate or inside a large disc. Beside a small disc, the caption appears only if the
-    /// node is selected, is not up, or has a badge text.
+    /// Places a node's status caption, such as "term 3", on its name plate, inside its disc or beside it. A small disc gets a
+    /// caption beside it only if the node is selected, is not up, or has a lab-specific caption (`actor.badge`).
     fn place_node_caption(&mut self, position: &ActorPosition, actor: &ActorView) {
         let text = self.status_caption(actor);
         if text.is_empty() {
@@ -609,7 +612,8 @@ impl TextPlacer<'_> {
         true
     }
 
-    /// Places the queue indicator at a free corner of the disc.
+    /// Places the indicator of an actor's message queue length at the first unoccupied corner around the actor. It is omitted if
+    /// all four corners are occupied.
     fn place_queue_indicator(&mut self, position: &ActorPosition, queue_length: u32) {
         self.text_buffer.clear();
         let _ = write!(self.text_buffer, "{queue_length}");
@@ -649,8 +653,8 @@ impl TextPlacer<'_> {
             || flight.asks && written.any(|word| flight.label.contains(word.to_string().trim()))
     }
 
-    /// Places a label (pill) for each in-flight message that `should_place` accepts. If `must_show` is true, the label is
-    /// placed even if it overlaps something.
+    /// Places a label for each in-flight message that `should_place` accepts, unless it is queued at its receiver. Background
+    /// traffic such as heartbeats is skipped, as are labels with no free space. `must_show` places those too.
     fn place_message_pills(&mut self, should_place: impl Fn(&DrawnMessage) -> bool, must_show: bool) {
         let inputs = self.inputs;
         for (message, place) in inputs.placed.couriers.iter().zip(0usize..) {
@@ -692,7 +696,8 @@ impl TextPlacer<'_> {
         }
     }
 
-    /// Returns `rect` if it is free, or else the nearest free position slightly above or below it.
+    /// Returns `rect`, moved slightly up or down if that is needed to avoid overlapping anything. Returns `None` if there is no
+    /// unoccupied position nearby.
     fn nudge_to_free_space(&self, rect: Rect) -> Option<Rect> {
         if self.is_area_free(rect) {
             return Some(rect);
@@ -737,9 +742,9 @@ impl TextPlacer<'_> {
     }
 }
 
-/// Returns the current centre of a message's label, which travels along `route` without overlapping the actor at either end.
-/// `is_clear_of_end(end, fraction)` says whether the label clears the sender (0) or the recipient (1) at that fraction of the
-/// route. Returns `None` if the route is too short for the label.
+/// Returns the current centre of a message's label on `route`, or `None` if the route is too short for the label. The label moves
+/// only along the part of the route where it overlaps neither actor. `is_clear_of_end(end, fraction)` says whether a label at
+/// that fraction of the route avoids the sender (`end` 0) or the recipient (`end` 1).
 fn message_pill_centre(
     route: &LinkPath,
     message: &DrawnMessage,

@@ -15,31 +15,33 @@ use super::name_plates::{
 };
 use crate::within::Within;
 
-/// The minimum and maximum horizontal gap between adjacent stacks of actors, in points.
+/// The minimum and maximum horizontal gap between adjacent columns of actors, in points.
 const STACK_GAP_RANGE: [f32; 2] = [5.0, 170.0];
-/// The minimum and maximum vertical gap between adjacent actors in a stack, in points.
+/// The minimum and maximum vertical gap between adjacent actors in a column, in points.
 const ROW_GAP_RANGE: [f32; 2] = [1.0, 44.0];
 
-/// An actor and the index of the roster group that it belongs to, if any.
+/// An actor and, if the lab puts it in a group, that group's index in [`Roster::groups`].
 type ActorWithGroupIndex = (ActorId, Option<usize>);
 
-/// The parameters of one candidate layout.
+/// One combination of settings that [`arrange_in_tiers`] tries in its search for the most legible layout.
 #[derive(Clone, Copy)]
 struct TierLayoutOptions {
     disc_radius: f32,
-    /// The maximum number of actors in a stack.
+    /// The maximum number of actors in one column. A larger tier is split into several columns.
     max_actors_per_stack: usize,
-    /// Tiers with at least this many actors label them by ID only (`n1` rather than `broker n1`). Unless this is `usize::MAX`,
-    /// tiers of clients do so whatever their size.
+    /// The number of actors from which a tier is labelled by ID only (`n1` rather than `broker n1`). A tier of clients is
+    /// labelled that way at any size. `usize::MAX` keeps the full names in every tier, including the clients'.
     id_only_min_tier_size: usize,
-    /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
+    /// Whether actors that are labelled by ID only (see `id_only_min_tier_size`) show the ID inside their disc instead of on a
+    /// name plate.
     ids_inside_discs: bool,
-    /// Whether to put name plates below their actors, without captions, rather than beside them when there is no room for both a
-    /// name and a caption below.
+    /// Chooses the first fallback when a name and a caption do not both fit below each actor. If true, the name stays below and
+    /// the caption is dropped. If false, both move beside the actor.
     prefers_name_plates_below: bool,
 }
 
-/// A vertical stack of actors from one tier. Positions are relative to the stack's own origin.
+/// One column of actors in a layout by tiers (clients, brokers and so on). A tier that is too tall is split into several columns.
+/// Positions are relative to the column, not the canvas.
 struct VerticalActorStack {
     tier_index: usize,
     positions: Vec<ActorPosition>,
@@ -114,8 +116,8 @@ pub(super) fn arrange_in_tiers(
     best.map(|(_, stacks)| layout_from_stacks(planner, &stacks, area))
 }
 
-/// Returns a copy of `roster` with a titled group, such as "storage servers", added for each tier whose nodes are all of
-/// one kind and whose name plates have no room to say which.
+/// Returns a copy of `roster` with extra groups whose titles, such as "storage servers", label whole columns. A column gets one
+/// if it has several ungrouped nodes of the same kind, and none of their name plates in `layout` shows that kind.
 pub(super) fn roster_with_tier_titles(
     roster: &Roster,
     columns: &[Vec<ActorId>],
@@ -136,8 +138,8 @@ pub(super) fn roster_with_tier_titles(
     titled
 }
 
-/// Splits each tier of actors into vertical stacks, or returns `None` if a stack is too tall for `area`. A stack holds either
-/// whole groups of actors or part of a single group.
+/// Splits each tier (such as the brokers) into one or more columns of actors. A column holds either whole groups of actors or
+/// part of a single group. Returns `None` if a column is too tall for `area`.
 fn split_tiers_into_stacks(
     planner: &NamePlatePlanner<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
@@ -240,14 +242,15 @@ fn try_stack_actors_vertically(
     })
 }
 
-/// Returns the horizontal gap, in points, that spreads the stacks of actors across the width of `area`, up to a maximum.
+/// Returns the horizontal gap, in points, that spreads the columns in `stacks` across the width of `area`. It is at most
+/// `STACK_GAP_RANGE[1]`, and negative if they do not fit.
 fn gap_between_stacks(stacks: &[VerticalActorStack], area: Rect) -> f32 {
     let width: f32 = stacks.iter().map(|stack| stack.bounds.width()).sum();
     ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(STACK_GAP_RANGE[1])
 }
 
-/// Scores a candidate layout; higher is better. The score favours large discs, long links, captions, plates that leave the
-/// links free, and tiers that stay in one stack.
+/// Scores how legible a candidate layout is; higher is better. The score favours large nodes, wide gaps between columns and few
+/// columns. It penalises name plates that have no caption, or that are right of their actor and so in the way of its links.
 fn layout_legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f32 {
     let cost = |stack: &VerticalActorStack| match stack.plate_style {
         Some((_, NamePlateContents { has_caption: false, .. })) => 14.0,
