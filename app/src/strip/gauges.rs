@@ -23,7 +23,7 @@ const GAUGE_CARD_HEIGHT: f32 = 84.0;
 /// The horizontal gap between two gauges, in points.
 const GAUGE_GAP: f32 = 26.0;
 
-/// The computed positions of the gauges' cards, for one area and scroll offset.
+/// The screen positions of a set of gauges, each in its own box. They are valid for one panel area and scroll offset.
 #[derive(Debug, Clone)]
 pub(super) struct GaugesLayout<'a> {
     gauges: &'a [Gauge],

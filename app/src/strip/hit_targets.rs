@@ -23,8 +23,8 @@ pub(crate) struct HoverableElement<'a> {
     pub element: LabViewElement<'a>,
 }
 
-/// The piece of lab state that a hoverable element stands for, such as a table row or a bar. Its tooltip and accessible name are
-/// built from this.
+/// The data behind one hoverable part of a lab's state view, such as a table row or a bar. The part's tooltip and screen reader
+/// name are built from it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum LabViewElement<'a> {
     /// A table row, with the table's column names.
@@ -38,7 +38,7 @@ pub(crate) enum LabViewElement<'a> {
         key_count: usize,
         is_up: bool,
     },
-    /// A token on a hash ring, with its node's share of the ring.
+    /// A token (one of a node's positions on a hash ring), and the fraction of the ring that the node owns in total, from 0 to 1.
     RingToken(&'a HashRingToken, f64),
     /// A key on a hash ring.
     RingKey(&'a HashRingKey),

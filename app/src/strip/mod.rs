@@ -51,7 +51,8 @@ use tabs::tab_title;
 pub struct LabViewPanelInputs<'a> {
     /// The view of the lab's state to draw, such as Raft's logs.
     pub strip: &'a StatePanel,
-    /// The IDs of the views to offer as tabs. With fewer than two, only the title is shown.
+    /// The IDs of the lab's state views that the header offers as tabs. With fewer than two, the header shows the current view's
+    /// title instead.
     pub tabs: &'a [&'a str],
     /// What the user has selected in the app. The row names of selected actors are drawn in the accent colour.
     pub selection: &'a Selection,
@@ -60,7 +61,8 @@ pub struct LabViewPanelInputs<'a> {
 }
 
 impl<'a> LabViewPanelInputs<'a> {
-    /// Creates the inputs for showing the single view `strip`, with its title in place of tabs.
+    /// Creates the inputs for a panel that shows only the state view `strip`, with its title in place of tabs. `version_word` is
+    /// what the lab calls a log entry's version number, such as `term` in Raft.
     pub fn without_tabs(strip: &'a StatePanel, selection: &'a Selection, version_word: &'a str) -> Self {
         Self { strip, tabs: &[], selection, version_word }
     }
@@ -99,8 +101,8 @@ pub fn preferred_height(view: &StatePanel) -> f32 {
         }
 }
 
-/// The computed layout of a lab view's content, such as a table or a bar chart, ready to be painted and hit-tested. It borrows
-/// the data that it shows.
+/// Paints and hit-tests one kind of lab state view, such as a table or a bar chart. It is implemented by the view's computed
+/// layout, which borrows the data that it shows.
 pub(crate) trait Placed {
     /// The maximum scroll offset to the right and down, in points.
     fn max_scroll(&self) -> Vec2;

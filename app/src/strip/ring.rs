@@ -29,14 +29,14 @@ const NODE_NAME_MARGIN: f32 = 25.0;
 const RING_STROKE_WIDTH: f32 = 7.0;
 /// The maximum diameter of the ring, in points.
 const MAX_RING_DIAMETER: f32 = 300.0;
-/// The maximum number of tokens that are labelled on the ring. With more, the labels would overlap, so only the legend names the
-/// nodes.
+/// The maximum number of tokens (node positions on the hash ring) for which each token is labelled with its node's name. With
+/// more, the labels would overlap, so the names appear only in the legend.
 const MAX_TOKENS_BEFORE_HIDING_LABELS: usize = 24;
 /// The width of one character of a key's name, in points.
 const KEY_NAME_CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 /// The width, in points, that each replica takes up in a key's legend line, including its colour swatch and node name.
 const REPLICA_LABEL_WIDTH: f32 = 32.0;
-/// The width of a node's line in the legend, in points.
+/// The width, in points, of the legend entry that describes one node.
 const NODE_LEGEND_LINE_WIDTH: f32 = 152.0;
 /// The gap, in points, in a key's legend line between the nodes that own the key and the nodes where it is missing or misplaced.
 const MISPLACED_REPLICAS_LEGEND_GAP: f32 = 12.0;

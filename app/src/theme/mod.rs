@@ -130,7 +130,7 @@ pub fn panel_frame(ui: &Ui) -> Frame {
     Frame::new().fill(palette(ui).panel).inner_margin(Margin::same(spacing::PANEL_MARGIN))
 }
 
-/// The frame of the top bar.
+/// Returns the background and padding of the bar at the top of the window.
 pub fn top_bar_frame(ui: &Ui) -> Frame {
     Frame::new().fill(palette(ui).panel).inner_margin(Margin::symmetric(12, 0))
 }

@@ -55,8 +55,8 @@ pub struct Palette {
     pub terms: [Color32; 5],
     /// The colour of text drawn on one of the [`Palette::terms`] fills.
     pub term_ink: Color32,
-    /// The colours for chart series and individual nodes, used cyclically. They are always shown with a name, and imply no
-    /// verdict or role.
+    /// The colours that tell chart series or individual nodes apart, reused in order when they run out. A colour is always
+    /// accompanied by a name, and does not indicate a guarantee's status or a node's role.
     pub series: [Color32; 6],
 }
 
@@ -65,7 +65,7 @@ pub struct Palette {
 pub enum NodeRole {
     /// A leader, coordinator or primary.
     Leader,
-    /// A node that is changing its role: it is requesting votes or taking over.
+    /// A node in a transitional role, such as one that is requesting votes or taking over as leader.
     Candidate,
     /// A follower or replica.
     Follower,
@@ -246,8 +246,8 @@ impl Palette {
         blend_colours(resting_colour, self.text, 38)
     }
 
-    /// Fades `colour` towards the canvas, for de-emphasised elements such as future events, another term's heartbeat or a
-    /// disabled control. The result is opaque.
+    /// Blends `colour` towards the diagrams' background colour, for de-emphasised elements such as future events or heartbeats.
+    /// The result is opaque.
     pub const fn faded_colour(&self, colour: Color32) -> Color32 {
         blend_colours(colour, self.canvas, 150)
     }

@@ -31,7 +31,7 @@ pub const CARD_CORNER_RADIUS: u8 = 10;
 pub const HAIRLINE_WIDTH: f32 = 1.0;
 /// The standard stroke width for lines that convey information, such as an operation's outline, as opposed to dividers.
 pub const LINE_WIDTH: f32 = 1.5;
-/// The width of a leader's ring, and of the selection and focus rings.
+/// The stroke width, in points, of the ring around a leader node, and of the outline of a selected or focused element.
 pub const HIGHLIGHT_RING_STROKE_WIDTH: f32 = 2.5;
 /// The stroke width of the ring that shows a node's role, for nodes drawn with a radius of 30 points or more.
 pub const LARGE_ROLE_RING_STROKE_WIDTH: f32 = 3.5;
@@ -47,7 +47,7 @@ pub const LARGE_ICON_SIZE: f32 = 20.0;
 pub const TEXT_COLUMN_WIDTH: f32 = 288.0;
 /// The inspector's width.
 pub const INSPECTOR_WIDTH: f32 = 288.0;
-/// The lower limit on the program editor's default width. The user can still drag the editor narrower.
+/// The smallest width, in points, that the program editor is given by default. The user can still drag the editor narrower.
 pub const MIN_EDITOR_WIDTH: f32 = 460.0;
 
 crate::deprecated::aliases!(theme::spacing);

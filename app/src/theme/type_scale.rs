@@ -18,15 +18,15 @@ use super::palette;
 /// The text sizes of the UI, from smallest to largest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TextSize {
-    /// 10.5 points: axis labels, message labels and key hints.
+    /// The 10.5-point size, for axis labels, message labels and keyboard shortcut hints.
     Small,
-    /// 11.5 points: a node's term, log entries and uppercase labels.
+    /// The 11.5-point size, for a node's term number, log entries and uppercase labels.
     Label,
     /// 12.5 points: secondary text.
     Secondary,
     /// 13.5 points: body text and controls.
     Body,
-    /// 15 points: names and the clock.
+    /// The 15-point size, for subtitles such as a lab's name, and for the simulated time in the top bar.
     Subtitle,
     /// 17 points: titles.
     Title,
@@ -64,11 +64,11 @@ impl TextSize {
 /// A font weight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FontWeight {
-    /// 400: body text.
+    /// Font weight 400, for body text.
     Regular,
-    /// 500: controls and important values.
+    /// Font weight 500, for controls and important values.
     Medium,
-    /// 650: names, titles and primary actions.
+    /// Font weight 650, for names, titles and primary buttons.
     Semibold,
 }
 
@@ -95,7 +95,8 @@ pub fn text_font(size: TextSize, weight: FontWeight) -> FontId {
     FontId::new(size.points(), family)
 }
 
-/// The monospaced font (JetBrains Mono), for changing values.
+/// Returns the monospaced font (JetBrains Mono). It suits values that change on screen, because its digits all have the same
+/// width.
 pub fn mono_font(size: TextSize) -> FontId {
     FontId::new(size.points(), FontFamily::Monospace)
 }
@@ -120,7 +121,7 @@ pub fn headline_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Headline, FontWeight::Semibold))
 }
 
-/// Styles the title of a lesson or of the selection.
+/// Styles the main title of a panel or dialog, such as "Commands" or "Export".
 pub fn title_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Title, FontWeight::Semibold))
 }
@@ -130,7 +131,7 @@ pub fn heading_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Body, FontWeight::Semibold))
 }
 
-/// Styles the name of the program or of a lab.
+/// Styles a subtitle, such as the name of a lab, a run or a file.
 pub fn subtitle_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Subtitle, FontWeight::Semibold))
 }
@@ -163,7 +164,7 @@ pub fn uppercase_label_text(ui: &Ui, text: &str) -> RichText {
         .color(palette(ui).soft)
 }
 
-/// Styles a changing value within text, in the monospaced font.
+/// Styles text in the monospaced font, for command syntax, code or a value that changes on screen.
 pub fn mono_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(mono_font(TextSize::Secondary))
 }

@@ -16,28 +16,30 @@ use crate::canvas::primitives::{self, LineBatch};
 use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::theme::blend_colours;
 
-/// The highest legible density of arrows, per point of timeline width: `[when all messages are drawn, at the reduced levels of
-/// detail]`.
+/// The limits on message arrows per point of timeline width, beyond which fewer messages are drawn to keep the timeline legible.
+/// The first applies to [`ArrowDetailLevel::AllMessages`] and the second to the other levels.
+/// [`ArrowDetailLevel::HighlightedOnly`] triples its limit.
 const MAX_ARROW_DENSITY_BY_DETAIL: [f32; 2] = [0.22, 0.3];
-/// The density of arrows, per point of timeline width, above which frequent kinds of message are dimmed. Background traffic, such
-/// as heartbeats, is not counted.
+/// The number of arrows per point of timeline width above which the timeline counts as crowded and frequent message kinds are
+/// dimmed. Background traffic, such as heartbeats, is not counted.
 const ARROW_DENSITY_DIMMING_THRESHOLD: f32 = 0.12;
-/// The density of arrows of one kind of message, per point of timeline width, above which that kind counts as frequent.
+/// The number of arrows of one message kind per point of timeline width above which that kind counts as frequent. Frequent kinds
+/// are dimmed when the timeline is crowded.
 const FREQUENT_MESSAGE_DENSITY_THRESHOLD: f32 = 0.02;
-/// The minimum timeline width, in points, used to compute arrow density for dimming. Without it, even a single round of a
-/// protocol would be dense enough to be dimmed on a phone.
+/// The width, in points, that a narrower timeline is assumed to have when deciding whether its arrows are crowded enough to dim.
+/// Without this floor, even a single round of a protocol would be dimmed on a phone.
 const DENSITY_CALCULATION_MIN_WIDTH: f32 = 600.0;
-/// How strongly the arrows of a frequent kind of message fade when arrows are dense, from 0 (unchanged) to 255 (the background
-/// colour).
+/// How much the arrows of a frequent message kind fade when the timeline is crowded. The scale runs from 0 (unchanged) to 255
+/// (the background colour).
 const FREQUENT_MESSAGE_FADE_OF_255: u16 = 175;
-/// Hysteresis: the current level of detail is kept until its limit is exceeded by this factor, so that it does not flicker
-/// during playback.
+/// The factor by which the number of arrows must exceed the current [`ArrowDetailLevel`]'s limit before fewer messages are drawn.
+/// This hysteresis stops the level from flickering during playback.
 const DETAIL_LEVEL_HYSTERESIS_FACTOR: f32 = 1.25;
-/// The most messages that are checked one by one against a reduced level of detail. If more than this are in view, no arrows are
+/// The maximum number of messages in view that are examined to choose which ones to draw. If more are in view, no arrows are
 /// drawn.
 const MAX_MESSAGES_TO_FILTER: usize = 20_000;
-/// How strongly the causal filter fades the arrows and other elements that it dims, from 0 (unchanged) to 255 (the background
-/// colour).
+/// How much an element fades when a [`CausalFilter`] dims it, for example because it is concurrent with the chosen event. The
+/// scale runs from 0 (unchanged) to 255 (the background colour).
 pub const CAUSAL_FILTER_FADE_OF_255: u16 = 205;
 
 /// The level of detail: which messages are drawn.
@@ -46,9 +48,11 @@ pub enum ArrowDetailLevel {
     /// Every visible message.
     #[default]
     AllMessages,
-    /// All messages except heartbeats and client traffic, plus any that the selection or the causal filter highlights.
+    /// All messages except background traffic, such as heartbeats and client messages. Background messages are still drawn if
+    /// [`ArrowDetailLevel::HighlightedOnly`] would draw them.
     NonBackgroundOrHighlighted,
-    /// Only the messages that the causal filter highlights or, without a filter, those to or from a selected actor.
+    /// Only the messages to or from a selected actor. If a [`CausalFilter`] is active, it decides instead: it keeps the messages
+    /// that are causally related to its event (except background traffic) or known to its actor.
     HighlightedOnly,
 }
 
@@ -60,12 +64,14 @@ pub struct ArrowFilter {
     pub among: Range<usize>,
     /// The level of detail, which decides which of the messages in `among` are drawn.
     pub detail: ArrowDetailLevel,
-    /// The selected actors, whose messages are drawn at every level of detail.
+    /// The actors that the user has selected. Unless a [`CausalFilter`] is active, their messages are still drawn when others are
+    /// left out to reduce clutter.
     pub of: Vec<ActorId>,
 }
 
 impl ArrowFilter {
-    /// Chooses the level of detail for the visible messages. `previous_level` is the previous frame's level.
+    /// Chooses which messages to draw in `area`, leaving out more of them the more crowded it is. `previous_level` is the
+    /// previous frame's level of detail, which gets a higher limit so that the choice does not flicker.
     pub fn new(
         viewport: &TimelineViewport<'_>,
         timeline: &TimelineData,
@@ -243,7 +249,8 @@ impl TimelineViewport<'_> {
         far.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, index)| MessageId(index as u64))
     }
 
-    /// Returns the highlighted arrows of a message and its causal chain, to be drawn on top.
+    /// Returns accent-coloured arrows for the messages in `chain`, to be drawn over the ordinary arrows. `chain` is a message
+    /// followed by the messages that caused it, and the first gets a thicker arrow.
     pub fn causal_chain_mesh(&self, timeline: &TimelineData, chain: &[MessageId]) -> Shape {
         let mut lines = LineBatch::default();
         for (id, width) in chain.iter().zip([2.6].into_iter().chain(std::iter::repeat(1.8))) {
@@ -277,7 +284,8 @@ fn message_kinds_to_dim(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 
     })
 }
 
-/// Whether a message is drawn faintly: a heartbeat, or a client's request or response, which its operation box shows better.
+/// Whether a message is background traffic, which is drawn faintly. This covers routine messages such as heartbeats. It also
+/// covers messages to or from a client, because the client's lane already shows each operation as a box.
 fn is_background_traffic(arrow: &MessageArrow) -> bool {
     arrow.routine || arrow.from.is_client() || arrow.to.is_client()
 }

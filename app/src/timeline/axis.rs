@@ -31,7 +31,7 @@ pub struct VisibleRange {
 
 /// Where the playhead stays while the timeline scrolls during playback, as a fraction of the axis's width from the left edge.
 const PLAYHEAD_X_FRACTION_DURING_PLAYBACK: f64 = 0.8;
-/// The zoom limit: the smallest span that the axis can show, as `[seconds when spaced by time, messages when spaced by event]`.
+/// The smallest span that the axis can be zoomed in to, as `[seconds, messages sent]`. The [`AxisSpacing`] decides which applies.
 const MIN_SPAN_BY_AXIS_SPACING: [f64; 2] = [1e-4, 0.5];
 
 /// The timeline's horizontal axis. It converts between simulated times, axis positions (seconds or messages sent) and screen x

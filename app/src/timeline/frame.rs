@@ -148,7 +148,8 @@ fn paint_lane_heading_column(
     }
 }
 
-/// Paints the message rate as an area chart above the lanes, behind the flags. Returns the peak rate in messages per second.
+/// Paints an area chart of the message rate in `row`, above the lanes and behind the labels of executed commands. Returns the
+/// peak rate in messages per second.
 fn paint_message_rate_row(painter: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>, row: Rect) -> f64 {
     let crowd = MessageRateChart::from_timeline_data(&painter.sight, inputs.story, painter.sight.axis.across);
     if crowd.most > 0.0 {
@@ -162,8 +163,8 @@ fn paint_message_rate_row(painter: &mut TimelinePainter<'_>, inputs: &TimelineIn
     crowd.most
 }
 
-/// Labels the message rate chart in `row` with a heading near `right_x` and, if the command flags leave space, with `peak_rate`
-/// in messages per second.
+/// Labels the message rate chart in `row`. The heading "load" ends near `right_x`. `peak_rate`, in messages per second, is shown
+/// only if the labels of executed commands leave space for it.
 fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right_x: f32, peak_rate: f64) {
     let (style, colour) =
         (LabelStyle::proportional(TextSize::Small, FontWeight::Regular), painter.sight.palette.soft);

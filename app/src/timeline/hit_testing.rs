@@ -14,8 +14,8 @@ use crate::canvas::menu::message_title;
 use crate::canvas::nodes::role_with_article;
 use crate::theme;
 
-/// The limit on how many client operations get an accessible name of their own. The same limit applies separately to command
-/// flags.
+/// The maximum number of client operations that are exposed to screen readers individually. The markers of executed commands have
+/// a separate limit of the same size.
 const MAX_ACCESSIBLE_ITEMS: usize = 60;
 
 /// The distance, in points, from a state change on a node's lane within which the pointer targets the change itself instead of
@@ -29,7 +29,7 @@ pub(super) enum HoverTarget {
     Operation(OperationId),
     CommandFlag(usize),
     ActorStateAtTime(sim::ActorId, Time),
-    /// The event at which a lane's state changed.
+    /// The point on a lane at which its actor changed role or state. Holds the event that made the change.
     StateTransition(EventId),
 }
 
@@ -38,7 +38,7 @@ pub(super) struct TimelineHitAreas {
     pub(super) arrow_filter: ArrowFilter,
     pub(super) operation_rects: Vec<(Rect, OperationId)>,
     pub(super) executed_command_flag_rects: Vec<(Rect, usize)>,
-    /// The rectangle of each milestone marker, with the index of its fact in the trace.
+    /// The rectangle of each diamond that marks a significant protocol event, with the event's index in the trace's `facts`.
     pub(super) milestone_rects: Vec<(Rect, usize)>,
 }
 

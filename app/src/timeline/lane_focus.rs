@@ -27,9 +27,9 @@ const ICON_SIZE: f32 = 13.0;
 const MIN_NODES_TO_COLLAPSE_LANES: usize = 6;
 
 impl Timeline {
-    /// Prepares the timeline to draw `playback`'s run by loading its display names, actor kinds and milestones. `focus` is the
-    /// time range and the actors to keep in view. With `is_beginner_view` set, as in a lesson for newcomers, actor kinds are not
-    /// shown and milestones are not updated.
+    /// Prepares the timeline to draw `playback`'s run. It loads the lab's display names, each actor's kind (such as broker) and
+    /// the milestones (significant protocol events), but only the names if `is_beginner_view` is set. `focus` is the time range
+    /// and the actors to keep in view.
     pub(crate) fn set_displayed_run(
         &mut self,
         playback: &Playback,
@@ -53,7 +53,9 @@ impl Timeline {
         self.pending_range_from_url.or(self.visible_time_range.filter(|_| self.has_user_zoomed_or_panned))
     }
 
-    /// Shows this range once any seek in progress has finished, as if the user had chosen it.
+    /// Requests that the timeline show the time range `range`, such as one from an opened URL. The request waits until the
+    /// playhead has finished any jump in progress. It counts as a manual zoom, so the timeline stops choosing the range
+    /// automatically.
     pub(crate) fn request_visible_range(&mut self, range: (Time, Time)) {
         self.pending_range_from_url = Some(range);
     }
@@ -70,9 +72,9 @@ impl Timeline {
         })
     }
 
-    /// Returns the nodes whose lanes may be folded into thin lines under a shared heading. They are the nodes of the first kind
-    /// (such as broker) with at least `MIN_NODES_TO_COLLAPSE_LANES` members, except any that are selected or in `auto_fit_target`.
-    /// The list is empty if all nodes are of one kind.
+    /// Returns the nodes whose lanes may be collapsed to thin lines under a shared heading. They all have one kind, such as
+    /// broker: the first in lane order with at least `MIN_NODES_TO_COLLAPSE_LANES` nodes, unless every node has that kind. Nodes
+    /// that are selected, or that the timeline keeps in view (`auto_fit_target`), are left out.
     pub(super) fn nodes_with_collapsible_lanes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
         let nodes = || {
             inputs.story.lanes.iter().zip(&self.actor_kind_per_lane).filter(|(lane, _)| lane.actor.is_node())
@@ -88,8 +90,8 @@ impl Timeline {
             .collect()
     }
 
-    /// Scrolls the lanes of the selected actors, and of those in `auto_fit_target`, into view. Does nothing unless those actors
-    /// or `available_height` have changed since the last call.
+    /// Scrolls vertically to reveal the lanes of the selected actors and of the actors that the timeline shows by default
+    /// (`auto_fit_target`). Does nothing unless those actors or `available_height` have changed since the last call.
     pub(super) fn scroll_lanes_into_view(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
         let actors = [inputs.selection.actors(), &self.auto_fit_target.actors].concat();
         if self.last_auto_scroll_inputs.0 != actors || self.last_auto_scroll_inputs.1 != available_height {
@@ -103,8 +105,8 @@ impl Timeline {
 }
 
 impl TimelinePainter<'_> {
-    /// Paints each lane's heading, ending at `right_x`: the actor's icon, its kind (from `actor_kinds`, in lane order) and its ID.
-    /// Adjacent folded lanes share one heading, which shows their count.
+    /// Paints each lane's heading, right-aligned at `right_x`: the actor's icon, its kind (from `actor_kinds`, in lane order) and
+    /// its ID. Adjacent lanes that are collapsed to thin lines share one heading, which shows their count, such as `×6`.
     pub(super) fn paint_lane_headings(
         &mut self,
         timeline: &TimelineData,

@@ -12,11 +12,12 @@ pub struct LaneLayout {
     pub lanes: Vec<(ActorId, f32)>,
     /// The total height of all lanes.
     pub height: f32,
-    /// The height of an unfolded node lane, which is also the distance between the centre lines of two adjacent ones.
+    /// The height, in points, of a node's lane that has not been collapsed to a thin line. It is also the distance between the
+    /// centre lines of two such lanes that are adjacent.
     pub step: f32,
-    /// Whether the client lanes are too short to fit labels above their operation boxes.
+    /// Whether the client lanes lack the height for a label above each operation's box.
     pub(super) is_client_label_space_insufficient: bool,
-    /// The nodes whose lanes are too thin for a heading of their own.
+    /// The nodes whose lanes are collapsed to thin lines to save height. Adjacent ones share one heading.
     pub(super) nodes_with_collapsed_lanes: Vec<ActorId>,
     /// The y offset of each lane's bottom edge.
     lane_bottom_ys: Vec<f32>,
@@ -32,10 +33,11 @@ const PREFERRED_NODE_LANE_HEIGHT: f32 = 26.0;
 const CLIENT_TO_NODE_HEIGHT_RATIO: f32 = 1.32;
 /// The minimum height of a client's lane, in points, unless the lanes are squeezed to avoid scrolling.
 const MIN_CLIENT_LANE_HEIGHT: f32 = 29.0;
-/// The smallest heights, in points, to which unfolded lanes are squeezed to avoid scrolling: `[node lane, client lane]`.
+/// The smallest heights, in points, to which lanes shrink to avoid scrolling: `[node lane, client lane]`. Lanes that are
+/// collapsed to a thin line may be thinner.
 const COMPACT_HEIGHT_BY_LANE_KIND: [f32; 2] = [14.0, 17.0];
-/// The minimum height, in points, of a lane that is folded into a thin line. If they would have to be thinner, lanes scroll
-/// instead of folding.
+/// The minimum height, in points, of a lane that is collapsed to a thin line. If the lanes do not fit even at this height, they
+/// scroll instead of collapsing.
 const MIN_COLLAPSED_LANE_HEIGHT: f32 = 2.5;
 
 /// The preferred total height of the lanes, in points.

@@ -19,7 +19,8 @@ use crate::theme::{FontWeight, TextSize};
 
 /// The most milestones of one kind that are marked at once. If more of that kind are in view, none of them is marked.
 const MAX_VISIBLE_MILESTONES_PER_KIND: usize = 6;
-/// The number of occurrences in a run at which a kind of fact counts as routine and no longer gets milestone markers.
+/// The maximum number of milestones stored for one kind of protocol event. A kind that reaches this count in a run is considered
+/// routine, and none of its events is marked.
 const MAX_INDEXED_MILESTONES_PER_KIND: usize = 2_000;
 /// The distance, in points, from the centre of a milestone's diamond-shaped marker to its corners.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
@@ -29,25 +30,26 @@ struct Milestone {
     occurred_at: Time,
     event: EventId,
     actor: ActorId,
-    /// The index of the milestone's fact in the trace.
+    /// The index in the trace's `facts` of the protocol event that this milestone marks, such as a rebalance.
     trace_fact_index: usize,
 }
 
-/// A run's milestones, grouped by kind of fact. A milestone is an important fact, such as a rebalance, that is marked on its
-/// node's lane.
+/// A run's milestones, grouped by kind. A milestone is a significant protocol event, such as a rebalance, that a node recorded in
+/// the trace's `facts`. It is marked with a diamond on that node's lane.
 #[derive(Default)]
 pub(super) struct MilestoneIndex {
     milestones_by_kind: Vec<(&'static str, Vec<Milestone>)>,
-    /// The number of the trace's facts that have been scanned for milestones.
+    /// The number of entries in the trace's `facts` (recorded protocol events) that have been scanned for milestones. The next
+    /// scan resumes there.
     scanned_trace_fact_count: usize,
-    /// The trace's version and the time of its last fact, as of the last scan. If they no longer match the trace, the index is
-    /// rebuilt.
+    /// The trace's version, and the time of the last protocol event that was scanned for milestones. If either no longer matches
+    /// the trace, the index is rebuilt.
     trace_fingerprint_at_last_scan: (u64, Option<Time>),
 }
 
 impl MilestoneIndex {
-    /// Adds milestones for the facts recorded in the trace since the last call. Starts over if the trace has been replaced or
-    /// edited.
+    /// Adds a milestone for each significant protocol event that a node has recorded since the last call, unless its lane already
+    /// shows that event as a state change. Starts over if the trace has been replaced or edited.
     pub(super) fn update_from_trace(&mut self, playback: &Playback) {
         let facts = &playback.trace().facts;
         let source =
@@ -77,8 +79,8 @@ impl MilestoneIndex {
             (facts.len(), source(facts.len()));
     }
 
-    /// Returns the milestones from `first` to `last` that should get a marker, grouped by kind of fact, with the rarest kind
-    /// first. Kinds that occur too often, in this range or in the whole run, are left out.
+    /// Returns the milestones between the times `first` and `last` that should get a marker. They are grouped by the name of
+    /// their protocol event, rarest first. Events that occur too often, in this range or in the whole run, are left out.
     fn milestones_to_mark_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
@@ -93,8 +95,8 @@ impl MilestoneIndex {
         rare
     }
 
-    /// Paints a diamond for each visible milestone, with a title where there is space. Returns each diamond's rectangle with the
-    /// index of its fact in the trace.
+    /// Paints a diamond for each visible milestone (a significant protocol event), with a title where there is space. Returns
+    /// each diamond's rectangle and its event's index in the trace's `facts`.
     pub(super) fn paint(&self, painter: &mut TimelinePainter<'_>) -> Vec<(Rect, usize)> {
         let (first, last) = painter.sight.axis.visible_time_range();
         let last = if painter.sight.future { last } else { last.min(painter.sight.shown) };
@@ -170,8 +172,8 @@ impl MilestoneIndex {
     }
 }
 
-/// Makes each milestone marker a button that describes its fact and jumps to the fact's event. `diamonds` holds each marker's
-/// rectangle and the index of its fact in the trace.
+/// Turns each milestone marker into a button. Its tooltip describes the protocol event that it marks, and a click jumps to that
+/// event. `diamonds` holds each marker's rectangle and the event's index in the trace's `facts`.
 pub(super) fn add_milestone_buttons(
     ui: &Ui,
     playback: &Playback,

@@ -66,7 +66,7 @@ use viewport::TimelineViewport;
 /// The inputs for one frame of the timeline.
 #[derive(Clone, Copy)]
 pub struct TimelineInputs<'a> {
-    /// The run's history, including any part after the current moment that has been simulated.
+    /// The run's history as far as it has been simulated, which may be beyond the playhead.
     pub story: &'a TimelineData,
     /// The current position in the run, which the playhead marks.
     pub moment: RunPosition,
@@ -87,14 +87,14 @@ pub struct TimelineInputs<'a> {
     /// Whether events after the current moment are drawn (in pale colours). False while the user is asked to predict what happens
     /// next, or while only one actor's knowledge is shown.
     pub future: bool,
-    /// Omits the playhead and scrubber, for use as a standalone image.
+    /// Whether the playhead and the slider below the lanes are omitted, as in an exported image.
     pub bare: bool,
     /// Simplified mode for newcomers: shows leaders, faults and client results, but no messages.
     pub plain: bool,
     /// The causal filter, if any, which highlights the events causally related to one event, or shows only what one actor knows.
     pub lens: Option<CausalFilter<'a>>,
-    /// Times to mark with a labelled vertical line, such as the point where the run diverges from a compared branch, or the point
-    /// after which a violation became almost certain.
+    /// The times to mark with a vertical line, each with its label. Examples are where this run diverges from another that it is
+    /// compared with, and the "point of no return", where the estimated probability of a violation rises most.
     pub notches: &'a [(Time, String)],
 }
 
@@ -145,8 +145,8 @@ pub struct Timeline {
     causal_chain: Vec<MessageId>,
     causal_chain_cache_key: (Option<MessageId>, usize),
     previous_playhead: Time,
-    /// The time to which the user last clicked or dragged the playhead, if that was in view. The timeline does not scroll while
-    /// the playhead stays there.
+    /// The time to which the user last clicked or dragged the playhead, or `None` if that time was outside the visible range. The
+    /// timeline does not scroll while the playhead stays at this time.
     user_placed_playhead_time: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
@@ -156,14 +156,16 @@ pub struct Timeline {
     actor_kind_per_lane: Vec<ActorKind>,
     milestones: MilestoneIndex,
     auto_fit_target: TimelineAutoFitTarget,
-    /// The time range of `auto_fit_target` when the view was last fitted to it. The view is fitted again when the target changes.
+    /// The time range that the timeline last zoomed to automatically. When `auto_fit_target` asks for a different range, the
+    /// timeline zooms again.
     last_auto_fit_range: Option<(Time, Time)>,
-    /// Whether the visible range was fitted to `last_auto_fit_range` and has not gone back to following the playhead since.
+    /// Whether the timeline is still showing the range that it zoomed to automatically (`last_auto_fit_range`), possibly widened.
+    /// It becomes false when the timeline goes back to following the playhead.
     is_range_auto_fitted: bool,
     /// A time range requested by an opened URL that has not been shown yet.
     pending_range_from_url: Option<(Time, Time)>,
-    /// The actors whose lanes were last scrolled into view, and the height available to the lanes at the time. The lanes scroll
-    /// automatically again only when either changes.
+    /// The actors whose lanes were last scrolled into view, and the height in points that the lanes had then. Automatic scrolling
+    /// happens again only when the actors or the height change.
     last_auto_scroll_inputs: (Vec<ActorId>, f32),
 }
 
@@ -181,7 +183,8 @@ enum DragMode {
 const DRAG_DIRECTION_THRESHOLD: f32 = 6.0;
 /// The height, in points, of the header above the first lane, which holds the title, the time labels and the command flags.
 const HEADER_HEIGHT: f32 = 48.0;
-/// The distance, in points, from the top of the timeline to the centre of the row of command labels.
+/// The distance, in points, from the top of the timeline to the centre of the labels that mark executed commands, such as
+/// crashes.
 const COMMAND_MARKER_ROW_Y: f32 = 33.0;
 /// The height of the scrubber, including its padding.
 const FOOTER_HEIGHT: f32 = 26.0;
@@ -228,7 +231,7 @@ impl TimelineAreas {
 }
 
 impl Timeline {
-    /// Sets the lab's table of display titles for roles, messages and commands.
+    /// Sets the table that maps the lab's IDs for roles, messages and commands to the titles that the timeline shows.
     pub fn set_lab_names(&mut self, names: DisplayNames) {
         self.lab_names = names;
     }
@@ -293,8 +296,8 @@ impl Timeline {
         self.show_with_playback(ui, inputs, None)
     }
 
-    /// Like [`Timeline::show`], but also makes the milestone markers clickable if `playback` is given. It must be the playback
-    /// that was passed to [`Timeline::set_displayed_run`].
+    /// Like [`Timeline::show`], but if `playback` is given, the user can also click the marker of a milestone (a significant
+    /// protocol event) to jump to it. `playback` must be the one that was passed to [`Timeline::set_displayed_run`].
     pub(crate) fn show_with_playback(
         &mut self,
         ui: &mut Ui,
@@ -400,8 +403,9 @@ impl Timeline {
         }
     }
 
-    /// Returns the time axis for a chart above the lanes that has the same width. The chart shares the timeline's zoom and
-    /// gestures, even while the lanes are hidden. The plain wheel zooms only if `wheel_zooms` is set.
+    /// Returns the time axis for a chart in `rect` that sits above the timeline and has the same width. Zooming or panning the
+    /// chart also moves the timeline, even while its lanes are hidden. The mouse wheel zooms without Ctrl only if `wheel_zooms`
+    /// is set.
     pub fn time_axis_for_chart<'a>(
         &mut self,
         ui: &Ui,
@@ -456,13 +460,14 @@ struct TimelineOverlays<'a> {
     milestones: &'a MilestoneIndex,
 }
 
-/// The end of the time axis: the latest of the run's planned end, the end of what has been simulated and the current moment.
+/// Returns the time at which the axis ends. This is the run's planned end, unless the simulation or the playhead has gone past
+/// it.
 fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
     inputs.whole.max(inputs.story.end).max(inputs.moment.at)
 }
 
-/// The time up to which the run's history is drawn: the end of what has been simulated, but no later than the current moment if
-/// future events are hidden.
+/// Returns the time at which the timeline stops drawing the run. This is the end of what has been simulated or, if future events
+/// are hidden, the playhead's time if that is earlier.
 fn latest_time_to_draw(inputs: &TimelineInputs<'_>) -> Time {
     if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
 }

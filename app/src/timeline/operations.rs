@@ -199,16 +199,16 @@ impl TimelinePainter<'_> {
         }
     }
 
-    /// Whether an operation's result must be hidden, either because it completes after the current moment while future events are
-    /// hidden, or because the actor whose knowledge is shown has not learned of it.
+    /// Whether an operation's result must be hidden. That is so if future events are hidden and it completes after the playhead.
+    /// It is also so if the timeline shows only what one actor knows, and that actor has not learned the result.
     fn is_result_not_yet_known(&self, operation: &OperationRecord) -> bool {
         let begun = self.operation_visibility(operation) == CausalVisibility::OnlyStartKnownToObserver;
         begun || !self.sight.future && operation.completed.is_some_and(|at| at > self.sight.shown)
     }
 
-    /// Paints an operation's label inside its box `rect` if it fits, or else above it, omitting a label that would overlap
-    /// another. If the lanes leave no space above, the label goes beside the box, but only if the operation is in the
-    /// counterexample (`in_counterexample`) or few operations are in view (`has_few_operations`).
+    /// Paints the label of the operation whose box is `rect`. The label goes inside the box if it fits and otherwise above it,
+    /// and is omitted if it would overlap another. If the lanes have no space above the boxes, it goes beside the box instead,
+    /// but only when `in_counterexample` or `has_few_operations` (few are in view) is set.
     fn paint_operation_label(
         &mut self,
         rect: Rect,

@@ -27,8 +27,8 @@ const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
 const MIN_GAP_BETWEEN_LABELS: f32 = 5.0;
-/// The minimum distance, in points, between the vertical lines of command flags that have no space for a label. A line that would
-/// be closer is not drawn.
+/// The minimum distance, in points, between the vertical lines that mark executed commands. A line that would be closer to the
+/// previous one is omitted, unless there is space for its label.
 const MIN_COMMAND_MARKER_SPACING: f32 = 5.0;
 
 /// The painting context for one frame of the timeline. It paints everything except message arrows.
@@ -82,7 +82,8 @@ impl<'a> TimelinePainter<'a> {
         self.sight.palette
     }
 
-    /// Runs `paint` with a painting context that is clipped to `clip`, and flushes the result.
+    /// Calls `paint` with a painter that is clipped to `clip`. Shapes buffered before or during the call are sent to the screen
+    /// before this returns.
     pub fn with_clip(&mut self, clip: Rect, paint: impl FnOnce(&mut TimelinePainter<'_>)) {
         self.flush_shapes_and_icons();
         let painter = self.painter.with_clip_rect(clip.intersect(self.painter.clip_rect()));
@@ -202,7 +203,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints a lane's line and its state bands, up to the time `end`.
+    /// Paints one actor's lane up to the time `end`: its line, and the bars that show its role or state over time. A crown marks
+    /// where a node became leader.
     pub fn paint_lane(&mut self, lane: &TimelineLane, end: Time) {
         let Some(y) = self.sight.rows.lane_y(lane.actor) else { return };
         let y = self.sight.top + y;
@@ -264,8 +266,9 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Returns the state periods of `lane` that should be drawn. When the causal filter shows only what one actor knows, these
-    /// end with the last state known to that actor, which is assumed to continue. Otherwise all periods are returned.
+    /// Returns the periods to draw on `lane`, in each of which its actor had one role or state. Normally these are all of them.
+    /// If the timeline shows only what one actor knows, they end with the last state known to that actor, which is assumed to
+    /// continue.
     fn state_periods_to_draw<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
         match self.sight.lens {
             Some(lens) if lens.dimmed_lane_interval(lane.actor).is_some() => {
@@ -293,8 +296,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Dims the parts of the lanes that the causal filter treats as concurrent or unknown, and draws a ring around the event that
-    /// the filter is focused on, if any. Does nothing without a filter.
+    /// Dims the parts of each lane that are concurrent with a chosen event, or unknown to a chosen actor. The viewport's
+    /// `CausalFilter` holds that choice, and without one this does nothing. A chosen event also gets a ring around it.
     pub fn dim_causally_filtered_lanes(&mut self, timeline_data: &TimelineData) {
         let Some(lens) = self.sight.lens else { return };
         let veil = self.palette().canvas.gamma_multiply(f32::from(CAUSAL_FILTER_FADE_OF_255) / 255.0);
@@ -328,7 +331,7 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Returns `colour`, made pale if `at` is after the current moment.
+    /// Returns a pale version of `colour` if the time `at` is after the playhead, and otherwise `colour` itself.
     pub(super) fn faded_if_future(&self, colour: Color32, at: Time) -> Color32 {
         if at > self.sight.shown { self.palette().faded_colour(colour) } else { colour }
     }
@@ -376,8 +379,9 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints a cross at the start of a node's downtime, which is otherwise a gap in its lane. `from_x..to_x` is the past or the
-    /// future part of the downtime, and only the part that starts at `band_left_x` gets the cross.
+    /// Paints a cross where a node crashed, at the start of the gap in its lane. The downtime starts at `band_left_x` and is
+    /// painted in two parts, before and after the playhead. `from_x..to_x` is one of them, and gets the cross only if it starts
+    /// at `band_left_x` and is over 3 points wide.
     fn paint_crash_mark(&mut self, y: f32, from_x: f32, to_x: f32, band_left_x: f32, colour: Color32) {
         if from_x == band_left_x && to_x - from_x > 3.0 {
             primitives::push_cross(
@@ -412,8 +416,9 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints a flag (a label on a dashed pole) for each visible command in `marks`, except client requests. The labels are
-    /// centred at `y` and the poles end at `bottom`. Returns each flag's rectangle and command, for hit testing.
+    /// Marks each command in `marks` that is in view, such as a crash or a partition, with a flag: a label on a dashed vertical
+    /// line. Client requests are skipped. The labels are centred at `y` and the lines end at `bottom`. Returns each flag's
+    /// rectangle and command, for hit testing.
     pub fn paint_command_markers<'m>(
         &mut self,
         marks: &'m [ExecutedCommand],
@@ -583,11 +588,12 @@ pub struct RunScrubber<'a> {
     pub whole: Time,
     /// The time up to which the run has been simulated and may be shown.
     pub known: Time,
-    /// The run's history, whose commands are shown as tick marks on the track.
+    /// The run's history. Each command that was executed, such as a crash or a partition, gets a tick mark on the track.
     pub story: &'a TimelineData,
-    /// The current moment.
+    /// The current playback time. The track is filled up to it.
     pub shown: Time,
-    /// The handle's time: the target of a seek in progress, or else the current moment.
+    /// The time at which the slider's handle is drawn. This is the current playback time or, during a jump to another time, the
+    /// jump's target.
     pub marker: Time,
     /// The time range that is visible in the lanes above.
     pub window: (Time, Time),

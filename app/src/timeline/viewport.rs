@@ -16,19 +16,20 @@ const LOST_ARROW_GAP_LANE_FRACTION: f32 = 0.45;
 /// The flight time that is assumed when the real one is unknown, in nanoseconds.
 const ASSUMED_MESSAGE_LATENCY_NANOS: u64 = 60_000_000;
 
-/// The timeline's viewport: everything that determines where and how a message is drawn.
+/// The mapping from a run's times and actors to screen positions in one frame of the timeline. It also holds the colours,
+/// playhead time and filter that decide how each message's arrow looks.
 pub struct TimelineViewport<'a> {
     pub axis: TimeAxis<'a>,
     /// The vertical layout of the lanes.
     pub rows: &'a LaneLayout,
     /// The screen y coordinate of the top of the first lane.
     pub top: f32,
-    /// The current moment. Later events are drawn pale.
+    /// The playhead's time. Later events are drawn pale.
     pub shown: Time,
     pub palette: &'a Palette,
     /// The messages in flight, sorted by ID. They supply the expected arrival times.
     pub flights: &'a [InFlightMessageView],
-    /// Whether events after the current moment are drawn at all.
+    /// Whether events after the playhead are drawn. If so, they are pale.
     pub future: bool,
     /// The causal filter, if any, which highlights the events causally related to one event, or shows only what one actor knows.
     pub lens: Option<CausalFilter<'a>>,
@@ -75,7 +76,8 @@ impl TimelineViewport<'_> {
         (arrow.sent.max(self.shown.min(arrives)), from + (to - from) * part)
     }
 
-    /// Returns how the causal filter shows this arrow, such as dimmed or hidden. Without a filter, every arrow is drawn normally.
+    /// Returns whether `arrow` is drawn normally, dimmed or hidden, given its causal relation to the event or actor that the user
+    /// has chosen. Without a [`CausalFilter`], every arrow is drawn normally.
     pub(super) fn arrow_visibility(&self, arrow: &MessageArrow) -> CausalVisibility {
         self.lens.map_or(CausalVisibility::Normal, |lens| lens.message_visibility(arrow))
     }

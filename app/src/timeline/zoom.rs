@@ -86,9 +86,9 @@ impl Timeline {
         window
     }
 
-    /// Chooses this frame's visible range, before the user's zooming and panning are applied. `unit_axis` is used only to convert
-    /// times to axis positions. While a pointer button is down (`is_pointer_down`), the range does not jump to a requested range or to
-    /// `auto_fit_target`.
+    /// Returns this frame's visible range, before the user's zooming and panning are applied. It follows the playhead, or jumps
+    /// to a new range from a URL or from `auto_fit_target`, but makes no such jump while `is_pointer_down` is set. `unit_axis` is
+    /// used only to convert times to axis positions.
     fn range_before_user_input(
         &mut self,
         inputs: &TimelineInputs<'_>,

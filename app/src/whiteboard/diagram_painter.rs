@@ -105,7 +105,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             .max(second.map_or(0.0, |second| self.painter.text_width(small_font(), second)))
     }
 
-    /// The width of a column of row headings, including the gap after it.
+    /// Returns the width, in points, of the column for the row headings `headings`, including the gap after it. The column fits
+    /// the widest heading, up to a limit that depends on `available`, the width of the whole diagram.
     pub fn heading_column_width(
         &mut self,
         headings: &mut dyn Iterator<Item = &DiagramItem>,
@@ -115,7 +116,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         widest.min(MAX_HEADING_WIDTH).min((available * 0.36).max(96.0)).ceil() + 8.0
     }
 
-    /// Draws one line of text, elided to a width.
+    /// Draws one line of text with its `anchor` point at `at`. Text wider than `max_width` points is shortened with an ellipsis,
+    /// and nothing is drawn if `max_width` is below 7.
     pub fn draw_text(
         &mut self,
         at: Pos2,

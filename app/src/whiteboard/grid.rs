@@ -9,12 +9,12 @@ use super::DiagramSizeHint;
 use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
 use crate::within::Within;
 
-/// The minimum and maximum preferred width of a column.
+/// The range, in points, to which a column's preferred width is clamped: `[min, max]`.
 const COLUMN_WIDTH_RANGE: [f32; 2] = [26.0, 132.0];
 /// The minimum number of columns shown by a grid with a focused column, such as a log, provided that the view is wide enough.
 const MIN_VISIBLE_COLUMNS: usize = 4;
 
-/// The measurements of a grid that do not depend on its height.
+/// The sizes of a grid diagram's headings, columns and rows, in points. None of them depends on the height available to the grid.
 struct GridDimensions {
     row_heading_width: f32,
     column_width: f32,

@@ -24,12 +24,11 @@ use crate::theme;
 use panel_layout::{CachedShapeLayer, LaidOutPanel};
 use pointer::WhiteboardInteraction;
 
-/// The tab's preferred height including its header, in points.
+/// The preferred height, in points, of the Overview tab, including its header.
 pub const PREFERRED_WHITEBOARD_HEIGHT: f32 = 330.0;
-/// The margin around the panels.
+/// The horizontal and vertical margin, in points, between the Overview tab's edges and its panels of diagrams.
 const PANELS_MARGIN: Vec2 = vec2(16.0, 4.0);
-/// The minimum time between two layouts of the whiteboard while the run position changes in every frame, as it does during
-/// playback.
+/// The minimum time between two layouts of the Overview tab's diagrams while playback is moving.
 const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
 
 /// The space that a diagram needs.
@@ -42,7 +41,8 @@ struct DiagramSizeHint {
     preferred_width: f32,
 }
 
-/// Everything that the whiteboard's cached layout depends on, apart from the current position in the run.
+/// The inputs that invalidate the cached layout of the Overview tab's diagrams when they change. The playback position also does,
+/// but is tracked separately.
 #[derive(PartialEq)]
 struct LayoutCacheKey {
     view_size: Vec2,
@@ -64,10 +64,11 @@ pub struct OverviewTab {
     panels: Vec<LaidOutPanel>,
     /// The size of the whole laid-out whiteboard, in points. It may be taller than the tab.
     whiteboard_size: Vec2,
-    /// What the cached panels were laid out for: the cache key, the run position with its trace hash, and the UI time of the
-    /// layout in seconds. `None` before the first layout.
+    /// The conditions under which the cached panels were laid out, or `None` before the first layout. Holds the cache key, then
+    /// the playback position with a hash of the events up to it, then egui's clock time in seconds.
     last_layout_stamp: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
-    /// The run position shown in the previous frame and the trace hash at that position, used to detect that playback is moving.
+    /// The playback position in the previous frame, and a hash of the run's events up to it. A change in either means that
+    /// playback is moving.
     previous_frame_run_position: Option<(RunPosition, u64)>,
     /// The font atlas's fill ratio in the last frame. If it drops, the atlas was rebuilt and cached text shapes are invalid.
     font_atlas_fill_ratio: f32,
@@ -79,8 +80,8 @@ impl OverviewTab {
         &self.text_rects
     }
 
-    /// Paints the lab's picture at the playback's current moment, under the given tabs. Returns the actions that the user
-    /// requested.
+    /// Paints the lab's overview diagrams at the current playback position, below a header with the tabs whose IDs are in `tabs`.
+    /// Returns the actions that the user requested.
     pub fn show(
         &mut self,
         ui: &mut Ui,
