@@ -40,7 +40,7 @@ Exit codes:
   2  The arguments or the input were invalid
   3  No violation was found, but the result is inconclusive";
 
-/// A summary of the commands that `--at`, scripts and run files accept.
+/// The help text that summarises the simulator commands, such as `crash n1`, that `--at`, scripts and run files accept.
 const FAULT_COMMANDS_HELP: &str = "\
 TIME is a simulated time such as 1.5s, 200ms or 3m. If several events happen at
 the same instant, 1.5s+2 selects the point after the first two events at 1.5s.
@@ -584,7 +584,8 @@ pub struct ScreenshotArgs {
     pub output: PathBuf,
 }
 
-/// Suggests a replacement for an unsupported option that users may know from another tool.
+/// Returns advice if `error` is about an unknown option that Maelstrom's `maelstrom test` accepts. Returns `None` for any other
+/// error, or if there is no advice for that option.
 pub fn unsupported_option_hint(error: &clap::Error) -> Option<&'static str> {
     let option = error.get(ContextKind::InvalidArg).filter(|_| error.kind() == ErrorKind::UnknownArgument)?;
     let ContextValue::String(option) = option else { return None };

@@ -156,8 +156,8 @@ pub fn unsupported_maelstrom_option_hint(option: &str) -> Option<&'static str> {
     })
 }
 
-/// Restores `--` in the options of a `potholes node` command that was copied from a web page, where two hyphens have become
-/// a dash: –nemesis, —nemesis, –-nemesis.
+/// Replaces a leading en dash or em dash with `--` in the options of a `potholes node` command. Web pages often turn two hyphens
+/// into a dash, so a copied command may contain `–nemesis`, `—nemesis` or `–-nemesis`.
 pub fn restore_double_hyphens(args: Vec<OsString>) -> Vec<OsString> {
     if args.get(1).is_none_or(|command| command != "node") {
         return args;

@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-/// The git commit that this program was built from, if the packager (such as `cargo web package`) set `POTHOLES_BUILT_FROM`.
-/// Asking git in every build would recompile the app after each commit.
+/// The git commit that this program was built from, if the packager (such as `cargo web package`) set `POTHOLES_BUILT_FROM`. The
+/// build does not ask git itself, because the app would then be recompiled after every commit.
 const BUILD_COMMIT: Option<&str> = option_env!("POTHOLES_BUILT_FROM");
 
 /// The version, followed by the commit in parentheses if it is known.

@@ -32,7 +32,8 @@ pub struct RunConfig {
     pub time: Duration,
     /// How long the nodes get to converge after all faults have healed, before the clients perform their final reads.
     pub rest: Duration,
-    /// The latency between nodes, and between nodes and services.
+    /// The latency of messages between nodes, and between a node and a built-in service such as `lin-kv`. Client messages are not
+    /// delayed.
     pub latency: LatencyDistribution,
     /// The probability, from 0 to 1, of losing a message between two nodes or between a node and a service. Client messages are
     /// never lost.
@@ -43,7 +44,7 @@ pub struct RunConfig {
     pub interval: Duration,
     /// The topology sent to the nodes in the broadcast workload.
     pub topology: Topology,
-    /// The consistency models that transactions must satisfy.
+    /// The guarantees to check in a transactional workload, such as serializability. Other workloads have fixed guarantees.
     pub levels: Vec<Guarantee>,
     /// The fraction of requests that must succeed, or `None` if there is no such requirement.
     pub availability: Option<RequiredAvailability>,
@@ -84,7 +85,7 @@ impl RunConfig {
         }
     }
 
-    /// Sets the number of nodes, named `n0`, `n1` and so on, with one client each.
+    /// Sets the number of nodes, which are named `n0`, `n1` and so on. It also resets the number of clients to one per node.
     pub fn with_node_count(mut self, node_count: u16) -> Self {
         self.nodes = (0..node_count).map(|node| format!("n{node}")).collect();
         self.clients = node_count.into();
@@ -101,7 +102,8 @@ impl RunConfig {
     }
 }
 
-/// The resource limits for programs. A program that exceeds one is reported with its node and output line.
+/// The timeouts and size limits of a run of real programs. When a program exceeds one, the report names its node and quotes its
+/// output where that applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourceLimits {
     /// How long a node may take to reply to a setup message (`init` or `topology`).
@@ -111,12 +113,13 @@ pub struct ResourceLimits {
     pub answer: Option<Duration>,
     /// The maximum length of a line of a program's output, in bytes.
     pub line: usize,
-    /// The maximum number of messages in flight. The same limit applies to the messages queued for one node, and to a node's
-    /// messages to clients that match no pending request. Exceeding it ends the run.
+    /// The message count above which the run ends because a node is flooding the network. It applies separately to three counts:
+    /// all messages in flight, one node's unread input, and one node's unsolicited messages to clients.
     pub waiting: u64,
     /// The maximum size of the history's EDN text, in bytes. The run ends early if the history grows beyond it.
     pub history: usize,
-    /// The maximum number of messages recorded for export. All messages are counted.
+    /// The maximum number of messages that are recorded individually for export. Later messages still count towards the
+    /// statistics.
     pub messages: usize,
 }
 
@@ -138,7 +141,7 @@ impl Default for ResourceLimits {
 pub struct MessageTracingOptions {
     /// Report each message when it is sent.
     pub sent: bool,
-    /// Report each message when it is received.
+    /// Whether to report each message to the run's progress callback when it is received.
     pub received: bool,
 }
 

@@ -36,8 +36,9 @@ use setup::AwaitedSetupReply;
 const PROGRAM_EVENT_CHANNEL_CAPACITY: usize = 4_096;
 /// The interval for polling child processes and the stop signal, in nanoseconds.
 const PROCESS_POLL_INTERVAL_NS: u64 = 50_000_000;
-/// If one iteration of the event loop takes longer than this, in nanoseconds, the loop assumes that this process was suspended
-/// (by Ctrl-Z, for example) and does not count the time.
+/// The longest that one iteration of the event loop can plausibly take, in nanoseconds. After a longer one, the loop assumes that
+/// this process was suspended (by Ctrl-Z, for example). It then leaves that time out of the run's clock, so that the nodes are
+/// not blamed for it.
 const PROCESS_SUSPENSION_THRESHOLD_NS: u64 = 1_000_000_000;
 /// How long to drain standard error after killing the programs, in nanoseconds.
 const STDERR_DRAIN_TIMEOUT_NS: u64 = 2_000_000_000;
@@ -55,7 +56,8 @@ pub enum RunProgressEvent<'a> {
         /// The text of the line, without its newline.
         line: &'a str,
     },
-    /// A message was sent or received. This is reported only if [`RunConfig::overhears`] asks for it.
+    /// A node, service or client sent or received a message. This event is emitted only if tracing is turned on in
+    /// [`RunConfig::overhears`].
     Message {
         /// True if the message was sent, and false if it was received.
         sent: bool,
@@ -91,7 +93,7 @@ enum ScheduledAction {
     RequestTimeout(usize, u64),
     /// Start or heal a fault.
     InjectOrHealFault,
-    /// End the current phase.
+    /// Move on to the next `RunPhase`, such as from running the workload to waiting for convergence.
     NextPhase,
     /// Restart a random Kafka client.
     RestartClient,
@@ -152,8 +154,8 @@ pub(crate) struct EventLoop<'a> {
     network: Network,
     scheduled_actions: BinaryHeap<Reverse<(u64, ScheduledAction)>>,
     phase: RunPhase,
-    /// When the next request was due, in nanoseconds since the start of the run, if it is still unsent because all clients are
-    /// busy.
+    /// Since when the next request has been waiting for an idle client, in nanoseconds since the start of the run. It is the time
+    /// at which the request was due, or `None` if no request is waiting.
     all_clients_busy_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
     delay_from_busy_clients_ns: u64,
@@ -180,8 +182,8 @@ pub(crate) struct EventLoop<'a> {
     /// Traced messages that have not been passed to the progress callback yet. Each holds whether it was sent (true) or received
     /// (false), its time in nanoseconds since the start of the run, and its JSON line.
     message_traces_to_flush: Vec<(bool, u64, String)>,
-    /// The common prefix of the environment marker that tags every process of this run, so that leftover processes can be found
-    /// and killed.
+    /// The prefix shared by this run's cleanup tags. A cleanup tag is the value of an environment variable that a node's
+    /// processes inherit, so that leftover ones can be found and killed.
     cleanup_tag_prefix: String,
     early_end_reason: Option<&'static str>,
     program_event_channel: (SyncSender<ProgramEvent>, Receiver<ProgramEvent>),

@@ -15,7 +15,7 @@ pub struct MisbehaviourFinding {
     pub at: f64,
     /// What happened, in a sentence.
     pub sentence: String,
-    /// The offending line, or the program's last lines on standard error.
+    /// Evidence to quote in the report, such as the program's offending line of output or its last lines on standard error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<String>,
     /// The number of occurrences.
@@ -30,7 +30,8 @@ const MAX_FINDINGS: usize = 50;
 pub(crate) struct FindingList(pub Vec<MisbehaviourFinding>);
 
 impl FindingList {
-    /// Adds a finding. One that differs from an earlier finding only in its line or time just increments the count.
+    /// Adds a finding. If one with the same kind, node and sentence is already listed, this increments that one's `times`
+    /// instead.
     pub(crate) fn add(&mut self, finding: MisbehaviourFinding) {
         let known = self.0.iter().position(|other| {
             (other.kind, &other.node, &other.sentence) == (finding.kind, &finding.node, &finding.sentence)

@@ -41,8 +41,8 @@ pub(crate) struct ClientIdentity<'a> {
 pub(crate) struct HistoryRecorder {
     workload: Workload,
     pub edn_text: String,
-    /// The `:index` of each event that the checker skips, in ascending order. These are a counter workload's reads before the
-    /// final ones, which may be stale.
+    /// The `:index` of each history event that the checker skips, in ascending order. A counter's reads are allowed to be stale,
+    /// so all of them are skipped except the final reads at the end of the run.
     pub excluded_event_indices: Vec<u64>,
     pub requests: Vec<RequestRecord>,
     /// The node that received each request, by the `:index` of its invocation.
@@ -191,8 +191,9 @@ impl HistoryRecorder {
         self.end_edn_event();
     }
 
-    /// Closes the EDN map of the event being written. For an eventually consistent workload, the first event also gets a
-    /// `:potholes-asked` list of the guarantees to check, so that `potholes check` does not fail the history for a stale read.
+    /// Closes the EDN map of the history event that is being written. For an eventually consistent workload, it first adds a
+    /// `:potholes-asked` key to the history's first event. That key lists the guarantees to check, so that `potholes check` does
+    /// not fail the history for a stale read.
     fn end_edn_event(&mut self) {
         if self.event_count == 1 && self.workload.has_final_reads() {
             let expected = required_guarantees(self.workload);

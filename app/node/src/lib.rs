@@ -60,13 +60,13 @@ pub use statistics::{LatencyQuantiles, RequestStats, SetElementStats};
 #[non_exhaustive]
 #[expect(missing_docs, reason = "the sentence of each says what its fields are")]
 pub enum StartError {
-    /// There is no such program.
+    /// The nodes' executable was not found. Holds the path or name that was given for it.
     #[error("cannot find the program {}. Use --bin to name the executable that each node runs", .0.display())]
     NoProgram(PathBuf),
     /// The program exists but could not be started.
     #[error("cannot start {}: {error}{hint}", .program.display())]
     NotStarted { program: PathBuf, error: std::io::Error, hint: &'static str },
-    /// The number of nodes or one of their names is invalid.
+    /// The number of nodes is out of range, or a node's name is invalid. Holds the error message.
     #[error("{0}")]
     Nodes(String),
 }

@@ -37,9 +37,9 @@ pub fn guarantee_for_model(model: Model) -> Option<Guarantee> {
 }
 
 impl FinishedRun {
-    /// Checks a transactional history against each of `models` that has no equivalent guarantee (see [`guarantee_for_model`]),
-    /// and appends the results to `model_verdicts`. A violation becomes a finding in the report, and an undecided model makes the
-    /// run inconclusive.
+    /// Checks a transactional history against those `models` for which [`guarantee_for_model`] returns `None`. The results are
+    /// appended to `model_verdicts`. A violated model is also added to the report's findings, and an undecided one to its reasons
+    /// for an undecided verdict.
     pub fn check_models_lacking_equivalent_guarantee(&mut self, models: &[Model], interrupted: &AtomicBool) {
         let models: Vec<Model> =
             models.iter().copied().filter(|model| guarantee_for_model(*model).is_none()).collect();

@@ -24,8 +24,8 @@ pub(crate) struct ProgramEvent {
 pub(crate) enum ProgramOutput {
     /// A line on standard output, parsed as a message, or the reason why it is not a valid message.
     StdoutLine(Result<StdoutMessage, InvalidOutputLineError>),
-    /// The program's first output is a valid message, but no newline has followed it yet. Holds the message's text, truncated for
-    /// display.
+    /// The program has written its first message but has not ended the line, which may explain why setup is stuck. Holds the
+    /// message's text, truncated for display.
     MessageWithoutNewline(String),
     /// A line on standard error.
     StderrLine(String),
@@ -52,13 +52,14 @@ pub(crate) struct RunningProgram {
     stdin_queue: Sender<Vec<u8>>,
     /// The number of lines waiting to be written to the program's standard input.
     queued_stdin_line_count: Arc<AtomicU64>,
-    /// The input lines held back until the program writes its first message, which shows that it has handled `init`. `None` once
-    /// they have been released.
+    /// The lines of input that are held back so that the program handles `init` before anything else. They are released when it
+    /// writes its first message, and the field then becomes `None`.
     messages_held_until_first_output: Option<Vec<Vec<u8>>>,
 }
 
 impl RunningProgram {
-    /// Spawns the program in the temporary directory, as Maelstrom does. Its output goes to `events`.
+    /// Spawns the program and sends its output to `events`. Its working directory is the system's temporary directory, as in
+    /// Maelstrom.
     pub(crate) fn spawn(options: &SpawnOptions<'_>, events: &SyncSender<ProgramEvent>) -> io::Result<Self> {
         let mut command = Command::new(options.program);
         command
@@ -118,8 +119,8 @@ impl RunningProgram {
         }
     }
 
-    /// Queues a line for the program's standard input, even if the program has not handled `init` yet. Returns the number of
-    /// queued lines, or 0 if the program no longer accepts input.
+    /// Queues a line for the program's standard input at once, without waiting for the program to handle `init`. Returns the
+    /// length of the queue including this line, or 0 if the program no longer accepts input.
     pub(crate) fn enqueue_stdin_line(&self, line: Vec<u8>) -> u64 {
         let queued_count = self.queued_stdin_line_count.fetch_add(1, Ordering::Relaxed) + 1;
         // A failed write means that the program has exited, which polling detects.

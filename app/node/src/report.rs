@@ -20,8 +20,9 @@ use crate::network::ParticipantIndex;
 use crate::statistics::{self, RequestStats, SetElementStats};
 use crate::verdict::{self, HistoryCheckResult};
 
-/// A correct program may reject several requests of one kind in a row, such as compare-and-sets with stale values. If none
-/// succeeded but fewer than this many were sent, the finding adds that chance may be the cause.
+/// How many requests of one kind must be sent before a complete lack of successes is not put down to chance. A correct program
+/// may reject several in a row, such as compare-and-sets with stale values. Below this count, the report of the failure adds that
+/// chance may be the cause.
 const CONCLUSIVE_REJECTION_COUNT: u64 = 20;
 /// The last words of the finding that reports a missed `--availability` target. The `results.edn` writer recognises that finding
 /// by this suffix.
@@ -79,7 +80,8 @@ pub struct ClusterRunReport {
     /// is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub elements: Option<SetElementStats>,
-    /// Reasons for an undecided verdict besides those in `claims`, such as a run that ended early.
+    /// General reasons why the overall verdict is undecided, such as a run that ended early. Reasons that concern a single
+    /// checked guarantee are in `claims` instead.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub open: Vec<String>,
 }
@@ -115,8 +117,8 @@ pub struct FinishedRun {
     pub seed: u64,
     /// The injected faults, in order.
     pub faults: Vec<InjectedFault>,
-    /// The verdicts on consistency models that have no guarantee of their own, such as cursor stability. Empty until
-    /// [`FinishedRun::check_models_lacking_equivalent_guarantee`] is called.
+    /// The verdicts on the requested consistency models that no `Guarantee` variant represents, such as cursor stability. Empty
+    /// until [`FinishedRun::check_models_lacking_equivalent_guarantee`] is called.
     pub model_verdicts: Vec<ModelVerdict>,
     node_by_event_index: BTreeMap<u64, ParticipantIndex>,
     pub(crate) participant_names: Vec<String>,

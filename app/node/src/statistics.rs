@@ -43,9 +43,10 @@ pub struct RequestStats {
     pub failed: u64,
     /// The number of requests with an unknown outcome.
     pub unknown: u64,
-    /// The latencies of the successful requests.
+    /// The latency quantiles of the successful requests, in milliseconds, or `None` if none succeeded.
     pub latency_ms: Option<LatencyQuantiles>,
-    /// Whether any request was legitimately rejected, such as a compare-and-set with a stale value.
+    /// Whether any request failed with an error that a correct program may return. Examples are a missing key, a transaction
+    /// conflict, and a compare-and-set with a stale value.
     #[serde(skip)]
     pub refused: bool,
 }
@@ -98,16 +99,18 @@ pub struct SetElementStats {
     pub stale: u64,
     /// The number of elements that were acknowledged or seen, but are missing from the final reads.
     pub lost: u64,
-    /// The number of elements that are neither stable nor lost, usually because no read began after they were acknowledged or
-    /// first seen.
+    /// The number of elements for which the reads show neither that they stayed visible nor that they were lost. Usually no read
+    /// began after they were acknowledged or first seen.
     pub never_read: u64,
-    /// Quantiles, in milliseconds, of the time from when an element was acknowledged or first seen until the last read that
-    /// omitted it began. `None` if no element became permanently visible.
+    /// Quantiles of how long elements took to become permanently visible, in milliseconds, or `None` if none did. Each time runs
+    /// from when the element was acknowledged or first seen to the start of the last read that omitted it. It is 0 if no later
+    /// read omitted the element.
     pub stable_latency_ms: Option<LatencyQuantiles>,
 }
 
-/// The times that determine whether one element of a set is stable, stale or lost: when it was first acknowledged or seen, and
-/// when the last reads that included and omitted it began. Each is stored as nanoseconds plus 1, so that 0 can mean never.
+/// The timestamps that show whether an element added to a set stayed visible to reads or was lost. They are when it was first
+/// acknowledged or seen, when the last read that included it began, and when the last read that omitted it began. Each is stored
+/// as nanoseconds plus 1, so that 0 can mean never.
 #[derive(Clone, Copy, Default)]
 struct SetElementVisibilityTimes {
     first_confirmed_at: u64,

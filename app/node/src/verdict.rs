@@ -25,8 +25,8 @@ pub(crate) struct HistoryCheckResult {
     pub parsed_history: Option<ImportedHistory>,
 }
 
-/// Returns the guarantees that a workload's full history must satisfy. Counters need only converge, because their full history
-/// includes reads that may be stale, which the run's own check leaves out.
+/// Returns the guarantees that a workload's full history must satisfy. For a counter this is only convergence, because reads
+/// before the final ones may be stale. (`check_history` leaves those reads out, so it can check more.)
 pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
     if workload.checks_only_final_reads() {
         return vec![Guarantee::Convergent];

@@ -1,6 +1,6 @@
 //! The window's layouts, pages and tabs.
 
-/// The window's overall layout, which a link or a command can choose.
+/// The window's overall layout. The user can switch it in the app, and a link to a run can specify it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WindowLayoutMode {
     /// The full workbench, with all panels.
@@ -22,13 +22,15 @@ pub enum AppPage {
     Labs,
     /// The list of lessons.
     Lessons,
-    /// The page that lists the violations that the learner has caused, each with a link. The UI calls it the field guide.
+    /// The page that lists the violations that the learner has caused, each with a link that replays it. The UI calls it the
+    /// field guide.
     UserViolationList,
     /// Preferences and keyboard shortcuts.
     Settings,
     /// The glossary.
     Glossary,
-    /// Reproductions of the lab's published figures, and distributions over many runs.
+    /// Charts computed from many runs: reproductions of figures from publications about the lab's protocol, and charts that the
+    /// user defines.
     Figures,
     /// The map of consistency models.
     ConsistencyModels,
@@ -49,7 +51,7 @@ pub enum SidePanelTab {
     Lesson,
     /// Details of the selection.
     Inspector,
-    /// The lab's own views, such as its replicated logs.
+    /// The visualisations that are specific to the open lab, such as a table of the nodes' replicated logs.
     #[serde(rename = "Logs")]
     LabSpecificViews,
     /// The timeline, in layouts where it shares its space with the lab's views.
@@ -57,7 +59,7 @@ pub enum SidePanelTab {
     Timeline,
     /// The status of each guarantee.
     Verdict,
-    /// The list of the run's commands.
+    /// The list of the run's scheduled simulator commands, such as crashes and partitions.
     Commands,
     /// The panel for the lab's settings, its potholes (deliberate bugs), the seed and the level of random fault injection.
     Settings,
@@ -80,10 +82,10 @@ pub enum SidePanelTab {
 /// The ID of the tab that charts measurements over simulated time. Every lab has this tab.
 pub const CHARTS_TAB_ID: &str = "Figures";
 
-/// The ID and title of the tab that shows the lab's diagrams of its current state.
+/// The ID of the tab that shows diagrams of the protocol's current state. The same text is shown as the tab's title.
 pub const OVERVIEW_TAB_ID: &str = "Overview";
 
-/// The ID and title of the tab that lists the rules of the lab's protocol.
+/// The ID of the tab that lists the rules of the lab's protocol. The same text is shown as the tab's title.
 pub const RULES_TAB_ID: &str = "Rules";
 
 crate::deprecated::aliases!(action::layout);

@@ -30,17 +30,19 @@ pub enum UiAction {
     Toggle(ActorId),
     /// Applies a simulator command, such as a crash or a partition, at the current moment of the run.
     Do(Command),
-    /// Applies a simulator command that heals a fault or turns off a pothole (a deliberate bug in the lab's protocol).
+    /// Applies a simulator command that heals a fault or turns off a deliberate bug in the lab's protocol. It is handled exactly
+    /// like `Do`.
     Mend(Command),
     /// Describes what the simulator command under the mouse pointer would do, without applying it. `None` ends the preview.
     Preview(Option<Command>),
-    /// Seeks to this moment.
+    /// Moves playback to this position in the run.
     Seek(RunPosition),
     /// Seeks to the moment of an event.
     ShowEvent(EventId),
     /// Shows the causes of an event in the inspector.
     OpenWhy(EventId),
-    /// Runs the simulation until this condition holds. It uses the same syntax as the conditions in lessons.
+    /// Runs the simulation until this condition holds, such as `leads(n2)`. The syntax is that of the `until:` lines in lesson
+    /// files.
     RunUntil(String),
     /// Runs a UI command (as opposed to a simulator command), as if its keyboard shortcut had been pressed.
     Window(command::Command),
@@ -48,7 +50,7 @@ pub enum UiAction {
     Open(Option<AppPage>),
     /// Brings a tab to the front, wherever the current layout has it.
     ShowTab(SidePanelTab),
-    /// Shows the view with this ID below the canvas.
+    /// Shows the tab with this ID, such as `Rules`, in the panel below the cluster diagram.
     ShowStrip(String),
     /// Shows or hides the chart with this ID.
     TogglePlot(String),
@@ -56,7 +58,7 @@ pub enum UiAction {
     OpenLab(&'static str),
     /// Opens a run, given either a link to it or the contents of a run file.
     OpenText(String),
-    /// Edits the run's definition or its branches.
+    /// Changes the open run's inputs, such as its settings or seed, or its branches (alternative versions of the run).
     Edit(RunEdit),
     /// Controls the lesson.
     Lesson(LessonAction),
@@ -66,11 +68,12 @@ pub enum UiAction {
     PlayFailure(&'static str),
     /// Switches the window's layout.
     Stage(WindowLayoutMode),
-    /// Starts the assignment that these link parameters describe (`&task=…&goal=…`). `None` closes the open assignment.
+    /// Starts an assignment on the open run, or closes the current assignment if `None`. The string describes the assignment as
+    /// URL parameters (`&task=…&goal=…`).
     Assign(Option<String>),
-    /// Controls the side-by-side comparison.
+    /// Controls the side-by-side comparison of the open run with a run that uses a different setting or lab.
     Beside(ComparisonAction),
-    /// Controls the summary of a shared run.
+    /// Controls the summary that explains a run to someone who opens a link to it.
     Tale(RunSummaryAction),
     /// Moves to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
     Lecture(LectureAction),
@@ -82,20 +85,22 @@ pub enum UiAction {
     Search(ViolationSearchAction),
     /// Sets the playback speed as a factor of the normal speed: 0.25 is a quarter.
     Pace(f32),
-    /// Compares branches, or controls the search for the point of no return: the step after which a violation became almost
+    /// Controls the what-if analyses: comparing alternative versions of the run, and estimating when its violation became almost
     /// inevitable.
     Futures(WhatIfAnalysisAction),
-    /// Exports part of the run to a file.
+    /// Exports a time range of the run to a file, such as an SVG space-time diagram.
     Export(ExportRequest),
     /// Copies this text to the clipboard.
     Copy(String),
-    /// Shows this message to confirm that text was copied, unless there is no clipboard.
+    /// Shows this confirmation message as a toast after text has been copied. It does nothing if the app has no access to a
+    /// clipboard.
     Copied(&'static str),
     /// Saves these bytes under this file name, or offers them as a download.
     Save(String, Vec<u8>),
     /// Submits the assignment to the teacher's server, under this student name.
     HandIn(String),
-    /// Opens, saves or deletes the backup that is kept when saved state crashes the app or cannot be read.
+    /// Opens, saves or deletes the backup of the app's saved state. The app makes this backup when the state cannot be read or
+    /// causes a crash.
     Aside(AppStateBackupAction),
     /// Shows this message as a toast.
     Say(String),

@@ -8,34 +8,35 @@ use sim::{RunPosition, Time, TimedCommand};
 
 use super::Selection;
 
-/// A change to the run's definition or to its branches.
+/// A change to the open run's inputs, such as its settings or seed, or to its list of branches. A branch is an alternative
+/// version of the run that the user can switch to.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RunEdit {
-    /// Replaces the whole list of commands.
+    /// Replaces all of the run's scheduled simulator commands, such as crashes and partitions.
     Commands(Vec<TimedCommand>),
     /// Changes a setting, written as `PARAM=VALUE`.
     Parameter(String),
-    /// Replaces the program that the nodes run.
+    /// Replaces the program that the nodes run with this source code.
     Code(String),
     /// Changes the random seed.
     Seed(u64),
-    /// Changes the run's duration, given as text such as `60s`.
+    /// Changes how long the open run lasts in simulated time, given as text such as `60s`.
     Length(String),
     /// Changes the level of random fault injection.
     Chaos(sim::chaos::ChaosLevel),
-    /// Switches to the branch with this index.
+    /// Switches to the branch (an alternative version of the run) with this index.
     Branch(usize),
-    /// Deletes the branch with this index.
+    /// Deletes the branch (an alternative version of the run) with this index.
     ForgetBranch(usize),
-    /// Renames the branch with this index.
+    /// Renames the branch (an alternative version of the run) with this index.
     NameBranch(usize, String),
 }
 
-/// A move to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
+/// A user action that steps forwards or backwards through a lecture. A lecture is a run that pauses at set times to show
+/// captions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LectureAction {
-    /// Plays until the next stop (a time at which the lecture pauses to show a caption). During playback, it jumps straight
-    /// there.
+    /// Plays until the lecture next pauses to show a caption. If the run is already playing, it skips straight to that point.
     PlayToNextPausePoint,
     /// Seeks back to the previous stop (a time at which the lecture pauses to show a caption), or to the start if there is none.
     GoToPreviousPausePoint,
@@ -55,9 +56,10 @@ pub enum LessonAction {
     NextStep,
     /// Goes back one step.
     PreviousStep,
-    /// Returns to the start of this step, and keeps the learner's attempt as a branch.
+    /// Rewinds to the start of the lesson's current step. The learner's attempt is kept as a branch (an alternative version of
+    /// the run).
     RestartStep,
-    /// Performs the step's action for the learner.
+    /// Plays the recorded solution of the lesson's current step, so that the learner does not have to perform it.
     PerformStepAutomatically,
     /// Closes the lesson and keeps its run open.
     CloseLesson,
@@ -68,9 +70,10 @@ pub enum LessonAction {
 pub enum FiguresAction {
     /// Shows another figure.
     Show(FigureChoice),
-    /// Replaces the contents of the custom figure's form.
+    /// Stores what the user has entered in the form that defines a custom chart.
     Fill(CustomFigureForm),
-    /// Computes the selected figure. For a reproduction of a published figure, `Some` overrides the number of runs to simulate.
+    /// Computes the selected figure. For a reproduction of a published figure, the value is the number of runs per curve or
+    /// point, and `None` uses the figure's default. A custom figure ignores the value.
     Compute(Option<u64>),
     /// Stops computing and keeps the partial result.
     CancelComputation,
@@ -84,7 +87,7 @@ pub enum FigureChoice {
     LabDefault,
     /// The reproduction of a figure from a publication, by its index among the lab's figures.
     Published(usize),
-    /// A figure that the user defines, which plots any measure over many seeds of the open run.
+    /// A chart that the user defines. It plots a chosen metric over many repeats of the open run, each with a different seed.
     CustomFigure,
 }
 
@@ -93,11 +96,12 @@ pub enum FigureChoice {
 pub struct CustomFigureForm {
     pub measure: String,
     pub runs: u64,
-    /// The setting to vary along the x axis. With `None`, the figure is a distribution.
+    /// The setting to vary along the x axis. With `None`, the figure shows how the measured value is distributed over the runs.
     pub along: Option<String>,
     /// The values to try for the setting on the x axis, separated by commas.
     pub values: String,
-    /// Whether to draw the distribution as a cumulative distribution function instead of as a histogram.
+    /// Whether to draw the measured values as a cumulative distribution function instead of a histogram. It applies when no
+    /// setting is varied along the x axis.
     pub shares: bool,
 }
 
@@ -119,7 +123,7 @@ pub enum ComparisonAction {
 pub enum ComparisonVariation {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
-    /// The second run uses the lab with this ID, with its default settings.
+    /// Compares the open run with a run of the lab that has this ID, using that lab's default settings.
     Lab(&'static str),
 }
 
@@ -131,13 +135,13 @@ pub enum RunSummaryAction {
     /// Sets the caption that the person sharing the run writes for it: a headline, and optionally an explanation on the following
     /// lines.
     Say(String),
-    /// Rewinds to just before the first event that led to the failure, so that the person viewing the shared run can try
-    /// something else.
+    /// Rewinds so that the viewer can try something other than what led to the failure. It goes to just before the first manual
+    /// command in the summary, or before the summary's first step if none is manual.
     RewindBeforeFailureCause,
-    /// Plays a what-if variant of the run, such as one that skips a manual step, as a new branch. The value is an index into
-    /// `RunSummaryState::what_if_alternatives`.
+    /// Plays a modified copy of the run, such as one with the bug turned off or one manual command left out. The copy opens as a
+    /// new branch, so the original run is kept. The value is an index into `RunSummaryState::what_if_alternatives`.
     Otherwise(usize),
-    /// Closes the summary and shows all panels.
+    /// Closes the summary that explains the run, and reveals all of the app's panels.
     Close,
 }
 
@@ -155,54 +159,60 @@ pub enum ConsistencyMapAction {
 pub enum ImportedHistoryAction {
     Seek(RunPosition),
     Select(Selection),
-    /// Seeks to the fault in the imported history that has this event ID.
+    /// Seeks to a marker on the imported history's timeline, such as an injected fault. The value is the ID of the marker's
+    /// event.
     Flag(u64),
     /// Shows the evidence that this guarantee was violated.
     Choose(Guarantee),
-    /// Closes the history and returns to the run.
+    /// Closes the viewer for the imported history, and shows the simulated run again.
     Close,
 }
 
 /// A user action in the panel that searches for a run that violates a guarantee.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ViolationSearchAction {
-    /// Selects the guarantee to violate.
+    /// Selects the guarantee or invariant for which the search should find a violation.
     Choose(SearchGoal),
-    /// Sets whether every run that the search tries also includes the commands of the open run.
+    /// Sets whether the search keeps the open run's simulator commands, such as the user's crashes and partitions, in every run
+    /// that it tries.
     Keep(bool),
-    /// Starts searching for the selected goal.
+    /// Starts searching for a run that violates the selected guarantee or invariant.
     StartSearch,
-    /// Starts searching for a run that violates the property with this name.
+    /// Selects the guarantee or invariant with this name, and starts searching for a run that violates it.
     BeginWith(&'static str),
     /// Stops the search and keeps the best result so far.
     StopSearch,
-    /// Opens the lab's ready-made bug demonstration with this index.
+    /// Opens one of the lab's prepared runs that demonstrate a bug, paused where the user has to act. The value is an index into
+    /// the result of `demos_for_lab`.
     Ready(usize),
     /// Opens the run that was found, at the moment of the violation.
     OpenFoundRun,
-    /// Plays the run that was found, from shortly before its first command.
+    /// Plays the smallest failing run that the search has found, from shortly before its first simulator command (such as a
+    /// crash).
     PlayFoundRun,
 }
 
-/// A user action that compares branches or looks for the point of no return: the step after which a violation became almost
-/// inevitable. The search replays the run from several steps with new random seeds, and each such replay is called a future.
+/// A user action that compares alternative versions of a run, or estimates when its violation became almost inevitable. The
+/// estimate comes from replaying the run from several points with new random seeds. Each such replay is called a future.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WhatIfAnalysisAction {
-    /// Starts searching for the step after which the first violation became almost inevitable. The value is the number of
-    /// reseeded replays to run from each step.
+    /// Starts estimating when the run's first violation became almost inevitable, by replaying the run from several points with
+    /// new random seeds. The value is the number of replays from each point.
     Begin(u32),
-    /// Stops the search for the step at which a violation became almost inevitable, and keeps the results so far.
+    /// Stops the replays that estimate when a violation became almost inevitable, and keeps the results so far.
     StopFailureForecast,
     Close,
-    /// Opens, as a new branch, one of the reseeded replays that were forked at `step`. If `breaks` is true, it picks a replay
-    /// that violates the guarantee, and otherwise one that does not.
+    /// Opens one of the replays with a new random seed, as a new branch of the run. `step` is the index of the point at which the
+    /// replay departs from the original run. `breaks` selects a replay that violates the guarantee (true) or one that does not
+    /// (false).
     Open {
         step: usize,
         breaks: bool,
     },
-    /// Returns from a reseeded replay to the run that it was forked from.
+    /// Leaves a replay with a new random seed, and returns to the original run that it was forked from.
     ReturnToOriginalRun,
-    /// Compares the branch with this index with the current branch. `None` ends the comparison.
+    /// Compares the current run with the branch (an alternative version of the run) that has this index. `None` ends the
+    /// comparison.
     Compare(Option<usize>),
 }
 
@@ -212,16 +222,18 @@ pub struct ExportRequest {
     pub format: ExportFormat,
     /// The time range to export, such as `1s..2.5s`.
     pub window: String,
-    /// Whether to export only the events that are causes or effects of the selection.
+    /// Whether to export only the causes and effects that are currently highlighted in the app. It has no effect if none are
+    /// highlighted.
     pub causes: bool,
     /// The file's name.
     pub name: String,
 }
 
-/// An action on the backup of saved state that crashed the app or could not be read.
+/// A user action on the backup of the app's saved state. The app makes this backup when the state cannot be read or causes a
+/// crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AppStateBackupAction {
-    /// Opens the run that is stored in the backup.
+    /// Opens the run from the backup of the app's saved state, which is made when that state cannot be read or causes a crash.
     OpenBackedUpRun,
     /// Saves the backup as a file.
     SaveToFile,

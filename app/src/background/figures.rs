@@ -31,8 +31,9 @@ impl BackgroundFigureComputation {
         &self.computation
     }
 
-    /// Makes progress without blocking for long, and returns whether there are new results. On the desktop it collects the worker
-    /// threads' results. In a browser it simulates for one time slice, checking the clock about every `events_per_slice` events.
+    /// Advances the computation without blocking for long, and returns whether there are new results. On the desktop it only
+    /// collects the worker threads' results, and ignores `events_per_slice`. In a browser it simulates batches of about
+    /// `events_per_slice` events until its share of the UI frame is used up.
     pub fn advance(&mut self, events_per_slice: u64) -> bool {
         let before = self.computation.finished_task_count();
         #[cfg(not(target_arch = "wasm32"))]
@@ -85,7 +86,7 @@ mod workers {
     use rayon::iter::{IndexedParallelIterator, IntoParallelIterator, ParallelIterator};
     use run::figure::{FigureComputation, FigurePlan, FigureTaskResult};
 
-    /// How long to wait for a worker's result before returning, so that the caller can check for cancellation.
+    /// The longest that `wait_for_result` blocks, so that its caller can regularly check for cancellation.
     const WORKER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
     /// Runs the independent simulation tasks of one `FigurePlan` in parallel, on every core.

@@ -37,8 +37,9 @@ impl BackgroundFailureForecast {
         !self.is_stopped && !self.estimator.is_done()
     }
 
-    /// Makes progress without blocking for long, and returns whether work remains. On the desktop it collects the worker threads'
-    /// results. In a browser it simulates for one time slice, checking the clock about every `events_per_slice` events.
+    /// Advances the replays without blocking for long, and returns whether work remains. On the desktop it only collects the
+    /// worker threads' results, and ignores `events_per_slice`. In a browser it simulates batches of about `events_per_slice`
+    /// events until its share of the UI frame is used up.
     pub fn advance(&mut self, events_per_slice: u64) -> bool {
         if !self.is_running() {
             return false;
@@ -79,8 +80,8 @@ mod workers {
 
     use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 
-    /// Runs a forecast's replays on one thread per core. The threads take the replays in numerical order, so the estimates for
-    /// all the fork points (where a replay departs from the original run) improve together.
+    /// Worker threads, one per core, that replay a failing run from several points with new random seeds. The threads take the
+    /// points in turn, so the failure probability estimates for all the points improve together.
     pub(super) struct ForecastWorkerPool {
         replay_outcome_receiver: Receiver<(u64, Option<bool>)>,
         stop_requested: Arc<AtomicBool>,

@@ -11,7 +11,8 @@ pub struct FailureSearchStatus {
     pub progress: SearchProgress,
     /// The number of runs tried so far, and the total number of events simulated in them.
     pub tried: (u64, u64),
-    /// The smallest run found so far that violates the guarantee, with its violation and the progress of shrinking it.
+    /// The smallest failing run found so far, with its violation and statistics on how far it has been shrunk. `None` if no run
+    /// has failed yet.
     pub best: Option<(Run, FoundViolation, ShrinkStats)>,
     /// Whether the search has finished, was stopped or ran out of time.
     pub ended: bool,
@@ -28,15 +29,16 @@ impl FailureSearchStatus {
     }
 }
 
-/// How much a failure search has tried: the number of generated runs, and the number of faults injected one at a time.
+/// How many runs a search for a failing run has tried, counted for two of its strategies. One generates runs with different sets
+/// of faults, and the other tries each possible fault on its own.
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
 pub struct SearchAttemptCounts {
-    /// How many of the runs tried so far came from the candidate generator, which gives each one different faults. See
-    /// [`FailureSearch::generated_run_count`].
+    /// How many of the runs tried so far were generated from the starting run by varying its seed and faults. It excludes the
+    /// runs of the search's other strategies, such as trying one fault at a time. See [`FailureSearch::generated_run_count`].
     pub generated_run_count: u64,
-    /// How many of the faults that could be injected into the base run have been tried, one per run. `None` if the search does
-    /// not enumerate them, as when the base run is too long.
+    /// The progress of trying each possible fault on its own, in a separate copy of the run that the search started from. `None`
+    /// if the search has not listed those faults, for example because that run is too long.
     pub single_fault_coverage: Option<SingleFaultCoverage>,
 }
 
@@ -53,7 +55,8 @@ impl SearchAttemptCounts {
 pub struct BackgroundFailureSearch(inner::SearchRunner);
 
 impl BackgroundFailureSearch {
-    /// Starts searching variations of `base_run`. On the desktop, the search stops after about `time_limit_seconds` with its best result.
+    /// Starts searching for a variation of `base_run` that violates the property `goal`. On the desktop, the search stops after
+    /// about `time_limit_seconds` and keeps its best result. In a browser, the time limit is ignored.
     pub fn start(base_run: &Run, goal: SearchGoal, time_limit_seconds: Option<f64>) -> Self {
         Self(inner::SearchRunner::start(FailureSearch::new(base_run, goal), time_limit_seconds))
     }
@@ -63,7 +66,8 @@ impl BackgroundFailureSearch {
         self.0.poll_status()
     }
 
-    /// Returns how many generated runs, and how many individually injected faults, the search has tried so far.
+    /// Returns how many runs the search has tried so far, counting separately those with a generated set of faults and those that
+    /// try a single fault.
     pub fn coverage(&self) -> SearchAttemptCounts {
         self.0.coverage()
     }
@@ -77,7 +81,8 @@ impl BackgroundFailureSearch {
 /// The fraction of the time limit after which a search that has found a failure moves on to shrinking it.
 #[cfg(not(target_arch = "wasm32"))]
 const SEARCH_SHARE_OF_TIME_LIMIT: f64 = 0.75;
-/// The minimum time allowed for shrinking, even if the failure was found just before the time limit.
+/// The minimum time allowed for shrinking a failing run to a smaller one that still fails. If the failure is found late, the
+/// search may overrun its time limit to get this much.
 #[cfg(not(target_arch = "wasm32"))]
 const MIN_SHRINKING_BUDGET_SECONDS: f64 = 5.0;
 
@@ -224,8 +229,8 @@ mod inner {
     use crate::background::spare::TimeSlicer;
     use run::failure_search::FailureSearch;
 
-    /// The number of events to simulate before checking whether the frame's time slice is used up. This is about a millisecond of
-    /// work.
+    /// How many events to simulate between checks of the clock, so that the search does not use too much of a UI frame. This is
+    /// about a millisecond of work.
     const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 2_000;
 
     pub(super) struct SearchRunner {

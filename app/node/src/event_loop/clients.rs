@@ -14,8 +14,8 @@ use crate::config::RunConfig;
 use crate::history_recorder::ClientIdentity;
 use crate::network::ParticipantIndex;
 
-/// How far the clients may fall behind the request schedule and still catch up, in nanoseconds. Any lag beyond this is dropped
-/// instead of causing a burst of requests.
+/// How far the clients may fall behind the request schedule and still catch up, in nanoseconds. If they fall further behind, the
+/// schedule is shifted later to avoid a burst of requests.
 const MAX_REQUEST_SCHEDULE_LAG_NS: u64 = 100_000_000;
 /// How long a Kafka client waits before polling again when a poll at the end of the run returned nothing, so that the node can
 /// catch up.

@@ -11,7 +11,8 @@ use super::clients::PendingRequest;
 use super::{EventLoop, RunPhase, ScheduledAction, truncated_body};
 use crate::network::ParticipantIndex;
 
-/// The mean time between two restarts of the same client, in seconds, as in Jepsen.
+/// How often each Kafka client is restarted on average, in seconds, as in Jepsen. With `n` clients, some client restarts `n`
+/// times as often.
 const CLIENT_RESTART_INTERVAL_SECONDS: f64 = 30.0;
 
 impl EventLoop<'_> {

@@ -7,7 +7,7 @@ use crate::config::RunConfig;
 use crate::network::ParticipantIndex;
 use crate::program::{RunningProgram, SpawnOptions};
 
-/// How many lines of standard error accompany a finding.
+/// How many of a node's last lines on standard error are quoted when its misbehaviour is reported.
 const STDERR_LINES_PER_FINDING: usize = 12;
 
 impl EventLoop<'_> {
@@ -31,7 +31,8 @@ impl EventLoop<'_> {
         Ok(())
     }
 
-    /// Returns the value of the environment marker that tags this node's process and its descendants, in the form `PID.RUN.NODE.`
+    /// Returns this node's cleanup tag: the value of the environment variable by which its process and descendants can be found
+    /// and killed. It has the form `PID.RUN.NODE.`, including the final dot.
     pub(super) fn node_cleanup_tag(&self, node_index: ParticipantIndex) -> String {
         format!("{}{}.", self.cleanup_tag_prefix, self.participant_names[node_index as usize])
     }

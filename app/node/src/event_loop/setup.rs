@@ -12,8 +12,9 @@ use crate::program::ProgramOutput;
 /// The `msg_id` of every `init`, as in Maelstrom.
 const INIT_MESSAGE_ID: u64 = 1;
 const TOPOLOGY_MESSAGE_ID: u64 = 2;
-/// How long a node may appear unable to reply to `init` or `topology` before the run ends, in nanoseconds. This ends a hopeless
-/// run sooner than the setup timeout would.
+/// How long a node may look stuck during setup (`init` or `topology`) before the run ends, in nanoseconds. A node looks stuck if
+/// its first message lacks a newline, or if it waits for input without having written anything. This ends a hopeless run sooner
+/// than the setup timeout would.
 const SETUP_STALL_TIMEOUT_NS: u64 = 1_500_000_000;
 /// How long to wait for buffered output after closing the standard input of a node that has not replied to `init` or `topology`.
 const FLUSH_TIMEOUT_AFTER_STDIN_CLOSES: Duration = Duration::from_secs(1);
