@@ -10,7 +10,8 @@ use super::saved_state::PanelLayout;
 use crate::action::{LessonAction, Selection, UiAction};
 
 impl State {
-    /// Whether the learner has yet to answer a prediction question. The run is then paused, and nothing may reveal the answer.
+    /// Whether the lesson has asked the learner to predict what happens next, and is still waiting for the answer. The run is
+    /// then paused, and nothing may reveal the outcome.
     pub fn is_prediction_pending(&self) -> bool {
         self.lesson.as_ref().is_some_and(ActiveLesson::is_prediction_pending)
     }
@@ -121,7 +122,8 @@ impl State {
         self.reveal_panels_for_lesson_step();
     }
 
-    /// Checks the lesson's goal after the user has moved or changed the run.
+    /// Checks whether the lesson's current step is now complete, after the user has changed the playback position or edited the
+    /// run. If it is, saves the progress and pauses playback.
     pub(super) fn check_lesson_goal(&mut self) {
         let Some(active_lesson) = &mut self.lesson else { return };
         active_lesson.reset_idle_time();
@@ -129,7 +131,8 @@ impl State {
         self.handle_lesson_phase_change(signal);
     }
 
-    /// After a command by the learner, plays or pauses the run as the lesson's step requires.
+    /// Resumes playback after the learner has given a command in a lesson. If the step needs another command right away, it
+    /// pauses instead. Does nothing unless the step is waiting for the learner to act.
     pub(super) fn play_or_pause_for_lesson(&mut self) {
         let Some(active_lesson) = self
             .lesson
@@ -145,8 +148,8 @@ impl State {
         }
     }
 
-    /// If the lesson's step has changed phase (`phase_change` is `Some`), pauses playback and shows the panels that the step
-    /// needs. The welcome screen keeps playing.
+    /// Reacts when the lesson's step starts waiting for the learner or is completed: pauses playback and shows the panels that
+    /// the step needs. Does nothing if `phase_change` is `None`, or on the welcome screen, which keeps playing.
     pub(super) fn handle_lesson_phase_change(&mut self, phase_change: Option<StepPhaseChange>) {
         if phase_change.is_none() || self.is_welcome_screen() {
             return;

@@ -10,8 +10,8 @@ use lessons::{Condition, LessonStep};
 use run::Playback;
 use sim::Time;
 
-/// Decides when a lesson's run pauses to wait for the learner's next command, following the timing of the step's recorded
-/// solution.
+/// Decides when a lesson's run pauses to wait for the learner's next command. It pauses wherever the step's reference solution
+/// (its `do:` line) gives a command.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LessonPauseScheduler {
     /// How many commands the learner has given in this step.
@@ -19,8 +19,8 @@ pub(super) struct LessonPauseScheduler {
     pending_pause: Option<ScheduledPlaybackPause>,
 }
 
-/// A pending pause in a lesson's run. It takes effect once `earliest_pause_at` has been reached and its condition, if it has one,
-/// holds.
+/// A pause that will stop a lesson's run so that the learner can give the next command. It is due once playback has reached
+/// `earliest_pause_at` and `pause_condition`, if set, holds.
 #[derive(Clone, Debug)]
 struct ScheduledPlaybackPause {
     earliest_pause_at: Time,
@@ -28,8 +28,9 @@ struct ScheduledPlaybackPause {
 }
 
 impl LessonPauseScheduler {
-    /// Counts a command that the learner gave in `step`, and schedules a pause for when the step's solution would give its next
-    /// command. Returns true if the run should play now, and false if that pause is already due.
+    /// Schedules the next pause after the learner has given a command in `step`. The pause comes where the step's reference
+    /// solution gives its next command, so that the learner can give it at the same point. Returns true if the run should play
+    /// now, and false if that pause is already due.
     pub fn schedule_pause_after_command(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;

@@ -45,7 +45,8 @@ pub struct ParsedLinkParams {
     pub stage: WindowLayoutMode,
     /// Whether playback starts immediately.
     pub play: bool,
-    /// The link's `show=` and `stop=` parameters: which views a lecture shows, and when it pauses for a caption.
+    /// The link's `show=` and `stop=` parameters, for presenting the run. They choose the views to show and the times at which
+    /// playback pauses to display a caption.
     pub lecture: LectureLinkParams,
     /// The assignment that the link contains.
     pub assignment: Option<Assignment>,
@@ -53,7 +54,7 @@ pub struct ParsedLinkParams {
     pub say: Option<String>,
     /// The `beside=` parameter: the other setting or lab to run side by side with this run.
     pub beside: Option<ComparisonVariation>,
-    /// The lesson to open, and its step, from 0.
+    /// The lesson to open, as `(lesson name, zero-based step index)`.
     pub lesson: Option<(String, usize)>,
     /// The lesson's text, if the link contains it.
     pub text: Option<String>,
@@ -64,7 +65,8 @@ pub struct ParsedLinkParams {
 }
 
 impl ParsedLinkParams {
-    /// Whether the link has parameters that can apply to a run that is already open.
+    /// Whether the link has an effect even if it contains no run, in which case it applies to the open run. This is true if it
+    /// sets a layout, starts playback or a comparison, opens a lesson or an assignment, or has a parameter error to report.
     pub fn can_apply_to_current_run(&self) -> bool {
         let shown = self.stage != WindowLayoutMode::AllPanels
             || self.play
@@ -146,7 +148,8 @@ impl ParsedLinkParams {
     }
 }
 
-/// Parses the value of `beside=`, which is `PARAM=VALUE` or a lab's ID.
+/// Parses a link's `beside=` parameter, which says how the second run of a side-by-side comparison differs from the first. `text`
+/// is either a changed setting (`PARAM=VALUE`) or another lab's ID. Returns `None` for an unknown lab.
 pub fn parse_compared_run_difference(text: &str) -> Option<ComparisonVariation> {
     if text.contains('=') {
         return Some(ComparisonVariation::Setting(text.to_owned()));
@@ -226,7 +229,7 @@ impl State {
         let _ = (0..MAX_FRAMES_UNTIL_IDLE).find(|_| !self.tick(0.0));
     }
 
-    /// The target of the seek in progress, or else the current moment.
+    /// The position in the run that playback is seeking to, or its current position if no seek is in progress.
     pub(super) fn position_after_pending_seek(&self) -> sim::RunPosition {
         self.playback.seek_target().unwrap_or(self.playback.shown_moment())
     }

@@ -108,17 +108,18 @@ pub enum AppShellRequest {
 /// The optional parts are independent layers, not alternatives: a page can cover the home page, and one link can open a lesson,
 /// an assignment and a comparison together.
 pub struct State {
-    /// The open run and its current moment.
+    /// The open run, with the position in it that the window shows.
     pub playback: Playback,
     /// The playback direction and speed.
     pub pace: PlaybackSpeed,
     /// The selected actor, link, message or event.
     pub selection: Selection,
-    /// The command under the pointer, with a description of its effect.
+    /// The simulator command, such as `crash n1`, that the user is hovering over, and a description of what it would do.
     pub preview: Option<(Command, String)>,
     /// The event whose causes the inspector shows.
     pub why: Option<EventId>,
-    /// The causes or the point of view that the canvas and the timeline highlight.
+    /// What the canvas and the timeline highlight: an event's causes and effects, the events that one actor can know about, or
+    /// nothing.
     highlight_mode: highlight::HighlightMode,
     /// The view state that links save and restore, such as the timeline's visible time range.
     pub(crate) linkable_view_state: view_params::LinkableViewState,
@@ -127,19 +128,21 @@ pub struct State {
     alternative_runs: alternative_runs::AlternativeRunsState,
     /// The section of the home page that is shown in place of the run, if any.
     pub home: Option<AppPage>,
-    /// The page that covers the run or the home page, if any.
+    /// The page, such as the glossary or the preferences, that is open on top of the run or the home page. `None` if there is no
+    /// such page.
     pub page: Option<AppPage>,
     /// The open lesson.
     pub lesson: Option<ActiveLesson>,
     /// The data that persists between visits.
     pub saved: SavedState,
-    /// The figures page's selection, form and computed results.
+    /// The state of the page that plots a lab's published figures and custom ones: the selected figure, the form that defines a
+    /// custom figure, and the computed results.
     pub figures: FiguresPageState,
     /// The state of the panel that searches for a run that violates a guarantee.
     pub search: SearchPanelState,
     /// The state of the page that shows which consistency models a history satisfies.
     pub models: consistency_models::ConsistencyModelsPage,
-    /// The window's overall layout.
+    /// Whether the window shows the full workbench, the reduced view for embedding in a web page, or the presentation view.
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<assignment::ActiveAssignment>,
@@ -149,15 +152,15 @@ pub struct State {
     deferred_action: Option<deferred::ActionAwaitingDownload>,
     /// Whether a clipboard is available. A page served without HTTPS has none.
     pub clipboard: bool,
-    /// Whether the server that serves the page accepts submissions.
+    /// Whether the web server that hosts the app also collects students' solutions to assignments.
     pub collects: bool,
     /// The page's URL up to and including `#`. On the desktop it is just `#`.
     pub page_address: String,
     /// The side-by-side comparison with a variant of the open run, if one is shown.
     pub beside: Option<comparison::SideBySideComparison>,
-    /// The text that explains the open run: a shared link's summary and a lecture's captions.
+    /// The text that explains the open run: the summary of a run opened from a shared link, and the captions of a presentation.
     narration: narration::NarrationState,
-    /// An imported history, which is shown instead of the run.
+    /// A history of client operations imported from a file, if one is open. It is shown instead of the run.
     pub history: Option<history::ImportedHistorySession>,
     /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
     /// [`SavedState`], possibly damaged.
@@ -172,13 +175,14 @@ pub struct State {
     pub requests: Vec<AppShellRequest>,
     /// Whether the window is wide enough to dock the inspector at its side.
     pub wide: bool,
-    /// The violations and warnings that have already interrupted the user.
+    /// The violations that have already paused playback and the warnings that have already been shown, so that each is reported
+    /// only once.
     shown_alerts: alerts::AlertsAlreadyShown,
-    /// Keeps [`crash_recovery_link`] up to date.
+    /// The timer that periodically refreshes [`crash_recovery_link`], the link that reopens the run if the app crashes.
     recovery_link_refresh_timer: crash_link::CrashRecoveryLinkTimer,
 }
 
-/// Shown when the user tries to move on while a lesson is waiting for a prediction.
+/// The toast shown when the user tries to play, step or search ahead before answering a lesson's "what will happen?" question.
 const MAKE_PREDICTION_FIRST_MESSAGE: &str = "Make your prediction first";
 
 impl State {

@@ -7,13 +7,13 @@ use super::State;
 use super::lecture::ActiveLecture;
 use super::run_summary::{self, RunSummaryState};
 
-/// The text that explains a run: a shared link's summary, a lecture's captions or, for an embedded run, both. It stays with the
-/// run on Back and Forward.
+/// The text that explains a run: the summary of a run opened from a shared link, or the captions of a presentation. A run
+/// embedded in a web page can have both. Back and Forward restore this state together with its run.
 #[derive(Default)]
 pub(super) struct NarrationState {
     /// The summary that is shown for a run opened from a shared link. It may still be being computed.
     pub summary_of_linked_run: Option<RunSummaryState>,
-    /// The lecture that came with the run's link: which views to show, and when to pause for a caption. It applies only in
+    /// The presentation script from the run's link: which views to show, and when to pause for a caption. It applies only in
     /// presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,
 }
@@ -40,7 +40,9 @@ fn describe_latest_event(playback: &Playback) -> String {
 }
 
 impl State {
-    /// The latest significant event up to the current moment, as a sentence with its time.
+    /// Returns a line that tells the user what has just happened, as `TIME: SENTENCE`. It describes the latest significant
+    /// protocol event or command up to the playback position. When the run is shown from one actor's point of view, only events
+    /// that the actor can know about count.
     pub fn narration_line(&self) -> String {
         let line = self
             .highlight_mode

@@ -150,7 +150,8 @@ impl State {
         }
     }
 
-    /// Clears what was derived from the previous run: the causal highlight, the branch comparison and the failure forecast.
+    /// Discards the analyses of the previous run: the highlighted causes or point of view, the comparison with another branch,
+    /// and the replays that estimate when a violation became inevitable.
     pub(super) fn reset_run_analyses(&mut self) {
         self.highlight_mode = HighlightMode::default();
         self.alternative_runs = AlternativeRunsState::default();

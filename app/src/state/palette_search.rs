@@ -75,11 +75,13 @@ pub struct SearchEntry {
     pub label: String,
     /// A one-sentence description of the entry, such as a glossary term's definition or a summary of a failure in the gallery.
     pub told: String,
-    /// Synonyms for the label, separated by commas. For a setting, pothole or guarantee, this is its name on the command line.
+    /// Other names by which search finds the entry, separated by commas. An entry for a setting, pothole or guarantee has its
+    /// command-line name here.
     pub also: &'static str,
     /// The title of the lab that the entry belongs to. Empty if that lab is open, or if there is none.
     pub of: &'static str,
-    /// The UI command that the entry runs, if any, which may have a keyboard shortcut.
+    /// The UI command, such as Play or Undo, that the entry runs, if any. It identifies the entry's keyboard shortcut, if there
+    /// is one.
     pub key: Option<Key>,
     /// What choosing the entry does.
     pub chosen: SearchEntryAction,

@@ -14,7 +14,7 @@ pub enum PlaybackDirection {
     /// Playback is stopped at the current moment.
     #[default]
     Paused,
-    /// Playing.
+    /// Playback is moving forwards in simulated time.
     Forwards,
     /// Playing in reverse.
     Backwards,
@@ -33,17 +33,19 @@ const TARGET_SECONDS_TO_NEXT_EVENT: f64 = 0.35;
 /// The minimum playback rate while no message is in flight, in virtual nanoseconds per real second. Without it, the rate would
 /// shrink with the time left until the next event, and playback would never get there.
 const MIN_IDLE_PLAYBACK_RATE: f64 = 3e8;
-/// When fast-forwarding to an awaited event, the real seconds without a non-routine message after which playback starts to
-/// accelerate. The rate then doubles every [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_FAST_FORWARD_RATE`].
+/// How long fast-forwarding waits on an idle network before it accelerates, in real seconds. Routine messages, such as
+/// heartbeats, count as idle. The rate then doubles every [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_FAST_FORWARD_RATE`].
 const IDLE_SECONDS_BEFORE_SPEEDUP: f64 = 0.4;
-/// The factor applied to the playback rate while fast-forwarding to an awaited event with a non-routine message in flight.
+/// The multiplier for the playback rate when fast-forwarding while a message is in flight. Routine messages, such as heartbeats,
+/// do not count.
 const FAST_FORWARD_MESSAGE_SPEEDUP: f64 = 1.5;
 const IDLE_SECONDS_PER_RATE_DOUBLING: f64 = 0.2;
 /// The playback rate at which fast-forwarding stops accelerating, in virtual nanoseconds per real second. It is the fastest
 /// that a user can follow.
 const MAX_FAST_FORWARD_RATE: f64 = 1.5e9;
-/// When fast-forwarding to an awaited event, the real seconds of non-routine message traffic after which the learner has seen
-/// enough and playback starts to accelerate. The rate then doubles every [`TRAFFIC_SECONDS_PER_RATE_DOUBLING`].
+/// How long fast-forwarding shows messages in flight before it accelerates, in real seconds. The delay lets the learner watch the
+/// traffic first, and routine messages such as heartbeats do not count. The rate then doubles every
+/// [`TRAFFIC_SECONDS_PER_RATE_DOUBLING`].
 const TRAFFIC_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
 const TRAFFIC_SECONDS_PER_RATE_DOUBLING: f64 = 1.2;
 /// The minimum rate in virtual nanoseconds per second, so that playback never appears to stop.
@@ -59,13 +61,16 @@ pub struct PlaybackSpeed {
     pub motion: PlaybackDirection,
     /// The user's speed factor, one of [`SPEED_FACTORS`].
     pub factor: f32,
-    /// The previous frame's playback rate, from which the next frame accelerates smoothly.
+    /// The previous frame's playback rate, in virtual nanoseconds per real second. The rate rises gradually from this value, but
+    /// falls at once.
     virtual_ns_per_second: f64,
     /// The fraction of a virtual nanosecond carried over from the previous frame.
     leftover_fractional_ns: f64,
-    /// The real seconds of fast-forwarding since a non-routine message was last in flight.
+    /// How long the network has been idle during the current fast-forward, in real seconds. Routine messages, such as heartbeats,
+    /// count as idle. Any other message in flight resets it to 0.
     seconds_without_significant_message: f64,
-    /// The real seconds during the current fast-forward in which non-routine messages were in flight.
+    /// How long the current fast-forward has had messages in flight, in real seconds. Routine messages, such as heartbeats, do
+    /// not count. Once this exceeds [`TRAFFIC_SECONDS_BEFORE_SPEEDUP`], playback accelerates.
     fast_forward_traffic_seconds: f64,
 }
 
@@ -136,9 +141,9 @@ impl PlaybackSpeed {
         whole as u64
     }
 
-    /// Returns `desired_rate` sped up to fast-forward to an awaited event, and adds `frame_seconds` to the wait timers. The
-    /// speed-up grows with the time since the last non-routine message or, while one is in flight, with the time spent watching
-    /// them.
+    /// Returns the playback rate to use while fast-forwarding, which is `desired_rate` or higher. Call it once per frame, because
+    /// it adds `frame_seconds` to the time spent fast-forwarding. The rate grows quickly while the network is idle or carries
+    /// only routine messages such as heartbeats, and slowly while other messages are in flight.
     pub fn fast_forward_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
         if is_significant_message_in_flight(view) {
             self.seconds_without_significant_message = 0.0;
@@ -155,7 +160,8 @@ impl PlaybackSpeed {
         )
     }
 
-    /// Resets the smoothing and the wait timers, after a pause or a seek.
+    /// Forgets the previous frame's rate and the time spent fast-forwarding, so that playback accelerates from zero again. Call
+    /// it when playback starts, pauses or seeks.
     pub fn reset_rate_smoothing(&mut self) {
         (self.seconds_without_significant_message, self.fast_forward_traffic_seconds) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
@@ -169,7 +175,9 @@ fn rate_after_doublings(rate: f64, doublings: f64) -> f64 {
     (rate * doublings.min(10.0).exp2()).min(MAX_FAST_FORWARD_RATE.max(rate))
 }
 
-/// The rate for this moment at normal speed, in virtual nanoseconds per second.
+/// Returns a playback rate that suits what `view` shows, in virtual nanoseconds per real second, before the user's speed factor.
+/// While messages are travelling, it is slow enough to follow each of them. Otherwise it is fast enough to reach the next event
+/// quickly.
 ///
 /// `next_event_at` is the time of the next event, if there is one.
 pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> f64 {

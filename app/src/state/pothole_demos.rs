@@ -41,25 +41,29 @@ impl InjectedBugDemo {
         Some(Self { pothole, hint, does, run_before_user_commands })
     }
 
-    /// Whether `run` is this demonstration's run, ignoring its commands.
+    /// Whether `run` has the same lab, seed, end time and parameters as this demonstration. Commands are not compared, because
+    /// the user adds their own.
     pub fn is_demo_run(&self, run: &Run) -> bool {
         let ready = &self.run_before_user_commands.run;
         (run.lab_id(), run.seed, run.end, &run.parameters)
             == (ready.lab_id(), ready.seed, ready.end, &ready.parameters)
     }
 
-    /// Whether the user has added a command to the demonstration's run.
+    /// Whether `run` has more commands than this demonstration started with, which means that the user has issued one, such as
+    /// `crash n1`.
     pub fn has_user_added_command(&self, run: &Run) -> bool {
         run.commands.len() > self.run_before_user_commands.run.commands.len()
     }
 }
 
-/// All demonstrations. They are parsed once, because a panel needs them in every frame.
+/// The ready-made runs that demonstrate potholes (planted bugs), for all labs. They are parsed once, because a panel needs them
+/// in every frame.
 static ALL_DEMOS: LazyLock<Vec<InjectedBugDemo>> = LazyLock::new(|| {
     INJECTED_BUG_DEMOS_FILE.text().split("\n\n").filter_map(InjectedBugDemo::parse).collect()
 });
 
-/// A lab's demonstrations. The web app has none until it has downloaded them.
+/// Returns the ready-made runs that demonstrate `lab`'s potholes (planted bugs). The web app has none until it has downloaded
+/// them.
 pub fn demos_for_lab(lab: &dyn Lab) -> Vec<&'static InjectedBugDemo> {
     if !downloads::are_downloaded_texts_ready() {
         return Vec::new();

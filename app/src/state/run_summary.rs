@@ -23,7 +23,8 @@ use crate::theme::Verdict;
 pub const MAX_CAPTION_CHARS: usize = 600;
 /// The maximum number of steps listed in a run summary.
 const MAX_STEPS_IN_SUMMARY: usize = 3;
-/// The number of events replayed immediately on opening a link. That completes most summaries before the first frame.
+/// The number of events that are replayed synchronously to summarise a run when a link opens it. For most runs this is enough to
+/// finish the summary before the first frame.
 const EVENTS_REPLAYED_ON_LINK_OPEN: u64 = 120_000;
 /// The number of events that the background replay processes per frame while a summary is still incomplete.
 const REPLAY_EVENTS_PER_FRAME: u64 = 6_000;
@@ -44,7 +45,7 @@ pub struct RunSummary {
     pub without: Option<String>,
     /// The ID of the violated guarantee or invariant. `Some("")` stands for an outage, and `None` for a run without a failure.
     violated_property_id: Option<&'static str>,
-    /// For each manual step, its moment and its command as a user would type it.
+    /// The text of each user-issued command in the summary, such as `crash n1`, paired with the position of its step.
     command_text_per_manual_step: Vec<(RunPosition, String)>,
     /// The time range and the actors that the timeline shows with this summary.
     pub(super) timeline_auto_fit_target: TimelineAutoFitTarget,
@@ -86,11 +87,12 @@ impl RunSummary {
 /// One of the few key events that a run summary lists, such as a write being acknowledged or a node crashing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SummaryStep {
-    /// The moment just after the step.
+    /// The position in the run just after this step's event.
     pub moment: RunPosition,
     /// A sentence that describes the step.
     pub told: String,
-    /// Whether the step is a command given by hand, such as `crash n1`. Only such steps can be skipped in a what-if alternative.
+    /// Whether the step is a command that a user issued, such as `crash n1`. The summary offers to replay the run without a step
+    /// only if this is true.
     pub by_hand: bool,
 }
 
@@ -126,7 +128,7 @@ impl SummaryStep {
 
 /// The summary that is shown with the open run, together with the replay that computes it.
 pub struct RunSummaryState {
-    /// The run that is summarised.
+    /// The original run that the summary describes. It stays the same when the user edits the open run.
     summarized_run: Run,
     /// The caption that the link's author wrote: a headline on the first line, then an optional explanation.
     caption_from_shared_link: String,
@@ -136,7 +138,7 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to compute the summary. `None` once the summary is
     /// complete.
     background_replay: Option<Box<Playback>>,
-    /// The moment that the user rewound to in order to try a what-if alternative, or `None` if they have not rewound.
+    /// The position to which the user rewound in order to try to avert the failure, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
     /// Whether the user is editing the caption that will go into the shared link.
     pub writes: bool,
@@ -187,7 +189,7 @@ impl RunSummaryState {
         &self.caption_from_shared_link
     }
 
-    /// Whether the summary has a headline to show, or its caption is being edited.
+    /// Whether to show the summary. It is shown if it has a headline, or while the user is writing a caption for a shared link.
     pub fn should_be_shown(&self) -> bool {
         self.writes || !self.headline().is_empty()
     }
@@ -197,8 +199,9 @@ impl RunSummaryState {
         self.summarized_run == *run
     }
 
-    /// The modified runs that the user can play: one with the responsible pothole (planted bug) turned off, if there is one, and
-    /// one for each manual step that can be skipped.
+    /// Returns variations of the failing run that the user can play to see whether it still fails. One turns off the pothole
+    /// (planted bug) that caused the failure, if there is one. Each of the others skips one of the user-issued commands in the
+    /// summary, such as `crash n1`.
     pub fn what_if_alternatives(&self) -> Vec<WhatIfAlternative> {
         let mut alternatives = Vec::new();
         let mut changed_run = self.summarized_run.clone();
@@ -231,8 +234,8 @@ impl RunSummaryState {
         alternatives
     }
 
-    /// Reports whether the original failure has recurred so far in `playback`, which plays the user's edited version of the
-    /// summarised run.
+    /// Reports whether the failure that this summary describes has happened again after the user edited the run. `playback` plays
+    /// the edited run, and only the part played so far counts.
     pub fn outcome_of_edited_run(&self, playback: &Playback) -> EditedRunOutcome {
         let failed = match self.generated_summary.violated_property_id {
             Some("") => playback.current_outage().is_some(),
@@ -247,7 +250,8 @@ impl RunSummaryState {
         }
     }
 
-    /// Replays up to about `EVENTS_REPLAYED_ON_LINK_OPEN` events at once, which is usually enough to complete the summary.
+    /// Starts computing the summary by replaying the run synchronously. It stops after about `EVENTS_REPLAYED_ON_LINK_OPEN`
+    /// events, which is usually enough to finish. Later frames do the rest.
     fn start_building_summary(&mut self) {
         let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
         let _ = (0..slices).find(|_| !self.continue_building_summary(REPLAY_EVENTS_PER_FRAME));
@@ -292,7 +296,8 @@ struct SummarizedFailure {
 }
 
 impl SummarizedFailure {
-    /// Returns the violation or outage that the verdict headline reports for `playback`, or `None` if it reports neither.
+    /// Returns the violation or outage that `playback` currently reports as its overall result (see [`VerdictHeadline`]), or
+    /// `None` if it reports neither.
     fn from_playback(playback: &Playback) -> Option<Self> {
         let headline = VerdictHeadline::for_playback(playback);
         let violated_property_id = match headline.about {
@@ -372,8 +377,9 @@ impl SummarizedFailure {
         })
     }
 
-    /// Returns `(last, predecessor)`: the counterexample's last operation, and the latest of its other operations that completed
-    /// before `last` was invoked. For a lost write, these are typically the read and the acknowledged write that it missed.
+    /// Returns the two client operations that best show the violation, as `(last, predecessor)`. Of the operations that prove the
+    /// violation, `last` is the latest, and `predecessor` is the latest that completed before `last` was invoked. For a lost
+    /// write, these are typically the read and the acknowledged write that it missed.
     fn revealing_operation_pair<'a>(
         &'a self,
         playback: &'a Playback,
@@ -434,8 +440,8 @@ impl SummarizedFailure {
         }
     }
 
-    /// Chooses what the timeline shows with the summary: a range that covers the failure, the counterexample's operations and all
-    /// of `steps`.
+    /// Chooses the part of the run that the timeline zooms to while the summary is shown. Its time range covers the failure, the
+    /// client operations that prove it, and all of `steps`.
     fn timeline_focus_for_summary(
         &self,
         playback: &Playback,
@@ -467,8 +473,9 @@ impl SummarizedFailure {
             .filter_map(|id| all.iter().find(|operation| operation.id == *id))
     }
 
-    /// Picks the steps that explain this failure, in time order: the acknowledged operation if there is one, the faults that led
-    /// to the failure, and the operation or event that revealed it.
+    /// Picks the events that the summary lists to explain this failure, in time order. They are the faults that led to the
+    /// failure, the operation or event that revealed it, and any earlier operation that this one contradicts. For a lost write,
+    /// that could be the acknowledged write, a crash and the read that missed the write.
     fn summary_steps(&self, playback: &Playback) -> Vec<SummaryStep> {
         let decisive = self.counterfactual_causes(playback);
         let told = |operation: &OperationRecord| {
@@ -612,8 +619,8 @@ impl State {
         self.narration.summary_of_linked_run = Some(summary);
     }
 
-    /// Advances the background replay that computes the run summary by one frame's share of events. Returns true if more work
-    /// remains. While the open run is still seeking, it does nothing and returns false.
+    /// Does one frame's work on the run summary, by replaying about `REPLAY_EVENTS_PER_FRAME` more events in the background.
+    /// Returns true if more work remains. While the open run is in the middle of a long seek, it does nothing and returns false.
     pub(super) fn continue_summarizing_run(&mut self) -> bool {
         let waits = self.working.is_some();
         let Some(summary) = self.narration.summary_of_linked_run.as_mut().filter(|_| !waits) else {
@@ -657,8 +664,8 @@ impl State {
         }
     }
 
-    /// Rewinds to just before the summary's first manual command (or its first step, if none is manual) and shows all panels, so
-    /// that the user can try something else.
+    /// Rewinds so that the user can try to avert the failure, and shows all panels. It seeks to just before the first user-issued
+    /// command in the summary or, if there is none, just before the summary's first step.
     fn rewind_for_user_retry(&mut self) {
         let Some(summary) = &mut self.narration.summary_of_linked_run else { return };
         let steps = &summary.generated_summary.chapters;
@@ -684,7 +691,8 @@ impl State {
         self.pace.motion = PlaybackDirection::Forwards;
     }
 
-    /// Whether the user has rewound from the summary to try a what-if alternative and has since changed the run.
+    /// Whether the user is trying to avert the failure that the run summary describes. This is true once they have used the
+    /// summary to rewind and have then changed the run.
     pub(super) fn is_playing_what_if(&self) -> bool {
         let run = self.playback.run();
         self.narration

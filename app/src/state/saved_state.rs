@@ -234,7 +234,7 @@ pub struct LessonProgress {
     pub done: SortedSet<String>,
     /// Whether the lesson has ever been finished.
     pub finished: bool,
-    /// The text of the learner's prediction, by step ID.
+    /// The learner's answer to each step's "what will happen?" question, as text, by step ID.
     pub predicted: SortedMap<String, String>,
 }
 
@@ -242,8 +242,8 @@ pub struct LessonProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SavedUserProgram {
-    /// The saved text. For a lab's program, this is the run that contains the program, in its text format and without commands.
-    /// For a draft, it is the editor's contents.
+    /// The saved text. For an editor draft, it is the editor's contents. For a lab's latest program, it is a serialised run
+    /// without commands, whose parameters hold the program and its settings.
     pub run: String,
     /// How many times the program has been saved. When two browser tabs have saved the same program, the copy with the higher
     /// count wins.
@@ -262,13 +262,13 @@ pub struct SavedState {
     pub field_guide: Vec<UserCausedViolation>,
     /// The open run in its text format, including the playback position. `None` if no run was open.
     pub run: Option<String>,
-    /// The open lesson, as `(reference, zero-based step index)`. The reference is the lesson's ID. For a built-in lesson it also
-    /// has the step's ID, as in `lesson~step`, so it stays valid when steps are added.
+    /// The open lesson, as `(lesson ID, zero-based step index)`. For a built-in lesson, the step's ID is appended to the
+    /// lesson's, as in `lesson~step`. That identifies the step even if a later version adds steps before it.
     pub lesson: Option<(String, usize)>,
     /// The part of the page's URL after `#`, at the time of saving.
     pub address: Option<String>,
-    /// The user's code. Each lab's latest program is keyed by the lab's ID, and the editor drafts of lesson steps and assignments
-    /// have keys of their own.
+    /// The code that the user has written. A lab's latest program is stored under the lab's ID. The editor's text for a lesson
+    /// step or an assignment is stored under `draft of EXERCISE_ID`.
     pub programs: SortedMap<String, SavedUserProgram>,
     /// The user-written lessons that were opened last. The open lesson may be one of them.
     pub folder: Option<lessons::LessonFolder>,
@@ -297,7 +297,9 @@ impl SavedState {
         Ok(saved)
     }
 
-    /// Salvages the preferences, progress, field guide and programs from a document that cannot be read as a whole.
+    /// Recovers what it can from JSON that is not a valid [`SavedState`]. The preferences, the lesson progress, the list of
+    /// violations that the user has caused and the user's programs are each parsed separately. A part that cannot be parsed, and
+    /// everything else, gets its default value.
     pub fn salvage_from_damaged_json(text: &str) -> SavedState {
         fn take_json_field<T: Default + serde::de::DeserializeOwned>(
             parts: &mut serde_json::Value,
@@ -351,7 +353,8 @@ impl SavedState {
         saved
     }
 
-    /// Merges in the progress, field guide and programs that another tab or window has saved.
+    /// Merges in what another browser tab or window has saved. Lesson progress and the lists of violations that the user has
+    /// caused are combined. If both have a copy of a program, the one that has been saved more often wins.
     pub fn merge_from(&mut self, other: &SavedState) {
         for (name, theirs) in &other.progress {
             let ours = self.progress.entry(name.clone()).or_default();
@@ -383,8 +386,8 @@ impl SavedState {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Brings values that were loaded or merged back within their limits, for example the text scale and the length of the field
-    /// guide.
+    /// Forces out-of-range values back within their limits after loading or merging. For example, it clamps the text scale and
+    /// drops the oldest recorded violations if there are too many.
     fn clamp_to_limits(&mut self) {
         let within = |value: f32, low: f32, high: f32| {
             if value.is_finite() { value.within(low, high) } else { 1.0 }

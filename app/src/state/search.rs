@@ -15,7 +15,7 @@ use crate::background::{self, FailureSearchStatus};
 use crate::command::Command as Key;
 use crate::text_format::format_count_with_noun;
 
-/// Playback of a found run starts this long before its first command.
+/// When a failing run that the search found is played, playback starts this long before the run's first fault or other command.
 const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 const POLL_INTERVAL_SECONDS: f64 = 0.1;
@@ -77,8 +77,9 @@ impl ViolationSearch {
         self.status.best.as_ref().map(|(run, violation, shrink_stats)| (run, violation, *shrink_stats))
     }
 
-    /// How many of the possible single faults (such as one lost message or one crash) the search has tried on the base run.
-    /// `None` if there are none to try: they are only enumerated for runs of at most `MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH` events.
+    /// The progress of the exhaustive part of the search, which tries each possible single fault, such as one lost message or one
+    /// crash. `None` if there are no such faults to try. They are enumerated only for runs of at most
+    /// `MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH` events.
     pub fn single_fault_search_progress(&self) -> Option<SingleFaultCoverage> {
         self.coverage.single_fault_coverage
     }
@@ -177,8 +178,8 @@ impl SearchPanelState {
     }
 }
 
-/// Lists what a search in this run can try to violate, as `(goal, ID, one-line definition)`. The first entry is "any guarantee",
-/// followed by the lab's claimed guarantees and its safety invariants.
+/// Lists the properties that a search in this run can try to violate, as `(goal, ID, one-line definition)`. The first entry is
+/// "any guarantee". Next come the guarantees that the lab promises with the run's settings, and then its other safety invariants.
 pub fn available_search_goals(run: &Run) -> Vec<(SearchGoal, &'static str, &'static str)> {
     let lab = run.lab();
     let mut goals =
@@ -264,8 +265,9 @@ impl State {
         }
     }
 
-    /// The run that the search adds its faults to: the open run with its current settings and potholes (planted bugs), and with
-    /// its commands only if the user has chosen to include them. If a challenge is open, the challenge's run is used instead.
+    /// Returns the run to which the violation search adds faults. Normally this is the open run with its current settings and
+    /// potholes (planted bugs), without its commands unless the user has chosen to keep them. During a programming exercise, it
+    /// is the exercise's own run with the learner's program.
     fn base_run_for_search(&self) -> Run {
         if let Some(challenge) = self.base_run_for_violation_search() {
             return challenge;
@@ -278,7 +280,8 @@ impl State {
         run
     }
 
-    /// Restarts a running search if the settings, potholes, faults or goal have changed.
+    /// Restarts the running violation search if the user has changed the run's settings, potholes or faults, or the search goal,
+    /// since it started.
     fn restart_search_if_inputs_changed(&mut self) {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
@@ -346,8 +349,9 @@ impl State {
         }
     }
 
-    /// Records in the playback how many runs the search has generated without finding a violation, which counts towards passing
-    /// an exercise. While a challenge is open, a search counts only if it used the challenge's own settings and goal.
+    /// Records in the playback how many runs the search has generated without finding a violation. A programming exercise uses
+    /// this count to decide whether the learner's program passes. During such an exercise, a search counts only if it used the
+    /// exercise's own settings and looked for any violation.
     fn record_passing_run_count(&mut self) {
         let Some(search) =
             self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
@@ -370,8 +374,8 @@ impl State {
         self.playback.record_violation_free_runs(&parameters, search.coverage.generated_run_count);
     }
 
-    /// Opens the smallest failing run that the search has found, at the moment of the violation. If `should_play` is true, it
-    /// plays the run from shortly before its first command instead.
+    /// Opens the smallest failing run that the search has found, positioned at the violation. If `should_play` is true, it
+    /// instead plays the run from shortly before its first fault or other command.
     fn open_found_run(&mut self, should_play: bool) {
         let Some((run, violation, _)) =
             self.search.latest_search.as_ref().and_then(ViolationSearch::smallest_failing_run)

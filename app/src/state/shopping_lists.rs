@@ -35,8 +35,9 @@ struct ShoppingListWrite {
 }
 
 impl ShoppingListWrite {
-    /// Returns the status at `now` of the write `operation`, or `None` if it is a read or was invoked after `now`. If the write's
-    /// outcome is unknown, the next successful read in `operations` decides whether it is labelled "found" or "missing".
+    /// Builds the record of the write `operation` as its client sees it at `now`. Returns `None` if `operation` is a read or was
+    /// invoked after `now`. If the write's outcome is unknown, its label is "found" or "missing", depending on whether the next
+    /// successful read in `operations` returned its value.
     fn from_operation(
         operation: &OperationRecord,
         operations: &[OperationRecord],
@@ -73,8 +74,9 @@ fn first_read_text_since(operations: &[OperationRecord], after: Option<Time>, no
     Some(reads.next()?.output.last()?.to_string())
 }
 
-/// Builds the shopping lists as of `view`'s moment: one per node with the items that it stores or has lost, followed by one for
-/// the client `reader` with the outcome of each write in `operations`.
+/// Builds the shopping lists that beginner lessons draw next to the actors, as of the time of `view`. Each node gets a list of
+/// the items that it stores or has lost. The last list belongs to `reader`, the client that stands for the learner, and shows the
+/// outcome of each write in `operations`.
 pub fn build_shopping_lists(
     view: &ClusterView,
     operations: &[OperationRecord],

@@ -9,8 +9,8 @@ use super::{State, assignment};
 use crate::action::AppPage;
 
 impl State {
-    /// Creates the app state at startup from `saved`. A new user gets the welcome screen. A returning user gets the home page,
-    /// with their last run open behind it.
+    /// Creates the app state at startup from `saved`. A new user starts on the introductory welcome screen. A returning user
+    /// starts on the home page, from which they can go back to their restored last run.
     pub fn restore(saved: SavedState) -> State {
         if saved.layout.first {
             return State::at_welcome_screen(saved);
@@ -74,8 +74,8 @@ impl State {
         state
     }
 
-    /// Replaces this state with the welcome screen's, and returns the old state. What was found out at startup is carried over: the
-    /// platform's capabilities, the page's URL and any backup.
+    /// Resets the app to the welcome screen, and returns the old state. The new state keeps the page's URL, whether the clipboard
+    /// and assignment submission are available, and any backup of saved state that could not be loaded.
     pub(crate) fn replace_with_welcome_screen(&mut self, saved: SavedState) -> State {
         let welcome = State {
             clipboard: self.clipboard,

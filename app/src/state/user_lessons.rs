@@ -63,7 +63,8 @@ enum LessonDownloadProgress {
     AwaitingCourseFile(String),
     /// The file is a standalone lesson. Holds a folder with just that lesson, and the zero-based index of the step to open.
     StandaloneLessonReady(LessonFolder, usize),
-    /// An assignment or a whole course has arrived.
+    /// The download has finished, and produced an assignment or a whole course. A single lesson is reported as
+    /// [`Self::StandaloneLessonReady`] instead.
     Complete(UserLessonContent),
 }
 

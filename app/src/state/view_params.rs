@@ -27,15 +27,17 @@ const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
 /// A link selects at most this many actors.
 const MAX_ACTORS_SELECTED_BY_LINK: usize = 100;
 
-/// View settings from a link that are applied later or kept in sync with the timeline widget, such as the visible time range.
+/// View settings that a link can specify, such as the timeline's visible range. Some are held here until the UI can apply them.
+/// The visible range also follows the user's panning and zooming, so that a new link can include it.
 #[derive(Default)]
 pub(crate) struct LinkableViewState {
     /// The start and end of the timeline's visible range, if the user has panned or zoomed or a link has set it.
     pub timeline_range: Option<(Time, Time)>,
     /// Whether `timeline_range` was set by a link and has not been applied to the timeline yet.
     pub is_timeline_range_unapplied: bool,
-    /// The simulated time at which a link opened this run. The timeline zooms to the commands leading up to it. `None` if the run
-    /// has no commands or did not come from a link.
+    /// The simulated time that the link which opened this run points to, or the run's end if the link starts playback. The
+    /// timeline zooms to the commands, such as `crash n1`, that lead up to this time. `None` if the run has no commands or did
+    /// not come from a link.
     pub run_time_when_link_opened: Option<Time>,
     /// The tab name from a link's `view=` parameter. It is held here until the run has finished seeking and the tab can be
     /// opened.

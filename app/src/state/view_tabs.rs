@@ -64,7 +64,7 @@ impl State {
         self.displayed_view().strips.iter().find(|strip| strip.title == title)
     }
 
-    /// Whether the charts tab is shown.
+    /// Whether Charts is the selected tab below the cluster diagram.
     pub fn is_charts_tab_shown(&self) -> bool {
         self.active_view_id() == CHARTS_TAB_ID
     }
@@ -89,8 +89,9 @@ impl State {
         layout.figures |= view_id == CHARTS_TAB_ID;
     }
 
-    /// Switches to the Overview tab, if the lab has an overview diagram. In the phone layout it also brings that tab to the
-    /// front, except in a programmable lab, where it would hide the program editor.
+    /// Selects the Overview tab, if the lab has an overview diagram. In the phone layout, it also switches the bottom sheet to
+    /// the lab's views, so that the tab is visible. It leaves the sheet alone if the lab runs the user's program, because
+    /// switching would hide the editor.
     pub(crate) fn bring_overview_to_front(&mut self) {
         if self.lab().has_whiteboard() {
             self.show_view(OVERVIEW_TAB_ID);

@@ -30,7 +30,7 @@ pub(super) struct LogGridView {
     /// How many columns the user has scrolled left, towards older log entries. At 0, the newest entries are visible.
     columns_scrolled_from_newest: f32,
     vertical_scroll: f32,
-    /// The lab's table of display titles, used to look up this view's title for screen readers.
+    /// Maps the lab's IDs to the titles that users see. It provides the grid's title for screen readers.
     pub(super) lab_names: DisplayNames,
 }
 

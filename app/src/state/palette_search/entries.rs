@@ -115,7 +115,8 @@ fn glossary_entry(term: &Term, open_lab: &dyn Lab) -> SearchEntry {
     entry
 }
 
-/// A glossary entry that, when chosen, runs an action and shows the definition in a toast.
+/// Builds the search entry for a term and its definition. Choosing the entry runs `open_action` and shows the definition in a
+/// toast.
 fn definition_entry(name: &str, definition: &str, open_action: UiAction) -> SearchEntry {
     let reminder = UiAction::Say(format!("{name}: {definition}"));
     SearchEntry::new(SearchEntryKind::GlossaryTerm, name, vec![open_action, reminder])

@@ -15,22 +15,25 @@ use crate::state::State;
 const MAX_SEARCH_RESULTS: usize = 40;
 /// Results that score less than this fraction of the best one are left out.
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
-/// The score multiplier that compounds for each further search result of the same kind, so that the top results are a mix of
-/// lessons, labs and failures.
+/// The penalty for search results of a category that has already appeared. A category's second result has its score multiplied by
+/// this factor, its third by the square, and so on down to a floor. This keeps the top results a mix of lessons, labs and
+/// failures.
 const REPEATED_KIND_SCORE_FACTOR: f32 = 0.75;
 /// The score that is added when the query equals an entry's label.
 const EXACT_LABEL_BONUS: f32 = 0.2;
-/// The score of a command whose initials are the query: "cl" for "Copy link".
+/// The minimum search score of an app command when the query abbreviates its label, such as "cl" for "Copy link".
 const INITIALS_MATCH_SCORE: f32 = 0.9;
 
-/// Entries that are ready to be searched many times. Their text is split into words once, at the first search.
+/// A search index over the command palette's entries, for running many queries. The entries' text is split into words once, at
+/// the first search.
 pub struct SearchIndex {
     entries: Vec<SearchEntry>,
     /// The lab that was open when the entries were made.
     /// A lab is immutable, so a panic cannot leave it inconsistent. The wrapper keeps the command palette unwind-safe.
     open_lab: AssertUnwindSafe<&'static dyn Lab>,
     matcher: OnceLock<QueryMatcher>,
-    /// Whether the lessons, failures and definitions had been downloaded when the index was built.
+    /// Whether the downloadable texts (lessons, failure gallery and glossary definitions) were available when the index was
+    /// built. If not, the index lacks their entries and goes stale when they arrive.
     was_built_after_downloads: bool,
 }
 
@@ -45,7 +48,7 @@ impl SearchIndex {
         }
     }
 
-    /// Whether more entries have been downloaded since the index was made.
+    /// Whether the index must be rebuilt because the lessons and other downloadable texts have arrived since it was built.
     pub fn is_stale(&self) -> bool {
         !self.was_built_after_downloads && downloads::are_downloaded_texts_ready()
     }

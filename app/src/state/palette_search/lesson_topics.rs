@@ -4,7 +4,8 @@ use std::sync::LazyLock;
 
 use crate::downloads::{self, DownloadableText, text_file};
 
-/// One line per lesson: `ID | DESCRIPTION | KEYWORDS`. A glossary term that names the lesson need not be repeated as a keyword.
+/// The search descriptions and keywords of the built-in lessons, one lesson per line: `ID | DESCRIPTION | KEYWORDS`. Glossary
+/// terms that link to a lesson already find it, so they need not be listed as keywords.
 const TOPICS_FILE: DownloadableText = text_file!("src/state/palette_search/lesson_topics.txt");
 
 /// The description and keywords by which search finds a built-in lesson.

@@ -9,8 +9,8 @@ use super::words;
 
 /// The maximum number of words of a query that are matched. The rest are ignored.
 const MAX_QUERY_WORDS: usize = 12;
-/// The lowest weight at which a phrase counts as a name of its document. A query that contains a whole name matches the document
-/// even if its other words do not.
+/// The minimum weight at which a phrase is treated as a name of the document, rather than as a keyword or description. A query
+/// that contains all the words of a name matches the document even if the query's other words do not.
 const MIN_WEIGHT_COUNTED_AS_NAME: f32 = 0.8;
 /// A small score bonus that breaks ties in favour of a document whose title matches the query.
 const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
@@ -18,14 +18,15 @@ const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
 /// How well a word of a query matches a word of a document, from 0 to 1.
 mod quality {
     pub const EXACT_MATCH_SCORE: f32 = 1.0;
-    /// The score when a query word is the number of a node or client: "2" for "n2".
+    /// The match score for a query word that is the numeric part of a node's or client's ID, such as "2" for "n2".
     pub const ACTOR_ID_DIGITS_MATCH_SCORE: f32 = 0.9;
-    /// The score when a query word is not a known word but is a prefix of the document's word, so is probably still being typed:
-    /// "replic" for "replica".
+    /// The match score for an unfinished query word that is a prefix of a longer word, such as "replic" for "replica". A word
+    /// counts as unfinished if it occurs nowhere in the indexed text.
     pub const PARTIAL_WORD_MATCH_SCORE: f32 = 0.9;
     pub const STEM_MATCH_SCORE: f32 = 0.85;
     pub const MISSPELT_MATCH_SCORE: f32 = 0.8;
-    /// The score when a query word is itself a known word and is also a prefix of the document's word: "log" for "logical".
+    /// The match score for a complete query word that is a prefix of a longer word, such as "log" for "logical". A word counts as
+    /// complete if it occurs in the indexed text. The score is low because the user probably meant the word as typed.
     pub const PREFIX_MATCH_SCORE: f32 = 0.5;
 }
 
@@ -74,8 +75,8 @@ impl QueryMatcher {
         self.vocabulary_index_by_word.contains_key(&words::normalize_word(word.to_owned()))
     }
 
-    /// A score for each document, in the order in which they were added: 0 if it does not match, and about 2 if the query is one of
-    /// its names.
+    /// Scores how well each document matches `query`, in the order of the [`Self::add_document`] calls. A score ranges from 0 (no
+    /// match) to about 2 (the query equals a full-weight phrase, such as the title).
     pub fn score_documents(&self, query: &str) -> Vec<f32> {
         let typed: Vec<String> = words::split_lowercase_words(query).take(MAX_QUERY_WORDS).collect();
         let mut scores = self.score_query_words(&typed);

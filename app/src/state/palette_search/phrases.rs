@@ -28,10 +28,12 @@ const DESCRIPTION_WEIGHT: f32 = 0.35;
 /// The multiplier for a synonym's search weight, so that it counts slightly less than the name that it stands for.
 const SYNONYM_WEIGHT_FACTOR: f32 = 0.92;
 
-/// How many of a gallery failure's alternative names (its `also:` line) get the full search weight. Later ones count less.
+/// How many aliases of an entry in the failure gallery get the full search weight. The aliases come from the entry's `also:`
+/// line, and those after this many get a lower weight.
 const MAX_FULL_WEIGHT_FAILURE_ALIASES: usize = 6;
 
-/// The terms by the [`words::normalized_name_key`] of each standard name and synonym.
+/// Maps each glossary term's name, and each of its synonyms, to the term. The keys are normalised with
+/// [`words::normalized_name_key`].
 static GLOSSARY_TERMS_BY_NORMALIZED_NAME: LazyLock<HashMap<String, &'static Term>> = LazyLock::new(|| {
     glossary::all_terms()
         .flat_map(|term| name_and_synonyms(term).map(move |name| (words::normalized_name_key(name), term)))
@@ -91,7 +93,8 @@ impl<'a> WeightedPhrases<'a> {
         }
     }
 
-    /// Adds the names of the lab that the entry belongs to, and of the real systems that the lab is closest to.
+    /// Adds low-weight search phrases for the lab `lab_id`: its ID, its title, and the names of the real-world systems for which
+    /// the glossary lists this lab first.
     fn add_lab_context_phrases(&mut self, lab_id: &str) {
         let Some(about) = catalog::lab(lab_id).map(|lab| lab.about()) else { return };
         self.add_phrases([about.id, about.title], CONTEXT_PHRASE_WEIGHT);

@@ -1,6 +1,6 @@
 //! Splits text into words, and reduces the words to forms that can be compared.
 
-/// Words that say nothing about a topic, in alphabetical order.
+/// Words that search ignores because they say nothing about a topic, such as "the". The list must stay sorted, for binary search.
 #[rustfmt::skip]
 const STOP_WORDS: &[&str] = &[
     "a", "about", "algorithm", "an", "and", "are", "as", "at", "be", "between", "by", "can", "difference", "do", "does",
@@ -9,7 +9,8 @@ const STOP_WORDS: &[&str] = &[
     "why", "with", "work", "works", "you", "your",
 ];
 
-/// Words that fit almost anything here, and so count little in a query.
+/// Generic words, such as "distributed" and "system", that could describe almost any search entry. They get a low weight in a
+/// query.
 const LOW_IMPORTANCE_WORDS: &[&str] =
     &["avoid", "distributed", "handle", "happen", "prevent", "protocol", "system", "use"];
 
@@ -32,7 +33,8 @@ pub(super) fn is_stop_word(word: &str) -> bool {
     STOP_WORDS.binary_search(&word).is_ok()
 }
 
-/// Whether a normalised word says little about what the user wants.
+/// Whether `word` is too generic to count much in a query, such as "system". It must already have been through
+/// [`normalize_word`].
 pub(super) fn is_low_importance_word(word: &str) -> bool {
     LOW_IMPORTANCE_WORDS.contains(&word)
 }
