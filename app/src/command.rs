@@ -238,7 +238,8 @@ pub fn format_shortcut(context: &Context, shortcut: &KeyboardShortcut) -> String
     }
 }
 
-/// Whether a shortcut is a single letter or symbol, which the learner can disable. Space, the arrows, Home and End do not count.
+/// Whether a shortcut is a character key without Ctrl, Cmd or Alt, such as `U` or `?`. The user can turn such shortcuts off.
+/// Space, the left and right arrows, Home and End do not count.
 const fn is_letter_shortcut(shortcut: &KeyboardShortcut) -> bool {
     let bare = !shortcut.modifiers.command && !shortcut.modifiers.ctrl && !shortcut.modifiers.alt;
     bare && !matches!(
@@ -252,7 +253,8 @@ const fn is_letter_shortcut(shortcut: &KeyboardShortcut) -> bool {
 pub struct PressedShortcuts {
     /// The commands whose shortcuts were pressed.
     pub commands: Vec<Command>,
-    /// The input that followed the search shortcut in the same frame. It goes to the search field and triggers no shortcuts.
+    /// The input events that came after the command palette's shortcut in the same frame. They go to the palette's search field
+    /// and trigger no shortcuts.
     pub typed: Vec<Event>,
 }
 
@@ -302,7 +304,8 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
     PressedShortcuts { commands: found, typed }
 }
 
-/// Whether the event is a shortcut that opens the search.
+/// Whether the event is a key press that opens the command palette. Single-character shortcuts count only if
+/// `letter_shortcuts_enabled` is true.
 fn is_search_shortcut(event: &Event, letter_shortcuts_enabled: bool) -> bool {
     let Event::Key { key, pressed: true, modifiers, .. } = event else { return false };
     let keys = Command::OpenCommandPalette

@@ -61,8 +61,8 @@ pub fn retry_text_bundle_download() {
     }
 }
 
-/// Parses and stores the downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
-/// failed download.
+/// Parses and stores `contents`, the web app's downloaded bundle of lessons and other texts. Invalid contents, such as an empty
+/// string or a proxy's error page, count as a failed download.
 pub fn receive_text_bundle(contents: String) {
     if are_downloaded_texts_ready() {
         return;

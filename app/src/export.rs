@@ -27,7 +27,7 @@ pub fn title_for_export(run: &Run) -> String {
     format!("{}, seed {}", run.lab().about().title, run.seed)
 }
 
-/// Renders the selected part of a run in the given format and returns the file's contents.
+/// Exports the time range and actors in `selection` from a run, and returns the contents of a file in `format`.
 ///
 /// # Errors
 /// Returns a message that says why the part cannot be exported in this format and what to do instead.
@@ -101,7 +101,8 @@ fn svg_diagram_style(palette: &Palette) -> DiagramStyle {
     }
 }
 
-/// Renders only the timeline as a PNG, as it appears in the app.
+/// Renders the selected part of a run as a PNG image of the app's timeline (its space-time diagram), without the rest of the
+/// window.
 fn render_timeline_png(
     source: &ExportSource<'_>,
     selection: &ExportSelection,

@@ -2,11 +2,12 @@
 
 pub use inner::{download_folder, platform_capabilities, save_user_file};
 
-/// The capabilities of the environment that the app runs in.
+/// What differs between the desktop and the web pages that the app may run in: the clipboard, assignment submission and the form
+/// of shareable links.
 pub struct PlatformCapabilities {
     /// Whether the clipboard is available. A page that was not served over HTTPS has none.
     pub clipboard: bool,
-    /// Whether the page's server accepts assignment submissions.
+    /// Whether the server that hosts the web app accepts assignment submissions (`potholes serve --collect`).
     pub collects: bool,
     /// The prefix of a shareable link: the web page's URL followed by `#`. On the desktop it is just `#`.
     pub page: String,
@@ -122,7 +123,8 @@ mod inner {
     /// user where to save the file.
     const OBJECT_URL_LIFETIME_MS: i32 = 60_000;
 
-    /// Detects the page's capabilities from its URL and its `<meta>` tags.
+    /// Detects which optional features the web app can use, from the page's URL, its `<meta>` tags and whether it was served
+    /// securely.
     pub fn platform_capabilities() -> super::PlatformCapabilities {
         let window = web_sys::window();
         let document = window.as_ref().and_then(|window| window.document());

@@ -32,7 +32,8 @@ const CHECKER_STEPS_PER_MILLISECOND: u64 = 20_000;
 /// The time allowed for checking one file, by default.
 const DEFAULT_TIME_BUDGET: Duration = Duration::from_secs(10);
 
-/// Checks each history file, and returns the worst exit code.
+/// Runs `potholes check`: checks each history file and prints its report. Returns the most severe of the files' exit codes; see
+/// [`worse_exit_code`].
 pub(crate) fn run_check_command(args: &CheckArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let check_options = CheckOptions::new(args)?;
     let mut worst = EXIT_OK;
@@ -62,7 +63,8 @@ pub(crate) fn run_check_command(args: &CheckArgs, out: &mut Console<'_, '_>) -> 
     Ok(worst)
 }
 
-/// Combines two exit codes. An invalid request takes precedence, then a violation, then an inconclusive check.
+/// Returns the more severe of two exit codes. From most to least severe, they are [`EXIT_INVALID_REQUEST`], [`EXIT_VIOLATION`],
+/// [`EXIT_INCONCLUSIVE`] and [`EXIT_OK`].
 fn worse_exit_code(first: u8, second: u8) -> u8 {
     let rank = |code: &u8| {
         [EXIT_OK, EXIT_INCONCLUSIVE, EXIT_VIOLATION, EXIT_INVALID_REQUEST]
@@ -199,7 +201,8 @@ fn check_history_file(
     check_history(&name, path, imported, check_options, out)
 }
 
-/// Checks an imported history until it is decided, the budget runs out or the user interrupts.
+/// Checks an imported operation history against its guarantees. Stops early if the time limit in `check_options` passes or the
+/// user presses Ctrl-C, and then reports the results so far.
 fn check_history(
     name: &str,
     path: &Path,
@@ -266,7 +269,8 @@ struct HistoryReport {
     /// The number of events that are not operations, such as faults.
     #[serde(rename = "marks")]
     non_operation_event_count: u64,
-    /// Assumptions that were made where the file gives no information.
+    /// Notes on how ambiguous parts of the history file were interpreted, such as treating a read of `nil` as having an unknown
+    /// result.
     #[serde(rename = "notes")]
     import_assumptions: Vec<String>,
     /// The guarantees that the file says should hold. Other violations do not affect the exit code.

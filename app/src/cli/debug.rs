@@ -12,10 +12,12 @@ use super::terminal::Console;
 use super::{CliError, EXIT_OK, EXIT_VIOLATION, truncate_for_error_message};
 use args::DebugArgs;
 
-/// How long a process may keep working after its last input, before its standard input is closed.
+/// How long `potholes debug` waits after sending the last input to the `--exec` process before it closes that process's standard
+/// input.
 const GRACE_PERIOD_AFTER_LAST_INPUT: Duration = Duration::from_millis(500);
 
-/// Runs `potholes debug` and returns its exit code.
+/// Runs `potholes debug` and returns the exit code. It replays one node's inputs from a run to the `--exec` process, which a
+/// debugger can attach to, or prints them if there is no `--exec`.
 pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let run = super::run_spec::build_run_from_args(&args.what)?;
     if !run.has_external_program() {
@@ -51,7 +53,8 @@ fn select_node_incarnation<'a>(
     })
 }
 
-/// Writes each line to the command's standard input at its original time, and waits for the command to end.
+/// Starts `command` and writes each line of `inputs` to its standard input, spaced out in real time as they were in the
+/// simulation. Waits for it to end, and returns [`EXIT_OK`] if it succeeded or [`EXIT_VIOLATION`] if not.
 fn feed_inputs_to_process(command: &mut Command, inputs: &[(Time, &str)]) -> Result<u8, CliError> {
     let program = command.get_program().to_string_lossy().into_owned();
     let to_error = |error| CliError::Other(format!("--exec: cannot run {program}: {error}"));

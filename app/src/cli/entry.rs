@@ -46,7 +46,8 @@ fn register_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> Result
     Ok(::lessons::register_lessons(lessons)?)
 }
 
-/// Fails if the lab, with its default settings, claims a guarantee that no checker or invariant could ever give a verdict on.
+/// Checks that something verifies each guarantee that the lab declares with its default settings. Fails if a guarantee's ID
+/// matches neither a built-in consistency check nor one of the lab's invariants.
 fn ensure_guarantees_are_checkable(lab: &dyn Lab) -> Result<(), String> {
     let is_checked = |id: &str| {
         id.parse::<Guarantee>().is_ok() || lab.invariants().iter().any(|invariant| invariant.name == id)

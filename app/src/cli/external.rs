@@ -16,7 +16,8 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
 use args::ProgramOptions;
 use launcher::SupervisedLauncher;
 
-/// How long, in virtual time, a trial run of an external program lasts when finding out whether the program uses its disk.
+/// The virtual duration of the trial run that detects whether an external program uses its simulated disk. Only a program that
+/// does is expected to tolerate crashes.
 const DISK_ACCESS_TRIAL_DURATION: Time = Time::millis(2_000);
 
 /// Makes the run's nodes execute the external program named by `--bin`, if there is one. If the run already had an external
@@ -84,13 +85,15 @@ pub(super) fn ensure_program_available(run: &Run) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Returns how many simulations to run in parallel: `wanted`, capped if the nodes execute an external program.
+/// Returns how many simulations to run in parallel. That is `wanted`, but at most `external::MAX_PARALLEL_RUNS` if the nodes
+/// execute an external program, so that the runs do not evict each other's pooled processes.
 pub(super) fn allowed_parallel_runs(run: &Run, wanted: usize) -> usize {
     if run.has_external_program() { wanted.min(external::MAX_PARALLEL_RUNS) } else { wanted }
 }
 
-/// Checks the run's external program for nondeterminism by replaying its first `max_processes` processes. Returns a description
-/// of the first output that differs, or `None` if no difference is found.
+/// Checks that the run's external program is deterministic by feeding its recorded inputs to new processes. Each start of a node
+/// is one process, and only the first `max_processes` are checked. Returns a description of the first output that differs, or
+/// `None` if no difference is found.
 pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option<String> {
     let program = external_program_source(run)?;
     let mut incarnations = external::replay_incarnations(&run.simulator_setup()).ok()?;
@@ -98,8 +101,9 @@ pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option
     external::find_nondeterminism(program, &incarnations).map(|sentence| escape_control_chars(&sentence))
 }
 
-/// Warns if the run's external program is not deterministic. Returns `exit_code`, except that a warning turns success into
-/// [`EXIT_INCONCLUSIVE`]. Every process of a failing run is checked, but only the first of a passing run, as a spot check.
+/// Checks that the run's external program is deterministic, and returns the exit code to use. If it is not, this prints a warning
+/// and turns [`EXIT_OK`] into [`EXIT_INCONCLUSIVE`]; other codes are unchanged. A passing run gets a spot check of the first node
+/// process, while any other run has all its node processes checked.
 pub(super) fn downgrade_success_if_nondeterministic(
     run: &Run,
     exit_code: u8,
@@ -111,8 +115,9 @@ pub(super) fn downgrade_success_if_nondeterministic(
     if exit_code == EXIT_OK { EXIT_INCONCLUSIVE } else { exit_code }
 }
 
-/// Saves a run to `path`, with its `opening_position` and `trace_digest`. If an external program's output
-/// fits, it is included so that the file opens without the program.
+/// Saves a run to `path`. The file records `opening_position`, where playback starts when it is opened, and `trace_digest`, a
+/// hash for checking that a replay matches. It also includes any external program's output, so that it opens without the program;
+/// if that output is too large, a warning is printed instead.
 pub(super) fn save_run(
     run: &Run,
     opening_position: RunPosition,

@@ -23,7 +23,7 @@ use crate::raster::{self, ScreenshotOptions};
 use crate::theme::{self, Palette};
 use args::FigureArgs;
 
-/// The picture's size, in points.
+/// The size of the chart image that `potholes figure` writes, in points.
 const FIGURE_IMAGE_SIZE: Vec2 = Vec2::new(760.0, 380.0);
 /// The height of the legend below the axes, in points.
 const LEGEND_HEIGHT: f32 = 60.0;
@@ -147,8 +147,9 @@ fn list_figures(lab: &'static dyn Lab, json: bool, out: &mut Console<'_, '_>) ->
     Ok(EXIT_OK)
 }
 
-/// Builds a figure's JSON report, with its simulated and reference values. Reference values always go under the key `published`,
-/// even if `provenance` says that they have another origin.
+/// Builds the JSON report of `potholes figure`, with the simulated `curves` and the reference values that they are compared with.
+/// Reference values go under the key `published` even if they do not come from a paper. The key `provenance` gives their actual
+/// origin.
 fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_count: u64) -> Value {
     let points = |points: &[(f64, f64)]| -> Vec<[f64; 2]> { points.iter().map(|&(x, y)| [x, y]).collect() };
     let finite = |value: Option<f64>| value.filter(|value| value.is_finite());
@@ -190,8 +191,8 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
     })
 }
 
-/// Formats a table that compares a figure's simulated values with its reference values, for the terminal. `is_complete` is false
-/// if the simulation was interrupted.
+/// Formats a terminal table that compares simulated values with the reference values of `figure`, a published chart or table that
+/// the lab reproduces. `is_complete` is false if the simulation was interrupted.
 fn format_reference_comparison(
     lab: &dyn Lab,
     figure: &Figure,
@@ -224,7 +225,8 @@ fn format_reference_comparison(
     lines.join("\n")
 }
 
-/// Summarises how far the simulated values are from the reference values.
+/// Returns a phrase that gives the largest relative difference between a simulated value and its reference value. If
+/// `is_complete` is false, the phrase says instead that the simulation was interrupted.
 fn summarize_deviation_from_reference(pairs: &[ReferenceComparison], is_complete: bool) -> String {
     let differences =
         pairs.iter().filter_map(ReferenceComparison::relative_difference).filter(|by| by.is_finite());

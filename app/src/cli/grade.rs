@@ -44,7 +44,7 @@ struct SimilarSubmission<'a> {
     similarity: SubmissionSimilarity,
 }
 
-/// The warning for grading without `--assignment`.
+/// The warning that students can edit the task in their own links. It is printed when grading without `--assignment`.
 const NO_ASSIGNMENT_WARNING: &str = "potholes: warning: without --assignment FILE, each submission is graded against the task in its own \
      link, which a student can edit";
 /// The maximum width of the name column. A longer name overflows the column instead of widening every line.
@@ -53,7 +53,8 @@ const MAX_NAME_COLUMN_WIDTH: usize = 40;
 const CSV_COLUMNS: [&str; 9] =
     ["name", "done", "faults", "commands", "why", "same as", "like", "how alike", "remarks"];
 
-/// Runs `potholes grade` and returns its exit code. Each submission is a link, a file that holds one, or a folder of such files.
+/// Runs `potholes grade`: grades students' submissions and returns the exit code. Each submission is given as a link to a run, a
+/// file that contains such a link, or a folder of such files.
 pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let assignment = args.assignment.as_deref().map(|path| read_assignment_file(path, out)).transpose()?;
     if let Some(path) = &args.program.bin {
@@ -120,7 +121,8 @@ pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_, '_>) -> 
     Ok(worst.unwrap_or(EXIT_OK))
 }
 
-/// Reads the assignment file. Rejects one whose goal holds without any action, because everybody would pass.
+/// Reads and validates the teacher's assignment file, and prints its warnings. Fails if the starting run already passes, because
+/// every student would then pass without doing anything.
 fn read_assignment_file(path: &Path, out: &mut Console<'_, '_>) -> Result<AssignmentFile, CliError> {
     let said = |wrong: String| CliError::Other(format!("{}: {wrong}", path.display()));
     let text = super::lessons::read_lesson_text(path)?;
@@ -131,7 +133,8 @@ fn read_assignment_file(path: &Path, out: &mut Console<'_, '_>) -> Result<Assign
     Ok(AssignmentFile { name: name.into_owned(), text })
 }
 
-/// How deeply folders may be nested. Some course systems create one folder per student.
+/// How many levels of folders are searched for submissions, counting the folder that the teacher names. Some course systems
+/// create one subfolder per student.
 const MAX_SUBMISSION_FOLDER_DEPTH: u8 = 3;
 
 /// Returns `submissions` with each folder replaced by the files in it, except for `excluded_file`.
@@ -354,8 +357,9 @@ fn print_grade(
     out.print_line(&format!("{verdict:<11}  {:<name_width$}  {details}", replace_control_chars(name)))
 }
 
-/// Formats the details printed after a submission's verdict and name, such as its fault count, the grader's remarks and any
-/// similar submission.
+/// Formats the details printed after a submission's verdict and name, such as how many faults the student injected, the grader's
+/// remarks and any similar submission. `task` is the assignment's title, which is shown only if the teacher gave no assignment
+/// file.
 fn format_grade_details(
     mark: &Grade,
     task: &str,
@@ -388,7 +392,8 @@ fn replace_control_chars(name: &str) -> String {
     name.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
-/// Makes a file name safe for a spreadsheet, which would read `=1+1.txt` as a formula. `./=1+1.txt` is the same file.
+/// Prefixes a file name with `./` if a spreadsheet would read it as a formula. For example, `=1+1.txt` becomes `./=1+1.txt`,
+/// which names the same file.
 fn escape_spreadsheet_formula(name: &str) -> String {
     let computes = name.starts_with(['=', '+', '-', '@', '\t', '\r', '\n']);
     if computes { format!("./{name}") } else { name.to_owned() }

@@ -42,8 +42,9 @@ pub(crate) fn list_labs(json: bool, out: &mut Console<'_, '_>) -> Result<u8, Cli
     Ok(EXIT_OK)
 }
 
-/// Collects the IDs of the facts, messages and fields that occur in sample runs, with the default settings of each of the lab's
-/// revisions. An ID that occurs only with an old default is still valid in conditions.
+/// Simulates sample runs of a lab and collects the IDs of the facts (reported events), messages and state fields that occur in
+/// them. It samples the default settings of every version of the lab, because users' conditions may still name an ID that occurs
+/// only with an old default.
 fn trace_ids_from_sample_runs(lab: &'static dyn Lab) -> ObservedProtocolNames {
     let mut defaults: Vec<Parameters> = (1..=lab.about().revision.max(1))
         .map(|revision| Parameters::defaults_at_revision(lab.parameters(), revision))
@@ -112,7 +113,8 @@ fn rule_json(rule: &Rule) -> Value {
     json!({ "id": rule.id, "title": rule.title, "section": rule.citation_section, "lines": lines })
 }
 
-/// The sorted IDs of one kind: those that the lab declares or names, and those seen in its sample runs.
+/// Returns a lab's IDs of one `kind`, such as all its message types or all its timers, sorted and without duplicates. They come
+/// from the lab's declarations, its table of display names, and the `observed` sample runs.
 fn lab_vocabulary_of_kind(
     lab: &dyn Lab,
     observed: &ObservedProtocolNames,

@@ -35,7 +35,7 @@ pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_, 
 
 /// One input of `potholes lesson check`: a built-in lesson or a file.
 enum LessonToCheck {
-    /// A built-in or bundled lesson.
+    /// A lesson that is compiled into the executable, whether it comes with Potholes or was added by another crate.
     BuiltIn(&'static Lesson),
     /// A file to check: its path as shown in the report, then its contents.
     File(String, String),
@@ -64,7 +64,7 @@ struct LessonCheckResult {
     /// The lesson's multiple-choice questions as JSON, each with the index of its correct choice. Filled in only when a lesson
     /// file is checked.
     questions_with_answers: Vec<serde_json::Value>,
-    /// A note that is not an error.
+    /// Text to print after `ok` for an assignment. It says that the teacher's solution passes, or that there is none.
     informational_note: Option<String>,
 }
 
@@ -248,7 +248,8 @@ fn resolve_lessons_to_check(names: &[String]) -> Result<Vec<LessonToCheck>, CliE
     Ok(targets)
 }
 
-/// Prints the warnings for an assignment that is about to be handed out or graded.
+/// Prints a warning for each name in the assignment's goal, such as a message or a role, that its lab does not seem to have.
+/// Called before the assignment is handed out or graded.
 pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, out: &mut Console<'_, '_>) {
     for warning in warnings::assignment_warnings(assignment) {
         out.print_error(&format!("potholes: {}: warning: {warning}", path.display()));

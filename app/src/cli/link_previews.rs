@@ -13,8 +13,8 @@ use super::worker::{self, ResourceLimits, WorkerJob};
 /// Marks the start of the preview tags in `index.html`.
 const PREVIEW_TAGS_START_MARKER: &str = "<!-- card -->";
 const PREVIEW_TAGS_END_MARKER: &str = "<!-- /card -->";
-/// An HTML tag that tells the web app that this server generates link previews, so the links that it copies can use the `?r=`
-/// form.
+/// An HTML tag that tells the web app that this server generates link previews. The app then copies links with the run in the
+/// query string (`?r=…`), because a server never sees the part after `#`.
 const PREVIEWS_SUPPORTED_HTML_TAG: &str = "<meta name=\"potholes-cards\" content=\"\">";
 /// The maximum length of a link that gets a preview, in bytes. Chat apps would truncate a longer one.
 const MAX_LINK_LENGTH: usize = 4_000;

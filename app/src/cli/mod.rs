@@ -71,7 +71,7 @@ use terminal::Console;
 pub const EXIT_OK: u8 = 0;
 /// Exit code: a violation was found.
 pub const EXIT_VIOLATION: u8 = 1;
-/// Exit code: the request was invalid.
+/// The exit code for an error, such as invalid arguments or a file that cannot be read.
 pub const EXIT_INVALID_REQUEST: u8 = 2;
 /// Exit code: there was no violation, but a check was inconclusive.
 pub const EXIT_INCONCLUSIVE: u8 = 3;
@@ -86,7 +86,7 @@ pub struct CliEnvironment<'a> {
     pub watched: bool,
     /// Opens the window, optionally on a run, a history or a lesson.
     pub window: &'a dyn Fn(Option<LaunchTarget>) -> Result<(), String>,
-    /// Returns the flag that Ctrl-C sets. Only commands that can stop early call it.
+    /// Starts handling Ctrl-C and returns the flag that Ctrl-C sets. Only commands that can stop early call it.
     pub interrupted: &'a dyn Fn() -> Arc<AtomicBool>,
 }
 
@@ -120,7 +120,7 @@ impl CliError {
     }
 }
 
-/// Truncates user input so that it can be quoted in a message.
+/// Returns the first 40 characters of user input, for quoting in an error message.
 fn truncate_for_error_message(text: &str) -> String {
     text.chars().take(40).collect()
 }
@@ -143,10 +143,10 @@ pub fn main() -> ExitCode {
     ExitCode::from(run_with_environment(std::env::args_os(), &mut environment))
 }
 
-/// Runs a command and returns its exit code. The first argument is the program's name.
+/// Runs a `potholes` command line in `environment` and returns its exit code. The first of `args` is the program's name.
 ///
-/// Unlike [`main`], this has no executable to start child processes from, so `grade` and `serve` run links in the caller's
-/// process.
+/// Unlike [`main`], this has no executable to start child processes from. `grade` and `serve` therefore simulate the runs in
+/// submitted links in the caller's own process.
 pub fn run_with_environment(
     args: impl IntoIterator<Item = OsString>,
     environment: &mut CliEnvironment<'_>,

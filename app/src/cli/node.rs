@@ -22,7 +22,7 @@ use super::terminal::{Console, escape_control_chars};
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, atomic_write};
 use args::NodeArgs;
 
-/// The maximum number of findings in the text report.
+/// The maximum number of program errors, and separately of warnings, that the text report lists. The JSON report has them all.
 const MAX_PRINTED_FINDINGS: usize = 10;
 /// The maximum number of faults in the text report.
 const MAX_PRINTED_FAULTS: usize = 30;
@@ -137,7 +137,8 @@ fn write_output_files(
     done.into_iter().collect()
 }
 
-/// Fails early if an output's folder does not exist, because a run of real programs cannot be repeated.
+/// Fails if the folder for a `--history`, `--save` or `--export` file does not exist. This is checked before the run, because a
+/// real-time run cannot be reproduced if saving its results fails.
 fn validate_output_folders(args: &NodeArgs) -> Result<(), CliError> {
     for path in args.history.iter().chain(&args.save).chain(&args.export) {
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());

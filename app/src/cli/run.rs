@@ -58,7 +58,8 @@ pub(crate) fn run_replay_command(
     write_outputs_and_report(&run, &execution, page_url_of_link(file_or_link), output_options, out)
 }
 
-/// The web app's address, if the link is a full URL.
+/// Returns the part of `link` before the `#`, which is the web app's URL. Returns `None` if there is no `#` or the link is not an
+/// HTTP or HTTPS URL.
 fn page_url_of_link(link: &str) -> Option<&str> {
     let page_url = link.trim().split_once('#')?.0;
     (page_url.starts_with("https://") || page_url.starts_with("http://")).then_some(page_url)

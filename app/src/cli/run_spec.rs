@@ -95,14 +95,16 @@ pub(super) fn find_lab(id: &str) -> Result<&'static dyn Lab, CliError> {
 
 /// The contents of a `--script` file.
 enum CommandScriptContents {
-    /// A complete run, which replaces the run that the script would otherwise add commands to.
+    /// The file holds a complete run. It is used instead of the lab or run that the command line names.
     Run(Box<Run>),
-    /// Commands, each with its location for error messages.
+    /// The file lists commands to add to the run. Each is paired with its location, such as `faults.txt, line 3`, for error
+    /// messages.
     Commands(Vec<(String, TimedCommand)>),
 }
 
 impl CommandScriptContents {
-    /// Wraps a run that was read from the script file at `path`. Fails if it is a run of a lab other than `lab`.
+    /// Returns `run`, which was read from the `--script` file at `path`, as the `Run` variant. Fails if the run belongs to a lab
+    /// other than `lab`.
     fn try_from_run(path: &Path, run: Run, lab: &dyn Lab) -> Result<CommandScriptContents, CliError> {
         let (path, actual_lab, expected_lab) = (path.display(), run.lab_id(), lab.about().id);
         if actual_lab != expected_lab {
@@ -171,7 +173,8 @@ pub(super) fn read_text_file(path: &Path) -> Result<String, CliError> {
         .map_err(|wrong| CliError::Other(format!("{}: {wrong}", path.display())))
 }
 
-/// Whether the argument can only be the name of a file, because it has a dot or a slash and holds no link.
+/// Whether a command-line argument must be a file name rather than a link. That is so if it contains a dot, a slash or a
+/// backslash, but no `#` and nothing that is recognised as a link.
 pub(super) fn looks_like_file_name(file_or_link: &str) -> bool {
     !file_or_link.contains('#')
         && file_or_link.contains(['.', '/', '\\'])
@@ -212,7 +215,7 @@ fn initial_run_of_teaching_file(path: &Path, text: &str) -> Result<Option<Run>, 
 /// The result of parsing user input: either a complete run, or a link that has yet to be decoded.
 pub(super) enum RunOrLink {
     Run(Box<ParsedRun>),
-    /// The link, starting with `#`.
+    /// A link that encodes a run, reduced to its URL fragment. It starts with `#`.
     Link(String),
 }
 
@@ -241,7 +244,7 @@ pub(super) fn parse_run_or_link(text: &str) -> Result<RunOrLink, String> {
     }
 }
 
-/// Opens a link's run, or the initial run of its assignment or lesson.
+/// Decodes the run in `link`. If the link holds an assignment or a lesson instead, returns the run that it starts with.
 fn load_run_from_link(link: &str) -> Result<ParsedRun, String> {
     Run::from_link(link, catalog::labs()).or_else(|error| {
         let ParsedLinkParams { run: None, assignment, text, wrong: damage, .. } =
@@ -267,8 +270,8 @@ fn parse_run_returning_link(text: &str) -> Result<(ParsedRun, String), String> {
     }
 }
 
-/// Prints any warning, such as a version mismatch, for the runs that a command opens.
-/// `replay` and `grade` report their own.
+/// Prints any load warning, such as a version mismatch, for each run file or link in a command's arguments. Does nothing for
+/// `replay` and `grade`, which print these warnings themselves.
 pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console<'_, '_>) {
     fn referenced_run_files_or_links<'a>(
         lab: Option<&'a str>,
@@ -293,7 +296,8 @@ pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console
     sources.into_iter().for_each(|file_or_link| print_run_load_warning(file_or_link, out));
 }
 
-/// Opens the run in a file or a link, and prints any warning that results, such as a version mismatch.
+/// Loads the run in a file or a link only to print its warning, if it has one, such as a version mismatch. Ignores load errors,
+/// and skips a pipe because it can be read only once.
 pub(super) fn print_run_load_warning(file_or_link: &str, out: &mut Console<'_, '_>) {
     // A pipe can be read only once, and the command needs it.
     let is_pipe = std::fs::metadata(file_or_link).is_ok_and(|found| !found.is_file());
@@ -307,7 +311,8 @@ pub(super) fn load_run(file_or_link: &str) -> Result<ParsedRun, CliError> {
     load_run_returning_link(file_or_link).map(|(opened, _)| opened)
 }
 
-/// Opens the run in a file or a link. Also returns its link, including any options but without the `#`.
+/// Loads a run from a file or a link. Also returns the URL fragment that opens the run, without the `#` but with any extra
+/// parameters that the link had.
 pub(super) fn load_run_returning_link(file_or_link: &str) -> Result<(ParsedRun, String), CliError> {
     let path = Path::new(file_or_link);
     // Pipes count as files, as in `potholes replay <(…)`.

@@ -22,7 +22,7 @@ use args::{ScreenshotArgs, SimulationOptions};
 
 /// The smallest width or height that can show anything, in points.
 const MIN_IMAGE_SIDE_POINTS: u16 = 64;
-/// The largest width or height, in points. A larger one is probably a typo.
+/// The maximum width or height of a screenshot, in points. A larger value is probably a typo.
 const MAX_IMAGE_SIDE_POINTS: u16 = 8_192;
 /// The limit on pixels in the image. A larger image is probably a typo, and could exhaust memory.
 const MAX_IMAGE_PIXELS: f32 = 36e6;
@@ -60,7 +60,8 @@ pub(crate) fn run_screenshot_command(
     Ok(EXIT_OK)
 }
 
-/// Opens the side-by-side comparison that `--beside` describes.
+/// Shows a second run beside the open one, as `--beside` requests. `setting_or_lab_id` says how the second run differs: it is
+/// either `SETTING=VALUE` or another lab's ID.
 fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), CliError> {
     let wrong = || {
         CliError::Other(format!(
@@ -147,7 +148,8 @@ fn parse_screenshot_options(args: &ScreenshotArgs) -> Result<ScreenshotOptions, 
     Ok(ScreenshotOptions { size, scale, theme, frames: screenshot::SCREENSHOT_SETTLE_FRAMES })
 }
 
-/// Builds the window's state at the requested moment.
+/// Builds the app state to take a screenshot of. If `args` names a lab, its run is simulated and shown at its end. Otherwise the
+/// state shows a lesson, a link or the start screen.
 fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<State, CliError> {
     let Some(lab) = &args.lab else { return build_lesson_or_link_state(args) };
     let run = super::run_spec::build_run(&args.how, lab)?;
@@ -164,8 +166,8 @@ fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<S
     Ok(state)
 }
 
-/// Builds the app's state for a screenshot of a lesson, a link or the start screen. Each has a fixed run, so this fails if an
-/// option would change the run; `--for` may still choose the moment shown.
+/// Builds the app state for a screenshot of a lesson, a link or the start screen. These come with their own run, so this fails if
+/// an option such as `--seed` or `--set` would change it. `--for` is allowed, and chooses the moment to show.
 fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> {
     let of_a_run = SimulationOptions { length: None, ..args.how.clone() };
     if of_a_run != SimulationOptions::default() {

@@ -29,10 +29,10 @@ const INSTALLED_WEB_APP_FOLDER: &str = "../share/potholes/page";
 const WEB_APP_FOLDERS: [&str; 2] = ["web/dist", "page"];
 /// How often the server checks for Ctrl-C.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// Tells the page that this server accepts submissions.
+/// The HTML tag that tells the web app that this server accepts assignment submissions, followed by the closing `</head>` tag.
 const ACCEPTS_SUBMISSIONS_META_TAG: &str = "<meta name=\"potholes-collects\" content=\"\">\n</head>";
 
-/// Serves the page until Ctrl-C.
+/// Runs `potholes serve`: serves the web app over HTTP until Ctrl-C, and returns the exit code.
 pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let files = find_web_app(args.folder.as_deref())?;
     let LandingPageContent { url_fragment, extra_file_contents_by_name } = args

@@ -135,8 +135,9 @@ fn create_new_file(path: &Path, write_contents: impl FnOnce(&mut File) -> io::Re
     written
 }
 
-/// Whether a character may be part of a file's name. Many scripts need combining marks and joiners, so outside ASCII only
-/// what is invisible or changes the direction of text is excluded.
+/// Whether a character from a student's name may be used in a file name. In ASCII, only letters, digits, spaces, `-`, `_` and `'`
+/// are allowed. Elsewhere only control, invisible and text-direction characters are excluded, because many writing systems need
+/// combining marks and joiners.
 fn is_allowed_in_file_name(c: char) -> bool {
     let is_invisible = matches!(
         c,

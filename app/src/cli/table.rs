@@ -15,7 +15,7 @@ struct TableRow {
 }
 
 impl Table {
-    /// A table that is indented below a heading.
+    /// Creates an empty table whose rows are indented by two spaces, to go below a heading.
     pub(super) fn new() -> Self {
         Self { indent: "  ", right_aligned_columns: 0..0, rows: Vec::new() }
     }

@@ -100,7 +100,8 @@ impl<'s, 'a> Console<'s, 'a> {
     }
 }
 
-/// Neutralises control characters and misleading Unicode, because a message may quote an untrusted file.
+/// Replaces control characters and Unicode text-direction controls with escapes such as `\u{1b}`, keeping newlines and tabs. This
+/// protects the terminal when a message quotes an untrusted file.
 pub(super) fn escape_control_chars(text: &str) -> String {
     let is_bidi_control = |c: char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let mut safe = String::with_capacity(text.len());

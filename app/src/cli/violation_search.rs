@@ -28,7 +28,8 @@ const DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION: sim::Time = sim::Time::millis(15_00
 /// How often the search's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Runs `potholes break` and returns its exit code.
+/// Runs `potholes break`: searches for a run that violates a guarantee, shrinks it and prints how to replay it. Returns the exit
+/// code.
 pub(crate) fn run_violation_search(
     args: &ViolationSearchArgs,
     out: &mut Console<'_, '_>,

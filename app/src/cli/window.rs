@@ -55,7 +55,8 @@ pub(crate) fn run_window_command(
     Ok(EXIT_OK)
 }
 
-/// Opens a saved run, and replaces its program and any recorded output with the `--bin` program.
+/// Loads a saved run and makes its nodes execute the `--bin` program. This replaces the program that the run was saved with, and
+/// any recording of that program's output.
 fn open_run_with_program(
     file_or_link: Option<&str>,
     program: &ProgramOptions,
@@ -71,7 +72,8 @@ fn open_run_with_program(
     Ok(opened)
 }
 
-/// Opens a file, a link, or the ID of a lab or a lesson. A file in no other known format is read as a history.
+/// Works out what the window should show for a command-line argument: a file, a link, or the ID of a lab or a lesson. A file in
+/// no other known format is read as an operation history.
 pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, CliError> {
     let path = Path::new(file_or_link);
     if path.exists()

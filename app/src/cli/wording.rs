@@ -9,7 +9,7 @@ use sim::names::{Name, NameKind};
 
 use crate::number_format::format_number;
 
-/// The verdict that the command line prints when every required guarantee holds.
+/// The verdict that the command line prints when every guarantee that is expected to hold does hold.
 pub(super) const NO_VIOLATION_MESSAGE: &str = "No guarantee is violated.";
 
 /// The verdict when the guarantees with these titles could not be decided.
@@ -29,7 +29,8 @@ pub(super) fn punctuate_as_sentence(text: &str) -> String {
     format!("{}{stop}", if starts_with_id { text.to_owned() } else { capitalized(text) })
 }
 
-/// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID.
+/// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID. It is the guarantee's alias, or
+/// else its ID, with hyphens in place of spaces.
 pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
     lab.names().alias_or_id(NameKind::Guarantee, id).replace(' ', "-")
 }
@@ -59,7 +60,7 @@ pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, in_progres
     format!("{}: {counts}", capitalized(&plural(noun)))
 }
 
-/// A measure's value: whole numbers without decimals, others with three significant digits.
+/// Formats a metric's value with [`format_number`], or as a dash if it is not finite.
 pub(super) fn format_metric_value(value: f64) -> String {
     if value.is_finite() { format_number(value) } else { "–".to_owned() }
 }
@@ -69,8 +70,8 @@ pub(super) fn spell_out_rate_unit(unit: &str) -> &str {
     if unit == "1/s" { "per second" } else { unit }
 }
 
-/// Returns a footnote that says how many unanswered operations the latency figures exclude, or `None` if none of the lab's
-/// measures is affected.
+/// Returns a footnote that says how many operations are left out of the latency metrics because they never got a response.
+/// Returns `None` if this affects none of the lab's metrics.
 pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
     lab.measures().iter().any(|measure| operations.unanswered_requests_caveat(measure.id).is_some()).then(
         || {

@@ -24,8 +24,8 @@ const TIMEOUT_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
 /// The maximum number of bytes that are read from a worker subprocess's standard output.
 const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
 
-/// The executable to start as a worker subprocess. It is unset when the command line is called as a library, because the caller's
-/// executable would not understand [`WORKER_MODE_FLAG`].
+/// The path of this executable, which is started again to run jobs in a worker subprocess. It stays unset when another program
+/// calls this module as a library, because that program would not understand [`WORKER_MODE_FLAG`].
 static WORKER_EXECUTABLE: OnceLock<io::Result<PathBuf>> = OnceLock::new();
 
 #[derive(Serialize, Deserialize)]

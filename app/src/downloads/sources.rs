@@ -47,8 +47,8 @@ pub fn lab_awaiting_source_download() -> Option<&'static str> {
     })
 }
 
-/// Parses and stores a lab's downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
-/// failed download.
+/// Parses and stores `contents`, the downloaded bundle of a lab's source files. Invalid contents, such as an empty string or a
+/// proxy's error page, count as a failed download.
 pub fn receive_source_download(lab_id: &str, contents: String) {
     let Some(texts) = parse_text_bundle(contents) else {
         return set_source_download_status(lab_id, LoadState::Failed);

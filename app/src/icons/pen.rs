@@ -42,7 +42,7 @@ fn sine_from_lookup_table(five_degree_steps: i32) -> f32 {
     }
 }
 
-/// The unit vector at an angle of `five_degree_steps` times five degrees.
+/// Returns the unit vector at an angle of `five_degree_steps` times five degrees, clockwise from the right on screen.
 pub(super) fn unit_vector(five_degree_steps: i32) -> Vec2 {
     Vec2::new(sine_from_lookup_table(five_degree_steps + 18), sine_from_lookup_table(five_degree_steps))
 }

@@ -8,7 +8,8 @@ use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
-/// The state of the branch menu.
+/// The state of the menu that lists a run's branches. A branch is an alternative version of the run, such as the one that an undo
+/// leaves behind.
 #[derive(Default)]
 pub struct BranchMenu {
     pending_rename: Option<PendingRename>,
@@ -24,7 +25,8 @@ struct PendingRename {
 }
 
 impl BranchMenu {
-    /// Shows the button and its menu, unless the run has only one branch.
+    /// Shows a button that opens the list of the run's branches (its alternative versions). Shows nothing if there is only one
+    /// branch.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let branches = state.playback.branches();
         if branches.len() < 2 {
@@ -101,7 +103,8 @@ impl BranchMenu {
     }
 }
 
-/// Shows where the compared branch diverges from the current one.
+/// Shows the first event at which the current branch of the run differs from the branch that the user chose to compare it with.
+/// Shows nothing if no comparison is active.
 fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some((name, difference)) = state.branch_comparison_status() else { return };
     widgets::full_width_separator(ui);

@@ -10,7 +10,7 @@ use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
-/// The state of the request form.
+/// The state of the "Send a request" form, in which the learner makes a simulated client send an operation.
 #[derive(Default)]
 pub struct ClientRequestForm {
     client_index: usize,

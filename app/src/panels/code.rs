@@ -25,7 +25,7 @@ const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
 /// The fraction of this panel's height that the log takes when it is open inside the panel.
 const LOG_HEIGHT_FRACTION: f32 = 0.4;
 
-/// The text in the editor.
+/// The program text that is being edited, with its syntax error and what it was loaded for.
 struct EditorBuffer {
     /// The program that the nodes were running when this text was loaded.
     running_program_at_load: String,
@@ -103,8 +103,8 @@ impl ProgramPanel {
         }
     }
 
-    /// Shows the program editor and its buttons. If `is_phone_layout` is true, the panel gets a button that
-    /// opens the log and has no button to hide it.
+    /// Shows the program editor and its buttons. If `is_phone_layout` is true, there is a button that toggles the log, and the
+    /// button that hides the whole panel is left out.
     pub(crate) fn show_editor(
         &mut self,
         ui: &mut Ui,

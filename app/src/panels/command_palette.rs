@@ -10,7 +10,7 @@ use crate::theme::{self, spacing};
 use crate::widgets::{self, SearchResultRow};
 use crate::within::Within;
 
-/// A search field and its results.
+/// The search field of the command palette or the home page, with its results.
 #[derive(Default)]
 pub struct CommandSearch {
     query: String,

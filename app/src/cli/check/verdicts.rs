@@ -9,16 +9,17 @@ use crate::cli::wording;
 
 /// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
 const MAX_PRINTED_COUNTEREXAMPLE_ENTRIES: usize = 16;
-/// The longest label of an operation, in characters.
+/// The maximum length of an operation's label in a printed counterexample, in characters. A longer label is shortened in the
+/// middle.
 const MAX_OPERATION_LABEL_CHARS: usize = 72;
 
-/// The standard name of a claim's guarantee.
+/// Returns the display title of the guarantee that a result is about.
 pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
     guarantees::describe_standard_guarantee(claim.guarantee.name()).title.into_owned()
 }
 
-/// Formats a one-line verdict for the checked guarantees. `claims` is ordered from strongest to weakest, so the last violated one
-/// is reported, because it names the most specific anomaly.
+/// Formats a one-line verdict for the checked guarantees. If several are violated, it reports the weakest, which names the most
+/// specific anomaly. `claims` must be ordered from strongest to weakest.
 pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     if let Some(claim) = claims.iter().rfind(|claim| claim.holds == Some(false)) {
         return format!(

@@ -18,7 +18,8 @@ use args::GradeArgs;
 
 const UPLOAD_INSTRUCTIONS_TEXT: &str = "Upload one text file that contains the link from “Submit”";
 
-/// Grades the submission and writes the results, whatever the student uploaded. Returns the submission's source and grade.
+/// Grades a student's upload and writes the Gradescope results to `results_path`. An unusable upload still gets a results file,
+/// which says what is wrong. Returns the path or link that was submitted, and its grade.
 pub(super) fn grade_and_write_results(
     args: &GradeArgs,
     assignment: &AssignmentFile,

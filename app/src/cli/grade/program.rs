@@ -15,8 +15,9 @@ use args::GradeArgs;
 /// The number of events to simulate between checks of the grading time limit.
 const EVENTS_PER_DEADLINE_CHECK: u64 = 4_000;
 
-/// Grades a student's executable by running it as the nodes of the assignment's starting run. No worker process is needed,
-/// because the supervisor already limits the program's resources.
+/// Grades a student's executable (`--bin`) by making every node run it in the scenario that the assignment provides. `name`
+/// labels the result. No worker process is needed, because the `supervisor` crate, which launches the executable, already limits
+/// its resources.
 pub(super) fn grade_program(
     args: &GradeArgs,
     file: &AssignmentFile,

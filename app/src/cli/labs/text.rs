@@ -14,7 +14,8 @@ use crate::cli::wording;
 /// Descriptions are wrapped at this many characters, not counting their indentation.
 const WRAP_WIDTH_CHARS: usize = 94;
 
-/// Describes everything that a user can set, command or refer to in a lab.
+/// Formats the description that `potholes lab` prints. It covers the lab's settings, planted bugs, guarantees, commands, metrics
+/// and rules, and the names of its roles, timers, messages and so on.
 pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames) -> String {
     let about = lab.about();
     let defaults = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
@@ -149,8 +150,8 @@ fn most_common_tolerated_faults(claims: &[GuaranteeClaim]) -> &[FaultClass] {
     claims.iter().rev().max_by_key(sharing).map_or(&[], |claim| &claim.stands)
 }
 
-/// Builds a table of the lab's claimed guarantees and `always` invariants, listing each once. The faults that a guarantee
-/// tolerates are mentioned only where they differ from `common_faults`.
+/// Builds a table of the lab's guarantees: those in `claims`, then any other invariants that must always hold. A row mentions the
+/// faults that its guarantee tolerates only if they differ from `common_faults`.
 fn guarantee_table(lab: &dyn Lab, claims: &[GuaranteeClaim], common_faults: &[FaultClass]) -> Table {
     let invariants = lab.invariants().iter().filter(|invariant| invariant.mode == InvariantMode::Always);
     let unclaimed = invariants

@@ -78,7 +78,8 @@ impl RunExportWindow<'_> {
     }
 }
 
-/// The export format that a file name selects. Fails if runs of real programs do not support it.
+/// Returns the export format that the extension of `file_name` selects. Fails unless it is ShiViz or Perfetto, the only formats
+/// for a real-time run of `potholes node`.
 pub(super) fn export_format_for(file_name: &str) -> Result<ExportFormat, CliError> {
     match ExportFormat::from_file_name(file_name).map_err(CliError::from_display)? {
         format @ (ExportFormat::Shiviz | ExportFormat::Perfetto) => Ok(format),
@@ -153,8 +154,8 @@ fn format_shiviz_log(export_window: &RunExportWindow<'_>, events: &[SendOrArriva
     file
 }
 
-/// Formats a Perfetto trace. Each node and client is a process, with slices for its messages and its standard error. Client
-/// requests span their duration, and faults are global.
+/// Formats a run as a trace for the Perfetto viewer. Each node and client appears as a process that shows its messages and its
+/// standard error. A client request is a span from invocation to completion, and a fault is a marker across all processes.
 fn format_perfetto_trace(
     export_window: &RunExportWindow<'_>,
     mut events: Vec<SendOrArrivalEvent<'_>>,

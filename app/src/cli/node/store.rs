@@ -10,7 +10,7 @@ use server::UtcDateTime;
 use super::json_report;
 use crate::cli::{CliError, atomic_write};
 
-/// The folder that holds all runs, relative to the working directory.
+/// The folder in which `potholes node` saves the results of its runs by default, relative to the working directory.
 const DEFAULT_STORE_FOLDER: &str = "store";
 /// The name of the link to the latest run.
 const LATEST_SYMLINK_NAME: &str = "latest";

@@ -21,9 +21,10 @@ const MAX_CLIENTS: u64 = 12;
 /// The minimum message latency, used when `--latency` is lower or zero. Virtual time would stand still if nodes could exchange
 /// messages instantly.
 const MIN_LATENCY: Duration = Duration::from_micros(500);
-/// When the first fault starts. The nodes have been initialised by then.
+/// The virtual time from the start of the run to the first `--nemesis` fault. The nodes have been initialised by then.
 const FIRST_FAULT_AT: Duration = Duration::from_millis(100);
-/// How long clients keep reading after the recovery time, so that every node's final state is checked.
+/// The minimum time that clients get for their final reads, which check every node's final state. These reads follow the
+/// fault-free recovery period (`--rest`).
 const FINAL_READS_DURATION: Duration = Duration::from_secs(3);
 
 /// Runs the cluster in virtual time, prints the report of `potholes run` and returns the exit code.

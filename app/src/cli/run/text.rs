@@ -12,7 +12,7 @@ use crate::cli::table::Table;
 use crate::cli::wording::{self, punctuate_as_sentence};
 use crate::state::stale_read;
 
-/// The last response is listed for at most this many clients.
+/// The maximum number of rows in the report's "Last response to each client" table.
 const MAX_LISTED_CLIENTS: usize = 6;
 
 /// The outcome of one guarantee in a run. It comes from a history checker, from one of the lab's invariants, or from both.
@@ -175,7 +175,8 @@ pub(super) fn format_report(
     lines.join("\n")
 }
 
-/// Every guarantee once, starting with the violated ones in the order in which they were violated.
+/// Returns one outcome for each guarantee that was checked in a run, merging the results of the history checkers and the
+/// invariants. Violated guarantees come first, in order of the time of violation.
 fn guarantee_outcomes<'a>(
     lab: &dyn Lab,
     execution: &RunExecution,
@@ -298,7 +299,8 @@ fn metric_values_table(lab: &dyn Lab, report: &RunReport) -> Table {
     table
 }
 
-/// One sentence per leader role, naming the node that holds it at the end and any stale leaders.
+/// Returns sentences that say which nodes are leaders at the end of the run, including stale leaders that have been replaced.
+/// There is one sentence for each kind of leader that the protocol has, such as leader or coordinator.
 fn describe_leaders(names: DisplayNames, end: &FinalClusterState) -> Vec<String> {
     let mut roles: Vec<&str> = end.leaders.iter().map(|leader| leader.role).collect();
     roles.sort_unstable();

@@ -50,8 +50,8 @@ pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationReco
     ))
 }
 
-/// Formats the summary that ends a sweep: the verdict, the coverage goals and the measures over all seeds. `is_complete` says
-/// whether every seed was run, and `wall_ms` is the elapsed real time in milliseconds.
+/// Formats the summary that ends a sweep: the verdict, which situations of interest the runs reached (coverage goals), and the
+/// metrics over all seeds. `is_complete` says whether every seed was run, and `wall_ms` is the elapsed real time in milliseconds.
 pub(super) fn format_summary(
     lab: &dyn Lab,
     summary: &SweepSummary,

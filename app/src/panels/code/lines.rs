@@ -9,7 +9,8 @@ use crate::state::State;
 /// changes.
 #[derive(Default)]
 pub(super) struct ExecutedLineHighlights {
-    /// The cache key: the event and the trace's revision ([`run::Playback::trace_version`]).
+    /// The event whose lines are highlighted, and the [`run::Playback::trace_version`] at which they were found. The lines are
+    /// recomputed when either changes.
     highlighted_event_cache_key: Option<(EventId, u64)>,
     line_numbers: Vec<u32>,
     caption: Option<String>,

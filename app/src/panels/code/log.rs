@@ -13,7 +13,8 @@ use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets;
 
-/// The maximum number of trace facts that are searched for log entries in one UI frame, so that a long run does not stall the UI.
+/// The maximum number of facts (events that actors reported) to search for log entries in one UI frame, so that a long run does
+/// not stall the UI.
 const MAX_TRACE_FACTS_PER_FRAME: usize = 20_000;
 /// The height of a log row, in points. Touch mode uses the height of a touch control instead.
 const ROW_HEIGHT: f32 = 20.0;
@@ -21,11 +22,12 @@ const ROW_HEIGHT: f32 = 20.0;
 /// The state of the log pane.
 #[derive(Default)]
 pub(crate) struct LogPane {
-    /// The value of [`Playback::indexed_trace_version`] for which the log entries were indexed. If it changes, indexing starts again.
+    /// The value of [`Playback::trace_version`] when the log entries were indexed. If the version changes, indexing starts again.
     indexed_trace_version: u64,
-    /// The number of facts, from the start of the trace, that have already been searched for log entries.
+    /// How many of the trace's facts (the events that actors reported) have been searched for log entries. The search resumes at
+    /// this index.
     scanned_trace_fact_count: usize,
-    /// For each log entry, its index in the trace's list of facts.
+    /// For each log entry, its index in the trace's `facts`, the list of all events that actors reported.
     entry_indices_in_trace: Vec<usize>,
     /// The number of log entries up to the playback position and the pane's height, as of the previous frame. The log scrolls to
     /// the playback position only when one of them changes.
@@ -65,8 +67,8 @@ impl LogEntry {
 }
 
 impl LogPane {
-    /// Searches the next batch of the trace's facts for log entries and records their indices. Returns true once the whole trace
-    /// has been searched.
+    /// Indexes the log entries among the next [`MAX_TRACE_FACTS_PER_FRAME`] facts (events that actors reported) in the trace.
+    /// Returns true once the whole trace has been searched.
     fn index_next_batch(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
         if self.indexed_trace_version != playback.trace_version()

@@ -29,11 +29,12 @@ enum MarkdownBlock {
     Table(Vec<Vec<String>>),
 }
 
-/// The state of the reference page.
+/// The state of the reference page for Rhai, the scripting language in which learners write node programs.
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
     blocks: Vec<MarkdownBlock>,
-    /// The index in [`COMPARISON_TABLE_LANGUAGES`] of the language that a narrow page shows.
+    /// The language to compare with Rhai when the page is too narrow to show both, as an index into
+    /// [`COMPARISON_TABLE_LANGUAGES`].
     compared_language_index: usize,
 }
 
@@ -101,7 +102,8 @@ impl LanguageReferencePage {
     }
 }
 
-/// Shows one block of the reference. `hidden_column` is the header of a table column to leave out.
+/// Shows one Markdown block of the Rhai language reference, such as a paragraph or a table. `hidden_column` is the header of a
+/// table column to leave out.
 fn show_block(ui: &mut Ui, block: &MarkdownBlock, hidden_column: Option<&str>) {
     let palette = theme::palette(ui);
     match block {

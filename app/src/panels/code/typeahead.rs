@@ -18,7 +18,8 @@ impl DeferredKeyBuffer {
         self.editor_rect = Some(editor);
     }
 
-    /// Delivers the keys that were held back in the last frame, and holds back those that follow a click in this one.
+    /// Delays by one frame any typing that follows a click in the editor, so that it applies at the new cursor position. Also
+    /// puts the typing that was delayed in the previous frame back into the input.
     pub fn delay_keys_typed_after_click(&mut self, context: &Context) {
         let editor = self.editor_rect.take().unwrap_or(Rect::NOTHING);
         let is_click = |event: &Event| matches!(event, Event::PointerButton { pos, pressed: true, .. } if editor.contains(*pos));
