@@ -305,7 +305,8 @@ const fn status_label(status: ModelStatus) -> &'static str {
     }
 }
 
-/// Paints a full disc for totally available, a half disc for sticky available, and a ring for unavailable.
+/// Paints the marker for how available a consistency model can be during a network partition. It is a full disc for totally
+/// available, a half disc for sticky available, and a ring for unavailable. Nothing is painted if the literature does not say.
 fn paint_availability_marker(
     painter: &Painter,
     centre: Pos2,
@@ -357,7 +358,7 @@ fn paint_implication_lines(
     ui.painter().extend(bright);
 }
 
-/// Shows a model's box. Returns whether it was clicked.
+/// Shows one consistency model as a clickable box in `rect`, coloured by whether the model holds. Returns whether it was clicked.
 fn show_model_button(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is_selected: bool) -> bool {
     let palette = theme::palette(ui);
     let verdict = verdict_for_model_status(node.standing);

@@ -19,7 +19,8 @@ pub struct ExportDialog {
     time_range_text: String,
     only_causally_related_events: bool,
     file_name: String,
-    /// The time range that was visible on the timeline when the dialog opened.
+    /// The time range that was visible on the timeline when the dialog opened, formatted like `1s..2.5s`. `None` if no range was
+    /// given or it was empty.
     visible_time_range_text: Option<String>,
     error: Option<String>,
 }

@@ -300,8 +300,9 @@ fn show_figure_selector(ui: &mut Ui, state: &State, choice: FigureChoice, action
     });
 }
 
-/// Shows a button that computes the figure for each number of runs in `run_counts`, or a single button if the list is empty.
-/// `label` starts the first button's text. During the computation, shows a progress bar and a Cancel button instead.
+/// Shows the buttons that start computing a figure: one for each number of runs in `run_counts`, or a single one if the list is
+/// empty. The first button's text starts with `label`. While the figure is being computed, shows a progress bar and a Cancel
+/// button instead.
 fn show_compute_buttons(
     ui: &mut Ui,
     run_counts: &[u64],
@@ -449,7 +450,8 @@ fn show_right_aligned(ui: &mut Ui, text: impl Into<eframe::egui::WidgetText>) {
     ui.with_layout(Layout::right_to_left(Align::Center), |ui| ui.label(text));
 }
 
-/// Shows a table of reference and simulated values. Distributions get one row per curve, and other figures one row per x value.
+/// Shows a table that compares a figure's reference values with the simulated ones. A figure that plots distributions gets one
+/// row per curve. Any other figure gets one row per x value.
 fn show_comparison_table(
     ui: &mut Ui,
     names: names::DisplayNames,
@@ -519,7 +521,8 @@ fn show_reference_vs_simulated_cells(ui: &mut Ui, comparison: Option<&ReferenceC
     ui.label(theme::mono_text(words).color(soft));
 }
 
-/// Formats a value to three significant figures, without rounding its integer part.
+/// Formats a value to three significant figures, but keeps every digit before the decimal point. For example, 1.2345 is rounded
+/// to 1.23, and 12345.6 to 12346.
 fn format_three_significant_figures(value: f64) -> String {
     let power = if value == 0.0 { 1.0 } else { 10f64.powi((2 - value.abs().log10().floor() as i32).max(0)) };
     format_number((value * power).round() / power)

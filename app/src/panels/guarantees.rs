@@ -15,7 +15,7 @@ use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets;
 
-/// The indent of the lines under a guarantee's name, which aligns them with the name.
+/// The indent of the text under a guarantee's name, in points. It aligns the text with the name.
 const DETAIL_INDENT: f32 = 22.0;
 
 /// Whether a guarantee applies to a run. Each variant is a section of the list.
@@ -34,7 +34,7 @@ pub(super) struct GuaranteeRow {
     /// Whether the guarantee holds, or `None` while the check is undecided.
     is_satisfied: Option<bool>,
     violation: Option<GuaranteeViolation>,
-    /// Why the guarantee does not apply. Empty if it does.
+    /// Why the lab does not promise this guarantee for this run. Empty if it does, or if no reason is known.
     why_not_guaranteed: String,
 }
 
@@ -133,8 +133,8 @@ impl GuaranteeRow {
     }
 }
 
-/// Returns a row for each guarantee of a run, grouped by whether it applies, with violated ones first in each group. A guarantee
-/// that is checked both as one of the lab's claims and as an invariant gets a single row.
+/// Returns one row for each guarantee and safety invariant of the run. A property that is checked as both gets a single row. The
+/// rows are grouped by whether the lab promises the property for this run, with violated ones first in each group.
 pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
     let promises = playback.guarantee_statuses();
     let claimed = promises.iter().map(|status| {
@@ -173,7 +173,8 @@ fn dedup_by_title(candidates: impl Iterator<Item = GuaranteeRow>) -> Vec<Guarant
     rows
 }
 
-/// Counts of the guarantees that apply to a run.
+/// How many guarantees the lab promises for a run, and how many of those hold or are violated. Guarantees that apply only once
+/// faults heal are not counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct GuaranteeCounts {
     pub total_count: usize,

@@ -24,7 +24,7 @@ pub struct HistoryViewer {
 }
 
 impl HistoryViewer {
-    /// Shows the open history. `is_phone` selects a single-column layout.
+    /// Shows the viewer for an operation history that was imported from a file. `is_phone` selects a single-column layout.
     pub fn show(
         &mut self,
         ui: &mut Ui,
@@ -122,7 +122,8 @@ fn history_summary(history: &ImportedHistorySession) -> String {
     format!("{}, {}", format_count_with_noun(count as u64, "operation"), history.format_name())
 }
 
-/// Shows the verdict at the current time. A violation counts only once playback has reached it.
+/// Shows a badge with the consistency verdict for an imported history. A violation is reported as such only once playback has
+/// reached it.
 fn show_verdict_badge(ui: &mut Ui, history: &ImportedHistorySession) {
     let Some(judged) = history.consistency_check() else { return };
     let broken = history.violated_at().is_some_and(|at| at <= history.playhead_position().at);

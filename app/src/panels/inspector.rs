@@ -22,17 +22,19 @@ use crate::widgets::{self, Button};
 #[derive(Default)]
 pub struct Inspector {
     cached_causal_chain: Option<(CausalChainCacheKey, Vec<run::ExplanationStep>)>,
-    /// For each step in `cached_causal_chain`, the rule firings that led to that step.
+    /// The protocol rules that fired in each step of the explanation in `cached_causal_chain`, in the same order as the steps.
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
 }
 
-/// The cache key for a chain of causes: the event, how far the run was simulated (or shown, if the answer depends on that), and
-/// the number of violations analysed so far.
+/// The cache key for the explanation of an event: `(event, run position, number of finished searches for a violation's cause)`.
+/// The position is normally how far the run has been simulated. When explaining a deposed leader that still acts as leader, it is
+/// the playback position, because the answer depends on the time shown.
 type CausalChainCacheKey = (EventId, RunPosition, usize);
 
 impl Inspector {
-    /// Shows the selection, or the verdict if nothing is selected.
+    /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, shows the
+    /// run's verdict and an overview of the lab and the cluster.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         match &state.selection {
             Selection::None if state.why.is_some() => {}
@@ -64,8 +66,8 @@ impl Inspector {
         }
     }
 
-    /// Shows the chain of causes of the event that the user asked about or selected. For a selected actor, it explains how the
-    /// actor reached its current role or status.
+    /// Shows the chain of causes that led to an event: the one in `state.why` or, failing that, the selected one. For a selected
+    /// actor, the chain explains how the actor reached its current role or status.
     fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let Some((question, event)) = why_question_for_selection(state) else { return };
         // For an actor rather than an event, the answer refers to the current time.
@@ -141,8 +143,8 @@ impl Inspector {
     }
 }
 
-/// Shows how many events are in the causal past and the causal future of the event that the user asked about, and how many are
-/// concurrent with it. The past and the future are the events that are highlighted.
+/// Shows three counts for the event whose causes and effects are highlighted: the events that happened before it, those that it
+/// could have affected, and those concurrent with it.
 fn show_causally_related_event_counts(ui: &mut Ui, state: &State) {
     let Some(cone) = state.highlighted_causal_cone() else { return };
     let all = state.playback.trace().events.len() as u64;
@@ -215,7 +217,8 @@ fn show_missing_selection_notice(ui: &mut Ui) {
     ui.label(theme::muted_text(ui, "The selected item does not exist at this point in the run."));
 }
 
-/// Shows an actor's name in a ring, with a headline and a subline beside it.
+/// Shows an actor's name inside a ring, with two lines of text beside it: `headline` above `subline`. A client gets a rounded
+/// square instead of a ring.
 fn show_actor_header(
     ui: &mut Ui,
     name: &str,
@@ -289,7 +292,8 @@ fn show_actor_details(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
     show_actor_fields(ui, state, actor, actions);
 }
 
-/// Shows the button that switches between viewing the whole cluster and viewing only what `actor` can know.
+/// Shows the button that switches between the view of the whole cluster and `actor`'s point of view, which shows only what that
+/// actor could know. Shows nothing while another actor's point of view is active.
 fn show_node_knowledge_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
     let label = match state.point_of_view_actor() {
         None => format!("What can {} know?", state.actor_display_name(actor)),
@@ -407,7 +411,8 @@ fn attach_fault_menu(
     });
 }
 
-/// Describes the effect of the hovered fault. The line is always present, so that the layout does not jump.
+/// Shows a line of text that says what the fault button under the pointer would do. The line is blank but still present when no
+/// button is hovered, so that the layout does not jump.
 fn show_fault_preview(ui: &mut Ui, state: &State) {
     let told = state.preview.as_ref().map_or("", |(_, told)| told.as_str());
     ui.label(theme::secondary_text(ui, if told.is_empty() { " " } else { told }));
@@ -633,7 +638,8 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
     super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
 }
 
-/// Shows the lab's summary for visitors who arrive by link. It is hidden in lessons, where it would give away answers.
+/// Shows the "About this lab" section, which introduces the lab to visitors such as those who arrive by link. It is hidden during
+/// lessons, where it would give away answers.
 fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let summary = state.lab().about().summary;
     if state.lesson.is_none() && !summary.is_empty() {
@@ -644,7 +650,7 @@ fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     }
 }
 
-/// The width of the name column in the cluster table.
+/// The width of the name column in the table that lists every actor, in points.
 const NAME_COLUMN_WIDTH: f32 = 56.0;
 
 /// Lists every actor in a table, as an accessible alternative to the canvas. Clicking a name selects the actor.

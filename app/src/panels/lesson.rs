@@ -23,7 +23,7 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
-/// Below this height, the panel uses a compact layout that shows only the essentials.
+/// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
 const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
 
 /// Shows the desktop's left column: the step's text, the primary button, and a footer with Back, Leave and Skip.
@@ -56,8 +56,9 @@ pub fn show_lesson_in_bottom_sheet(
     LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, height, false, actions);
 }
 
-/// Returns the height, in points, that a phone's bottom sheet needs to show the whole lesson step. It is the largest height
-/// measured in the step's phases so far, or `None` before the step is first painted.
+/// Returns the height that a phone's bottom sheet needs to show the whole lesson step, in points. A step's content changes as it
+/// moves through its [`StepPhase`]s, so this is the largest height measured so far. Returns `None` before the step is first
+/// painted.
 pub fn needed_bottom_sheet_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> {
     let phases = 0..=phase_ordinal(active_lesson.phase());
     ui.data(|data| {
@@ -105,7 +106,7 @@ fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
     }
 }
 
-/// The inputs for painting a lesson step.
+/// Draws the current step of the open lesson.
 struct LessonStepRenderer<'a> {
     state: &'a State,
     active_lesson: &'a ActiveLesson,
@@ -305,8 +306,8 @@ impl LessonStepRenderer<'_> {
         show_styled_spans(ui, &spans, prominence);
     }
 
-    /// Shows whether this stage of a programming lesson continues with the learner's program or the provided one, with links
-    /// that load the alternatives and earlier drafts.
+    /// Shows links that load another program in a programming lesson: the learner's program from the previous stage, the lesson's
+    /// starter program, or an earlier draft. On a step that supplies a starter program, may also say which program is in use.
     fn show_saved_program_links(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
         let mut offer = |ui: &mut Ui, label: &str, program: &str| {
@@ -391,7 +392,9 @@ impl LessonStepRenderer<'_> {
         }
     }
 
-    /// Shows the primary button or, if there is none, what the step is waiting for.
+    /// Shows the button that moves the lesson on. If the current step has no such button, shows a status line instead, such as
+    /// "The simulation is running" or what the learner must do. If the learner has paused a step that plays by itself, shows
+    /// "Resume".
     fn show_primary_button_or_status(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
@@ -446,15 +449,15 @@ fn primary_control_focus_request_id() -> Id {
     Id::unique("lesson by key")
 }
 
-/// If `pressed` was activated with the keyboard, requests the focus for the next primary control that the lesson shows, so that
-/// the learner can continue without the mouse.
+/// Lets the learner go through a lesson without the mouse. If the button `pressed` was activated with the keyboard, the next
+/// widget passed to [`focus_on_first_tab_press`] gets the focus.
 fn request_focus_after_keyboard_press(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
     ui.data_mut(|data| data.insert_temp(primary_control_focus_request_id(), by_key));
 }
 
-/// Gives the focus to the widget of `response` when Tab is pressed while nothing has the focus. The widget also gets the focus if
-/// the lesson's previous primary control was activated with the keyboard.
+/// Gives the keyboard focus to the widget of `response` when Tab is pressed while nothing has the focus. Also gives it the focus
+/// if [`request_focus_after_keyboard_press`] has asked for that.
 fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     let had_focus = Id::unique("lesson had focus");
     let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
@@ -468,7 +471,8 @@ fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     ui.data_mut(|data| data.insert_temp(had_focus, has_focus));
 }
 
-/// The reminder of the learner's answer, such as `Your prediction: ok`.
+/// Returns the text that reminds the learner how they answered the current step's question, such as `Your prediction: ok`.
+/// Returns `None` if the step has no question or it is unanswered.
 fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
     let prediction = active_lesson.current_step().predict.as_ref()?;
     match active_lesson.session().current_answer()? {

@@ -6,8 +6,8 @@ use crate::downloads::{self, LoadState};
 use crate::theme;
 use crate::widgets::Button;
 
-/// Returns true if the app's downloadable text is ready. Otherwise shows a loading or error notice and returns false.
-/// `content_name` says in the notice what is missing, such as "the lessons".
+/// Returns true if the lessons and other texts, which the web app downloads separately, are available. Otherwise shows a loading
+/// or error notice and returns false. The notice calls the missing content `content_name`, such as "the lessons".
 pub fn check_downloaded_or_show_status(ui: &mut Ui, content_name: &str) -> bool {
     match downloads::text_bundle_download_status() {
         LoadState::Ready(()) => return true,

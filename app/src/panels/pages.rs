@@ -92,7 +92,7 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
     }
 }
 
-/// Returns a page's title. A page that a command opens has that command's label as its title.
+/// Returns a page's title. If an app command (a menu item) opens the page, the title is that command's label.
 fn page_title(page: AppPage) -> &'static str {
     match page {
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
@@ -129,7 +129,8 @@ fn show_violations_caused_by_user(ui: &mut Ui, state: &State, actions: &mut Vec<
     }
 }
 
-/// Shows the backup of a previous session, if there is one, with links to reopen, save or discard it.
+/// Shows links to reopen, save or discard a previous session that was backed up because it crashed the app or could not be read.
+/// Shows nothing if there is no such backup.
 fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if state.aside.is_none() {
         return;

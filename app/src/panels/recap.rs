@@ -31,7 +31,8 @@ fn show_lesson_terms(ui: &mut Ui, lesson: &Lesson) {
     }
 }
 
-/// Shows the terms that a finished lesson introduced, and a link to its lab's rule card.
+/// Shows the terms that a finished lesson introduced, and a link to the Rules tab, which summarises the lab's protocol. Shows
+/// nothing for the review at the end of a learning path.
 pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<UiAction>) {
     if lesson.is_review_lesson() {
         return;
@@ -49,8 +50,8 @@ fn summary_visibility_id(active_lesson: &ActiveLesson) -> Id {
     Id::unique(("path summary", active_lesson.lesson_id()))
 }
 
-/// Whether a review lesson currently shows the summary of its path instead of a question. The summary is open by default on
-/// the first step.
+/// Whether the open lesson is the review at the end of a learning path, and is showing that path's summary instead of a question.
+/// The summary is shown by default on the first step.
 pub(super) fn is_learning_path_summary_shown(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
     active_lesson.lesson().is_review_lesson()
         && ui
@@ -58,7 +59,7 @@ pub(super) fn is_learning_path_summary_shown(ui: &Ui, active_lesson: &ActiveLess
             .unwrap_or(active_lesson.step_index() == 0)
 }
 
-/// Shows the button that switches between a review lesson's summary and its questions.
+/// Shows the button that switches the review at the end of a learning path between its questions and the summary of that path.
 pub(super) fn show_learning_path_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
     let is_open = is_learning_path_summary_shown(ui, active_lesson);
     let switch = match is_open {
@@ -85,8 +86,8 @@ pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, ac
     }
 }
 
-/// Shows a link to the lesson step that teaches the answer to the current review question. It is meant to follow a wrong
-/// answer.
+/// Shows a link to the earlier lesson step that teaches the answer to the current review question. The caller shows it when the
+/// learner has not answered correctly.
 pub(super) fn show_revisit_step_link(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     let Some((lesson, step)) = active_lesson.current_step().original_step_being_reviewed() else { return };
     if widgets::wrapped_link(ui, &format!("Revisit “{}” in “{}”", step.title, lesson.title)).clicked()

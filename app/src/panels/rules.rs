@@ -19,7 +19,7 @@ use crate::strip;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
-/// The minimum width of a column of the rule card, in points.
+/// The minimum width of a column in the Rules tab, in points.
 const MIN_CARD_COLUMN_WIDTH: f32 = 400.0;
 /// The maximum number of rule firings shown for one event.
 const MAX_FIRINGS_SHOWN: usize = 6;
@@ -27,13 +27,14 @@ const MAX_FIRINGS_SHOWN: usize = 6;
 /// The rules that fired during one event. Finding them replays part of the run, so they are kept until the event changes.
 #[derive(Default)]
 pub struct RuleFiringsCache {
-    /// The cache key: the event and the trace's revision ([`Playback::trace_version`]).
+    /// The cache key: the event whose rule firings are cached, and the [`Playback::trace_version`] at which they were looked up.
     event_and_trace_version: Option<(EventId, u64)>,
     firings: Vec<RuleFiring>,
 }
 
 impl RuleFiringsCache {
-    /// Looks up the rules that fired during `event`. Returns whether the event or the trace has changed since the last call.
+    /// Caches the rules that fired during `event`, unless the event and the trace are unchanged since the last call. Returns true
+    /// if either has changed.
     pub fn refresh_if_event_changed(&mut self, playback: &Playback, event: Option<EventId>) -> bool {
         let of = event.map(|event| (event, playback.trace_version()));
         let is_new = std::mem::replace(&mut self.event_and_trace_version, of) != of;
@@ -69,15 +70,16 @@ pub fn selected_event(state: &State) -> Option<EventId> {
 pub struct RulesTab {
     label_cache: LabelCache,
     fired_rules: RuleFiringsCache,
-    /// The IDs of the potholes that were enabled when the rule card was last shown.
+    /// The IDs of the potholes (planted bugs) that were enabled when this tab was last shown. They are used to detect a newly
+    /// enabled one, so that the tab can scroll to a rule that it changes.
     enabled_potholes: Vec<&'static str>,
-    /// The number of the frame in which the rule card was last shown. It is used to detect that the card has just been opened.
+    /// The number of the frame in which this tab was last shown. A gap since then means that the tab has just been opened.
     last_shown_frame: u64,
 }
 
 impl RulesTab {
-    /// Shows the lab's rule card below a tab bar with the view IDs in `tabs`. If the run is paused and nothing is selected, the
-    /// rules that fired in the latest event are highlighted.
+    /// Shows the Rules tab, which summarises the lab's protocol, below a tab bar. `tabs` holds the IDs of the tabs in that bar.
+    /// If the run is paused and nothing is selected, the rules that fired in the latest event are highlighted.
     pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<UiAction>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let head = rect.with_max_y(rect.top() + strip::header_height(ui, tabs.len()));
@@ -112,9 +114,10 @@ impl RulesTab {
         });
     }
 
-    /// Returns the ID of the rule to scroll into view, if any. The first choice is a rule that fired in a newly selected event,
-    /// then one that a newly enabled pothole changes, then one that has just fired. When the card has just been opened, every
-    /// enabled pothole counts as new, and a fired rule counts only if an event is selected.
+    /// Returns the ID of the rule to scroll into view, if any. In order of preference, it is a rule that fired in a newly
+    /// selected event, a rule that a newly enabled pothole (planted bug) changes, or a rule that has just fired.
+    ///
+    /// When the tab has just been opened, every enabled pothole counts as new, and a fired rule counts only if an event is selected.
     fn rule_id_to_scroll_to(
         &mut self,
         ui: &Ui,
@@ -163,7 +166,8 @@ pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
     }
 }
 
-/// Returns the lab's rule card. If the card is still loading or failed to download, shows a notice and returns `None`.
+/// Returns the lab's rule card, a summary of its protocol like figure 2 of the Raft paper. If the card is still loading or failed
+/// to download, shows a notice and returns `None`.
 fn load_rule_card_showing_status(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
     match downloads::rule_card(state.lab()) {
         LoadState::Ready(card) => return Some(card),
@@ -233,8 +237,8 @@ fn show_real_system_differences(ui: &mut Ui, card: &RuleCard) {
     }
 }
 
-/// Shows a link to the lab's rule card and a collapsible list of its differences from the real system, for the lab's
-/// description.
+/// Shows the two links under "About this lab". One opens the Rules tab, which summarises the protocol. The other expands a list
+/// of how the lab differs from the real system.
 pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if widgets::text_link(ui, "Show the rules").clicked() {
         actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));

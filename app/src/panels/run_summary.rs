@@ -12,8 +12,8 @@ use crate::state::run_summary::{EditedRunOutcome, RunSummaryState};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Shows the panel that summarises a shared run: what happened, the steps that led to the failure and why it was possible. It
-/// goes in the desktop's left column or in a phone's bottom sheet.
+/// Shows the panel that summarises a run that is shared by link: what happened, what led to the failure and why it was possible.
+/// It goes in the desktop's left column or in a phone's bottom sheet.
 pub fn show_run_summary_panel(
     ui: &mut Ui,
     state: &State,
@@ -63,7 +63,8 @@ pub fn show_run_summary_panel(
     }
 }
 
-/// Shows the steps that led to the failure, numbered as on the timeline, and highlights the latest one that playback has reached.
+/// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that
+/// playback has reached. Clicking an entry seeks to it.
 fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
     let chapters = &summary.generated_summary().chapters;
     if !chapters.is_empty() && !summary.writes {
@@ -84,7 +85,8 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, 
     ui.add_space(spacing::STANDARD_GAP);
 }
 
-/// Invites the reader to change the run, and reports whether the change prevented the failure.
+/// Shows the challenge that asks the user to prevent the run's failure, with some suggested changes. Once the user has changed
+/// the run, shows whether the failure still happens.
 fn show_prevent_failure_challenge(
     ui: &mut Ui,
     state: &State,
@@ -138,7 +140,8 @@ fn show_summary_editor(ui: &mut Ui, summary: &RunSummaryState, actions: &mut Vec
     }
 }
 
-/// Shows only the headline of the run's summary, for the bar above an embedded or presented run.
+/// Shows only the headline of the run's summary. It is used in the top bar when the app is embedded in another page or in
+/// presentation mode.
 pub fn show_summary_headline(ui: &mut Ui, summary: &RunSummaryState) {
     ui.horizontal_centered(|ui| {
         let text =

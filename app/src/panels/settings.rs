@@ -234,8 +234,8 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
     }
 }
 
-/// Returns the edit that toggles a pothole. `pothole_setting` is the assignment that enables it, such as `ack_before_fsync=on`.
-/// Returns `None` if it names no setting of the open lab.
+/// Returns the change to the run that toggles a pothole (a planted bug). `pothole_setting` is the assignment that enables it,
+/// such as `ack_before_fsync=on`. Returns `None` if that names no setting of the open lab.
 pub fn edit_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<RunEdit> {
     setting_to_toggle_pothole(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
@@ -250,12 +250,13 @@ fn setting_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<(St
     Some((format!("{id}={other}"), on))
 }
 
-/// A setting's value at the current time.
+/// Returns the value that a setting has at the playback position, or its default if it is not set.
 fn current_value(state: &State, parameter: &Parameter) -> ParameterValue {
     state.playback.parameters().get(parameter.id).unwrap_or(parameter.default)
 }
 
-/// The valid values of a setting, as they are typed, with their unit.
+/// Describes the values that the user may type for a setting, such as `1 to 9` or `on or off`, followed by the unit if it has
+/// one.
 fn valid_range_text(state: &State, parameter: &Parameter) -> String {
     let range = state.playback.run().parameters.describe_range(parameter);
     if parameter.unit.is_empty() { range } else { format!("{range} {}", parameter.unit) }

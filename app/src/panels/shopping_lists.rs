@@ -11,7 +11,8 @@ use crate::within::Within;
 
 /// The width reserved to the right of the cluster for the shopping lists of the rightmost nodes, in points.
 const RIGHT_MARGIN: f32 = 64.0;
-/// The gap between a node and its list. It leaves room for the ring that pulses when the node's state changes.
+/// The gap between a node and its shopping list, in points. It leaves room for the ring that pulses when the node's state
+/// changes.
 const NODE_TO_LIST_GAP: f32 = 15.0;
 /// The maximum size of the area for the cluster and its shopping lists, in points, so that everything can be seen at a glance.
 const MAX_CLUSTER_AND_LISTS_SIZE: Vec2 = vec2(860.0, 500.0);
@@ -64,7 +65,7 @@ pub fn show_shopping_lists(
     }
 }
 
-/// Lays out one item per line, with lost items struck through.
+/// Lays out the text of a shopping list, one item per line, with lost items struck through.
 fn layout_list(ui: &Ui, list: &ShoppingList) -> LayoutJob {
     let palette = theme::palette(ui);
     let mut job = LayoutJob::default();

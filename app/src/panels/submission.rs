@@ -42,12 +42,14 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
 #[derive(Default)]
 pub struct SubmissionPage {
     student_name: String,
-    /// A link and its QR code, cached because encoding is too slow to repeat every frame.
+    /// The submission link and its QR code, cached because encoding is too slow to repeat every frame. The code is `None` if the
+    /// link is too long to encode.
     cached_link_and_qr_code: Option<(String, Option<QrCode>)>,
 }
 
 impl SubmissionPage {
-    /// Shows the solution's link as text and as a QR code, and a send button if the teacher's server accepts submissions.
+    /// Shows the page on which a student submits an assignment. It gives a link that replays the student's solution, as text and
+    /// as a QR code. It also has a send button if the teacher's server accepts submissions.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let link = state.full_url_for_link(&state.submission_link());
         if state.collects {

@@ -61,8 +61,9 @@ pub fn show_toasts(
     dismissed
 }
 
-/// Returns the anchor, offset and maximum width of the toasts. They normally go at the bottom centre of the window. If the
-/// desktop's timeline is there, they go at the bottom of the inspector, or below the top bar if the inspector is hidden.
+/// Returns `(anchor, offset, maximum width)` for the toasts, with lengths in points. They normally go at the bottom centre of the
+/// window, `bottom_inset` points higher than usual. If that would cover the desktop layout's timeline, they go at the bottom of
+/// the inspector, or below the top bar if the inspector is hidden.
 fn toast_placement(state: &State, bottom_inset: f32) -> (Align2, Vec2, f32) {
     let layout = &state.saved.layout;
     if bottom_inset > 0.0 || !layout.time || state.home.is_some() || state.is_welcome_screen() {

@@ -19,7 +19,8 @@ use crate::widgets;
 const FULL_VERDICT_BADGES_WIDTH: f32 = 344.0;
 /// How many points wider the verdict badge and the guarantee count badge are together with full labels than with short ones.
 const EXTRA_WIDTH_FOR_FULL_BADGES: f32 = 130.0;
-/// The minimum width of the bar: logo, controls, clock, short badges and icons.
+/// The minimum width of the desktop top bar, in points. It fits the logo, the playback controls, the clock, the badges with their
+/// short labels, and the icon buttons.
 pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
 /// The width of the verdict badge with its short label when nothing is violated, in points.
 const SHORT_VERDICT_BADGE_WIDTH: f32 = 124.0;
@@ -35,9 +36,9 @@ const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 1180.0;
 /// The width that the text label adds to the search button, in points.
 const SEARCH_BUTTON_LABEL_WIDTH: f32 = 80.0;
 
-/// The minimum bar width at which the app's name appears beside the logo.
+/// The minimum width of the top bar at which the app's name appears beside the logo, in points.
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
-/// The minimum bar width at which the theme and link buttons appear. Both are also in the lab's menu.
+/// The minimum width of the top bar at which the theme and link buttons appear, in points. Both are also in the lab's menu.
 const MIN_WIDTH_FOR_ICON_BUTTONS: f32 = 760.0;
 /// The width reserved to the right of the lab's title for the playback controls, the clock, one badge and the icon buttons, in
 /// points. The title is truncated to leave this much.
@@ -48,13 +49,13 @@ const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 /// The widths of the "Go to latest" button, in points: with its full label, and with the short label "Latest".
 const GO_TO_LATEST_BUTTON_WIDTHS: [f32; 2] = [108.0, 70.0];
 
-/// The width of the "Go to latest" button, or zero if it is hidden.
+/// The width of the "Go to latest" button with its full label, in points, or zero if the button is hidden.
 fn go_to_latest_button_width(state: &State) -> f32 {
     if state.playback.is_showing_past() { GO_TO_LATEST_BUTTON_WIDTHS[0] } else { 0.0 }
 }
 
-/// Returns how many points wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is with its current short label, or zero if
-/// it is not wider. A violation can need a longer label.
+/// Returns the extra width that the verdict badge needs beyond [`SHORT_VERDICT_BADGE_WIDTH`], in points, or zero if it needs
+/// none. The badge's short label can be longer than usual when it reports a violation.
 fn verdict_badge_width_above_minimum(ui: &Ui, state: &State) -> f32 {
     (widgets::verdict_badge_width(ui, &state.verdict_headline().short) - SHORT_VERDICT_BADGE_WIDTH).max(0.0)
 }
@@ -219,7 +220,8 @@ fn show_scrollable_menu(ui: &mut Ui, button: &Response, add_contents: impl FnOnc
     ScrollArea::vertical().max_height(room).min_scrolled_height(room).show(ui, add_contents);
 }
 
-/// The maximum height of a menu, on whichever side of its button has more space.
+/// Returns the maximum height of the menu that `button` opens, in points. It is based on the space above or below the button,
+/// whichever is larger.
 fn max_menu_height(ui: &Ui, button: &Response) -> f32 {
     let window = ui.ctx().content_rect();
     let (above, below) = (button.rect.top() - window.top(), window.bottom() - button.rect.bottom());
@@ -364,7 +366,7 @@ fn show_menu_column(ui: &mut Ui, width: f32, add_contents: impl FnOnce(&mut Ui))
     });
 }
 
-/// The width of a lab's entry in the menu, with its subtitle.
+/// The width of a lab's entry in the lab menu, including its subtitle, in points.
 fn lab_entry_width(ui: &Ui, about: &sim::lab::LabDescription) -> f32 {
     let text = WidgetText::from(format!("{}{}", about.title, about.subtitle));
     let galley = text.into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Button);
@@ -387,7 +389,8 @@ fn show_lab_entries(ui: &mut Ui, actions: &mut Vec<UiAction>) {
     }
 }
 
-/// Shows the playback buttons: previous key event, step back, play, step forward and next key event.
+/// Shows the playback buttons: step back, play and step forward, between two buttons that jump to the previous and the next
+/// important event, skipping routine ones.
 pub fn show_playback_controls(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let spacing = std::mem::replace(&mut ui.spacing_mut().item_spacing.x, 2.0);
     let mut press = |clicked: bool, key: Key| {
@@ -415,7 +418,8 @@ pub fn play_button(ui: &mut Ui, state: &State) -> Response {
     widgets::round_button(ui, icon, name, &Key::PlayOrPause.shortcut_label(ui.ctx()))
 }
 
-/// Shows an icon button for the app command `key`. The caller checks the response and runs the command.
+/// Shows an icon button for an app command, such as "Step back". `key` identifies the command, not a keyboard key. The caller
+/// must run the command if the button is clicked.
 pub fn command_icon_button(ui: &mut Ui, key: Key) -> Response {
     let entry = key.entry();
     widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &key.shortcut_label(ui.ctx()))

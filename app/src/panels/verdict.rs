@@ -50,8 +50,8 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     }
 }
 
-/// Returns `text` with each actor's kind inserted before its ID, so that "n1" becomes "broker n1", and with its first letter
-/// capitalised. In beginner mode, the text is unchanged.
+/// Inserts each actor's kind before its ID in `text`, so that "n1" becomes "broker n1". Also capitalises the first letter of the
+/// text. In beginner mode, returns `text` unchanged.
 fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
     if state.is_beginner_mode() {
         text.to_owned()
@@ -72,8 +72,8 @@ struct ViolationDetails {
     description: String,
 }
 
-/// Returns the details of the violation that the verdict's headline reports, or `None` unless `subject` is a violated guarantee
-/// or invariant.
+/// Looks up the violation of the guarantee or invariant that `subject` names. Returns `None` if it has not been violated, or if
+/// `subject` is something else, such as an outage.
 fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<ViolationDetails> {
     match subject {
         HeadlineSubject::Guarantee(guarantee_id) => {
@@ -105,8 +105,8 @@ fn primary_button_unless_in_lesson<'a>(state: &State, label: &'a str) -> Button<
     if state.lesson.is_some() { Button::secondary(label) } else { Button::primary(label) }
 }
 
-/// Shows a violated invariant or guarantee with a description and a button that jumps to it. It is used when no counterexample
-/// from the clients' history is shown.
+/// Shows a violated invariant or guarantee, with a description and a button that jumps to the violating event. The verdict panel
+/// uses this when it shows no counterexample made of client operations.
 fn show_invariant_violation(
     ui: &mut Ui,
     state: &State,
@@ -269,7 +269,8 @@ fn show_violation_cause(ui: &mut Ui, state: &State) {
     ui.label(theme::muted_text(ui, explanation));
 }
 
-/// Shows the counterexample's operations as boxes in invocation order. Lines join the boxes if no two operations overlap in time.
+/// Shows the counterexample's operations as boxes, in invocation order. If each operation completed before the next began, lines
+/// join the boxes to show that they form a sequence.
 fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, actions: &mut Vec<UiAction>) {
     let proof = &evidence.proof;
     theme::verdict_frame(ui, Verdict::Violated).inner_margin(Margin::symmetric(8, 12)).show(ui, |ui| {
@@ -310,8 +311,8 @@ fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, ac
     });
 }
 
-/// Returns the label of an operation in the counterexample diagram. The checker calls transactions T1, T2 and so on, so their
-/// labels also give the client and the request, which identify them on the timeline.
+/// Returns the label of an operation in the counterexample diagram. For a transaction, the client and the request are appended to
+/// the checker's name for it, such as `T1`, so that the user can find it on the timeline.
 fn counterexample_operation_label(state: &State, proof: &CounterexampleOperation) -> String {
     match run::history::find_operation(state.playback.trace(), proof.operation) {
         Some(operation) if operation.function == "txn" && proof.label.starts_with('T') => {
@@ -371,7 +372,8 @@ fn show_contributing_events(
     }
 }
 
-/// Shows a guarantee with its status icon and its standard name. A lab's own name for the guarantee is not used.
+/// Shows a guarantee's status icon and name. The name is the one that all labs share, even if the open lab has its own name for
+/// the guarantee.
 pub fn show_guarantee_status_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
     GuaranteeRow::from_status(status, run::guarantees::describe_standard_guarantee(status.guarantee))
         .show_name_and_status(ui)

@@ -19,8 +19,8 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Shows the "Break something" panel: the lab's pothole demos, the form that starts a search for a violation, and the search's
-/// progress or result.
+/// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
+/// search for a violation. It also shows the search's progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.label(theme::title_text("Break something"));
     let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
@@ -50,14 +50,15 @@ fn is_search_of_open_lab(state: &State, search: &ViolationSearch) -> bool {
     search.lab().about().id == state.lab().about().id
 }
 
-/// Returns the run with the settings and potholes that are in effect at the current time.
+/// Returns a copy of the open run whose initial settings and potholes (planted bugs) are those in effect at the playback
+/// position.
 fn run_with_current_settings(state: &State) -> Run {
     let mut run = state.playback.run().clone();
     run.parameters = state.playback.parameters().clone();
     run
 }
 
-/// Shows a card for each of the lab's pothole demos, with a hint on how to trigger the bug.
+/// Shows a card for each planted bug that the lab has a ready-made demonstration of, with a hint on how to trigger the bug.
 fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let ready = pothole_demos::demos_for_lab(state.lab());
     if !super::loading::check_downloaded_or_show_status(ui, "the ready-made bugs") || ready.is_empty() {
@@ -80,8 +81,9 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
     widgets::full_width_separator(ui);
 }
 
-/// Shows the button on a pothole demo's card. At first it loads the demo's run with the pothole enabled. Once that run is loaded,
-/// it offers to apply the commands that trigger the bug.
+/// Shows the button on the card that demonstrates the planted bug `bug`, which has index `demo_index` among the lab's demos. At
+/// first the button loads a run with the bug enabled. Once that run is loaded, it applies the commands that trigger the bug, or
+/// starts over if the user has added a command.
 fn show_plant_bug_button(
     ui: &mut Ui,
     state: &State,
@@ -161,7 +163,8 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
     }
 }
 
-/// If no enabled pothole can violate `goal`, suggests potholes that can. Returns whether the suggestions were shown.
+/// Suggests potholes (planted bugs) that would let the search find a violation of `goal`. Shows nothing if there are none, if one
+/// is already enabled, or if the nodes run the learner's own program. Returns whether the suggestions were shown.
 fn try_show_pothole_suggestions(
     ui: &mut Ui,
     state: &State,
@@ -318,8 +321,8 @@ fn show_failing_run(
     ui.label(theme::secondary_text(ui, format!("{}{stopped}.", search.describe_progress())));
 }
 
-/// Returns the index of the branch that the learner was on before the search opened its failing run. This is taken to be the last
-/// branch whose run differs from the open one.
+/// Returns the index of the timeline branch that the learner was viewing before the violation search opened the failing run that
+/// it found. This is a guess: the last branch whose run differs from the open one.
 fn branch_index_before_search(state: &State) -> Option<usize> {
     let (here, run) = (state.playback.current_branch_index(), state.playback.run());
     let mut others = state.playback.branches().iter().enumerate();

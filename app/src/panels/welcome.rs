@@ -99,9 +99,9 @@ fn show_centred_in(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl Fn
     add_contents(&mut child);
 }
 
-/// Returns the action for the welcome screen's button, which cuts the leader off from the other nodes. If a lesson step is
-/// waiting for the learner, the action performs that step. Otherwise it names the leader by node ID if possible, so that a shared
-/// link records which node the user saw.
+/// Returns the action of the welcome screen's button, which partitions the leader from the other nodes. If a lesson step is
+/// waiting for the learner, the action performs that step instead. The partition names the leader by node ID if possible, so that
+/// a shared link records which node the user saw.
 fn isolate_leader_action(state: &State) -> UiAction {
     if state.lesson.as_ref().is_some_and(|course| course.phase() == StepPhase::AwaitingLearnerAction) {
         return UiAction::Lesson(LessonAction::PerformStepAutomatically);

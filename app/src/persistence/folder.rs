@@ -101,7 +101,7 @@ impl Default for FolderStorage {
     }
 }
 
-/// A temporary file older than this was left behind by a process that was killed.
+/// The age above which a temporary file is deleted, on the assumption that a killed process left it behind.
 const TEMP_FILE_MAX_AGE: Duration = Duration::from_secs(3_600);
 
 impl FolderStorage {

@@ -66,7 +66,8 @@ pub struct StatePersister {
     consecutive_crash_count: u32,
     /// The number of frames painted so far, capped at [`FRAMES_TO_CONFIRM_STARTUP`].
     painted_frame_count: u32,
-    /// Whether this start has incremented the stored crash counter, and has not yet undone that.
+    /// Whether the stored crash counter currently counts this start as a crash. [`StatePersister::record_startup_attempt`] sets
+    /// it, and [`StatePersister::clear_startup_attempt`] clears it.
     is_startup_attempt_recorded: bool,
     /// Whether the window has already recovered from a panic by closing the run.
     has_recovered_from_panic: bool,
@@ -83,7 +84,8 @@ pub struct StartupState {
     pub saved: SavedState,
     /// A message for the learner if the saved state could not be fully restored.
     pub told: Option<String>,
-    /// The backup of a state that was not restored, on this visit or an earlier one.
+    /// The text of a saved state that was backed up because it could not be read or crashed the app. The backup may date from an
+    /// earlier start. `None` if there is no backup.
     pub aside: Option<String>,
 }
 
@@ -219,7 +221,7 @@ impl StatePersister {
         }
     }
 
-    /// Saves the state. If that fails, shows the learner the error once.
+    /// Saves the state. If that fails, shows the error in a toast, unless it is the same as the previous error.
     pub fn save(&mut self, state: &mut State) {
         self.last_saved_run_and_progress = Some((state.playback.run().clone(), state.saved.progress.clone()));
         let mut saved = state.to_saved_state();

@@ -24,7 +24,7 @@ use crate::within::Within;
 /// The label and scale type of a chart's axis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChartAxis<'a> {
-    /// The quantity, such as `time without a leader`.
+    /// The name of the quantity that the axis measures, such as `time without a leader`.
     pub name: &'a str,
     /// The unit, such as `ms`. It may be empty.
     pub unit: &'a str,
@@ -43,7 +43,8 @@ impl From<figure::Axis> for ChartAxis<'_> {
 pub enum SeriesInterpolation {
     /// Straight lines between the points.
     Linear,
-    /// A cumulative distribution over runs: a step function that starts at zero.
+    /// An empirical cumulative distribution function of a value measured in many runs. It is drawn as a step line that starts at
+    /// zero.
     EmpiricalCdf,
 }
 
@@ -81,7 +82,7 @@ fn data_source_label(source: Option<CurveDataSource>) -> String {
 /// The data and axes of a chart.
 #[derive(Debug, Clone)]
 pub struct Chart<'a> {
-    /// The chart's accessible name.
+    /// The name that screen readers announce for the chart. It is not drawn.
     pub title: &'a str,
     /// The horizontal axis.
     pub x: ChartAxis<'a>,
@@ -98,19 +99,20 @@ pub struct Chart<'a> {
 
 /// The width reserved on the left for the y-axis labels, in points.
 pub const Y_AXIS_LABEL_WIDTH: f32 = 52.0;
-/// The height reserved below the plot for the tick labels and axis titles.
+/// The height reserved below the plot for the tick labels and axis titles, in points.
 const BOTTOM_MARGIN: f32 = 40.0;
 /// The target distance between ticks, in points: `[x-axis, y-axis]`.
 const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
 /// The maximum number of simulated curves that a chart draws without number badges. With more, every simulated curve gets one.
 const MAX_UNNUMBERED_CURVES: usize = 2;
-/// The radius of the badge that shows a curve's number.
+/// The radius of the badge that shows a curve's number, in points.
 const CURVE_NUMBER_BADGE_RADIUS: f32 = 7.5;
 /// The fraction of a category's width on the x-axis that its group of bars may fill.
 const BAR_GROUP_WIDTH_FRACTION: f32 = 0.8;
 /// The fraction of the width allotted to a series within a category that is left empty, as a gap between series.
 const BAR_GAP_FRACTION: f32 = 0.16;
-/// Half the maximum width of a series within a category, in points. A reference bar and a simulated bar share the full width.
+/// The maximum width of a bar, in points, when a reference bar and a simulated bar stand side by side. A bar without such a
+/// partner may be twice as wide. Both widths include the bar's share of the gap between series.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// How far the fill of a reference bar is blended into the background, from 0 (not at all) to 256 (completely).
 const REFERENCE_BAR_FADE_256THS: u16 = 225;
@@ -118,7 +120,7 @@ const REFERENCE_BAR_FADE_256THS: u16 = 225;
 const SIMULATED_BAR_FADE_256THS: u16 = 30;
 /// A line chart's y-axis need not start at zero if its smallest value exceeds this fraction of its largest.
 const NONZERO_BASELINE_MIN_RATIO: f64 = 0.7;
-/// The height of a legend line.
+/// The height of one row of the legend, in points.
 const LEGEND_LINE_HEIGHT: f32 = 20.0;
 
 /// The layout of a chart, in screen coordinates.
@@ -222,7 +224,8 @@ impl Chart<'_> {
         self.series.iter().zip(&layout.curves).map(bars).collect()
     }
 
-    /// Whether the simulated curves carry number badges.
+    /// Whether each simulated curve is labelled with its number on a small disc. That is the case when there are more than
+    /// `MAX_UNNUMBERED_CURVES` of them.
     pub fn curves_need_number_badges(&self) -> bool {
         self.series.iter().filter(|series| !series.published).count() > MAX_UNNUMBERED_CURVES
     }
@@ -467,7 +470,8 @@ impl Chart<'_> {
         groups.iter().map(entry).collect()
     }
 
-    /// Paints the legend: each series' name and line style, wrapped to the available width.
+    /// Paints the legend, with each series' name and line style, wrapped to the available width. `sources` says where the data of
+    /// each reference curve comes from.
     fn show_legend(&self, ui: &mut Ui, labels: &mut LabelCache, sources: DataSourceByCurve<'_>) {
         let references = self.data_source_legend_entries(sources);
         if self.series.len() < 2 && references.is_empty() {

@@ -55,7 +55,8 @@ impl AxisScale {
         }
     }
 
-    /// Creates a linear scale between the round values that enclose `low` and `high`. It need not include zero.
+    /// Creates a linear scale whose ends are round values that enclose `low` and `high`. The scale need not include zero.
+    /// `tick_spacing` is the target distance between ticks, in points.
     pub fn linear_from_value_range(low: f64, high: f64, screen_range: Rangef, tick_spacing: f32) -> Self {
         let count = f64::from(((screen_range.max - screen_range.min).abs() / tick_spacing.max(1.0)).max(1.0));
         let step = round_up_to_nice_step((high - low) / count);
@@ -80,7 +81,7 @@ impl AxisScale {
         self.across.min + self.across.span() * self.fraction_along_axis(value) as f32
     }
 
-    /// Converts a value to a y coordinate, increasing upwards.
+    /// Converts a value to a y coordinate on the screen. Larger values are higher up, so they get smaller coordinates.
     pub fn value_to_y(&self, value: f64) -> f32 {
         self.across.max - self.across.span() * self.fraction_along_axis(value) as f32
     }

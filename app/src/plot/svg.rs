@@ -8,7 +8,7 @@ use super::chart::{Chart, ChartLayout, DataSourceByCurve, Series, Y_AXIS_LABEL_W
 use super::scale::AxisScale;
 use crate::theme::Palette;
 
-/// The height of a legend line.
+/// The height of one row of the legend, in SVG pixels.
 const LEGEND_LINE_HEIGHT: f32 = 18.0;
 /// The approximate width of one character, in SVG pixels. It is used to estimate the width of labels and legend entries.
 const CHAR_WIDTH: f32 = 6.4;

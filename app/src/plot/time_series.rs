@@ -54,7 +54,8 @@ pub struct TimeSeriesPanel {
     label_cache: LabelCache,
 }
 
-/// The approximate number of events per frame for the second simulation that computes the charts of metrics.
+/// The approximate maximum number of events replayed per frame to compute the charts. Charts of a lab's metrics need the run to
+/// be simulated a second time, and this limit spreads that work over several frames.
 const MAX_REPLAYED_EVENTS_PER_FRAME: u64 = 5_000;
 /// The minimum and maximum height of a chart, in points.
 const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 150.0];
@@ -84,7 +85,7 @@ pub fn preferred_height(plot_count: usize) -> f32 {
     strip::HEADER_HEIGHT + 92.0 * plot_count.within(1, MAX_PLOTS_WITHOUT_SCROLLING) as f32 + 6.0
 }
 
-/// A curve, ready to paint.
+/// One curve of a chart, converted to screen coordinates, with its name and line style.
 struct LaidOutCurve {
     name: String,
     line_style: LineStyle,
@@ -97,7 +98,7 @@ struct LaidOutCurve {
     value_range: Option<(f64, f64)>,
 }
 
-/// The layout of one chart, a pure function of its curves, the time axis and its rectangle.
+/// The screen geometry of one chart. It depends only on the chart's curves, the time axis and the chart's rectangle.
 struct PlotLayout {
     /// The whole chart, including its title.
     rect: Rect,
@@ -116,7 +117,8 @@ struct SharedPlotContext<'a> {
     palette: &'static Palette,
 }
 
-/// Returns a curve's value at the simulated time `seconds`, which may be later than its last recorded point.
+/// Returns a curve's value at the simulated time `seconds`. After the last recorded point, the value may come from `line.tail`,
+/// which extends the curve to the latest simulated time. Returns `None` before the first point and in a gap.
 fn value_at(line: &PlotLine<'_>, seconds: f64) -> Option<f64> {
     match (line.tail, line.series.points().last()) {
         (Some((end, value)), Some(last)) if seconds > last.0 => {
@@ -167,7 +169,7 @@ impl SharedPlotContext<'_> {
         PlotLayout { rect, plot_area, y_scale, curves }
     }
 
-    /// The minimum and maximum of a curve's values, ignoring any hidden future.
+    /// Returns the minimum and maximum of a curve's values up to `data_end_seconds`, or `None` if it has no values by then.
     fn value_range(&self, line: &PlotLine<'_>) -> Option<(f64, f64)> {
         let range = line.series.value_range(0.0, self.data_end_seconds);
         let tail =
@@ -361,8 +363,8 @@ impl TimeSeriesPanel {
         actions
     }
 
-    /// Looks up the chart for each ID in `inputs.chosen` and caches the result. A chart that plots a kind of trace fact is
-    /// missing until the run has recorded one.
+    /// Updates `displayed_plots` to hold the charts whose IDs are in `inputs.chosen`. A chart of a value that actors record in
+    /// the trace (a fact) is left out until the run has recorded that value.
     fn refresh_displayed_plots(&mut self, inputs: &TimeSeriesInputs<'_>) {
         let lab = inputs.playback.lab();
         let known = self.displayed_plots_cache_key.0 == lab.about().id
@@ -565,8 +567,8 @@ fn handle_seek_input(
     painter.rect_stroke(response.rect.shrink(2.0), CornerRadius::same(4), ring, StrokeKind::Inside);
 }
 
-/// Shows the links at the right end of the header: one chooses the charts, and the other opens the page of figures over many
-/// runs.
+/// Shows the two links at the right end of the panel's header. One opens a menu for choosing the charts. The other opens the
+/// figures page, which plots results aggregated over many runs.
 fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, actions: &mut Vec<UiAction>) {
     let rect = header.with_max_x(header.right() - HEADER_RIGHT_MARGIN);
     let layout = Layout::right_to_left(Align::Center);

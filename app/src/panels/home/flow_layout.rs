@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-/// The tiles of one group that are in the same row.
+/// The part of a group of home page tiles that falls in one row of the grid. A group that wraps has one of these per row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupTilesInRow {
     pub group_index: usize,
-    /// The indices of these tiles within the group.
+    /// The range of the group's tiles that are in this row, as indices within the group.
     pub tile_indices: Range<usize>,
-    /// The column of the first tile.
+    /// The zero-based grid column of the first tile in `tile_indices`.
     pub first_column: usize,
 }
 

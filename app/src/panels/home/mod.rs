@@ -32,14 +32,14 @@ const TAGLINE: &str = "Learn distributed systems by breaking them";
 const WRITE_YOUR_OWN_LABEL: &str = "Write your own";
 /// The ID of the lab whose nodes run a program that the learner writes.
 const USER_PROGRAM_LAB_ID: &str = "yours";
-/// Example queries shown below the search field. Each has results.
+/// Example queries shown below the search field. Each one must match at least one search result.
 const SUGGESTED_QUERIES: &[&str] =
     &["failover", "split brain", "vector clocks", "retry storm", "Kafka", "Redis", "Paxos"];
 /// The maximum width of the page, in points.
 const MAX_PAGE_WIDTH: f32 = 1_080.0;
 /// The minimum width of the home page, in points, at which the "Continue" card is placed beside the search field.
 const MIN_TWO_COLUMN_WIDTH: f32 = 860.0;
-/// The maximum number of lines of description on a failure's card.
+/// The maximum number of lines of description on a card in the "Famous failures" section.
 const MAX_DESCRIPTION_LINES: usize = 5;
 
 /// The state of the home page: the search, the cached thumbnails and the section last scrolled to.
@@ -320,7 +320,8 @@ impl HomePage {
         top
     }
 
-    /// Shows the labs, grouped by what can go wrong. Returns the section's top y coordinate.
+    /// Shows the home page's "Labs" section, which groups the labs by the problem that they demonstrate. Returns the section's
+    /// top y coordinate.
     fn show_labs_section(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
         let troubles = home::labs_by_problem_topic();
         let top = show_section_heading(ui, "Labs", "Grouped by what can go wrong");
@@ -352,7 +353,8 @@ impl HomePage {
     }
 }
 
-/// Shows the most recently imported lessons, in course order.
+/// Lists the user-written lessons in the lesson folder that was opened last, in the folder's order. Finished ones are marked
+/// "Done".
 fn show_imported_lessons(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(folder) = &state.saved.folder else { return };
     let finished = |name: &str| state.saved.progress.get(name).is_some_and(|progress| progress.finished);
@@ -444,7 +446,8 @@ fn show_tile_groups(
     }
 }
 
-/// Shows a card for each famous failure. Returns the section's top y coordinate.
+/// Shows the "Famous failures" section, with a card for each real incident or published failure that the app can replay. Returns
+/// the section's top y coordinate.
 fn show_famous_failures_section(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
     const MIN_CARD_WIDTH: f32 = 300.0;
     let top =

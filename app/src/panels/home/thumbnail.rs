@@ -20,11 +20,11 @@ pub enum ThumbnailSubject<'a> {
     Lab(&'static dyn Lab),
     /// The run of the lesson with this ID, after its first step.
     Lesson(&'a str),
-    /// The run that is open behind the home page.
+    /// The run that is currently open, at its playback position.
     CurrentRun(&'a State),
 }
 
-/// The time at which a lab's run is drawn. By then a leader has been elected and messages are in flight.
+/// The simulated time that a lab's thumbnail depicts. By then a leader has been elected and messages are in flight.
 const THUMBNAIL_SNAPSHOT_TIME: Time = Time::millis(1_520);
 /// The maximum number of thumbnails built per frame, so that the page appears immediately.
 const MAX_THUMBNAILS_PER_FRAME: usize = 3;
@@ -58,8 +58,8 @@ struct ThumbnailDrawing {
 #[derive(Default)]
 pub struct ThumbnailCache {
     thumbnails_by_key: SortedMap<String, (ThumbnailScene, ThumbnailDrawing)>,
-    /// The open run's navigation index and playback position when its thumbnail was cached. The thumbnail is rebuilt when either
-    /// changes.
+    /// The cache key of the open run's thumbnail: the run's index in the navigation history, and the playback position. The
+    /// thumbnail is rebuilt when either changes.
     current_run_cache_key: Option<(u32, RunPosition)>,
     thumbnails_built_this_frame: usize,
 }

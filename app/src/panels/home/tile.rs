@@ -12,18 +12,18 @@ use crate::icons::{self, Icon};
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, layout_limited_lines, paint_focus_ring};
 
-/// The learner's progress on a tile's lesson.
+/// How a tile marks its lesson: as finished (with a tick), as recommended next (with a coloured border), or not at all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LessonProgressMark {
     Unmarked,
-    /// The recommended next lesson.
+    /// The lesson is the one recommended next. Its tile gets a border in the accent colour.
     Recommended,
     Done,
 }
 
 /// The contents of a home page tile: a cluster thumbnail, a title and a subtitle.
 pub struct ThumbnailTile<'a> {
-    /// The run that the thumbnail shows.
+    /// Which run the tile's thumbnail depicts: a lab's, a lesson's or the open one.
     pub thumbnail_subject: ThumbnailSubject<'a>,
     pub title: &'a str,
     /// The short text below the title.
@@ -37,9 +37,9 @@ pub struct ThumbnailTile<'a> {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TileGrid {
     pub column_count: usize,
-    /// The size of one tile.
+    /// The size of one tile, in points.
     pub tile_size: Vec2,
-    /// The horizontal gap between tiles.
+    /// The horizontal gap between tiles, in points.
     pub gap: f32,
     /// Whether tiles are list rows, with the thumbnail beside the text.
     pub is_list_layout: bool,
@@ -47,7 +47,7 @@ pub struct TileGrid {
     text_line_count: usize,
 }
 
-/// The size of the thumbnail in a list row.
+/// The size of a tile's thumbnail when tiles are laid out as list rows, in points.
 const THUMBNAIL_SIZE_IN_LIST_LAYOUT: Vec2 = vec2(92.0, 56.0);
 /// The gap between the thumbnail and the text of a tile in the list layout, in points.
 const THUMBNAIL_TEXT_GAP: f32 = 12.0;

@@ -9,12 +9,12 @@ use crate::theme::{self, TextSize, spacing};
 use crate::widgets;
 
 const LINE_HEIGHT: f32 = TextSize::Secondary.line_height();
-/// The width of the bar at the left edge of the highlighted line.
+/// The width of the bar at the left edge of the highlighted line, in points.
 const HIGHLIGHT_BAR_WIDTH: f32 = 4.0;
 /// The fraction of the code listing's visible height that stays above the highlighted line after scrolling to it.
 const HEIGHT_FRACTION_ABOVE_HIGHLIGHT: f32 = 0.4;
-/// The assumed length of the lines around the highlighted one, in characters. It is used to decide whether the listing must
-/// scroll sideways.
+/// The number of characters per line that should be visible after scrolling to the highlighted line, even if that line is
+/// shorter. A narrower view scrolls sideways to hide indentation, so that the surrounding lines are readable too.
 const TYPICAL_LINE_CHARS: usize = 80;
 
 pub struct SourceListing {
@@ -80,7 +80,8 @@ impl SourceListing {
         ui.advance_cursor_after_rect(rect);
     }
 
-    /// The scroll offset that shows the highlighted line. If the view is too narrow for the code, it skips that line's indentation.
+    /// Returns the scroll offset that brings the highlighted line into view, in points. If the view is too narrow for the code,
+    /// the offset also scrolls right to hide most of that line's indentation.
     fn scroll_offset_for_highlight(&self, viewport_size: Vec2, char_width: f32) -> Vec2 {
         let Some(index) = self.highlighted_line else { return Vec2::ZERO };
         let text = self.lines.get(index).map_or("", |line| line.text);

@@ -21,8 +21,8 @@ pub struct SourcePosition {
     pub line_index: usize,
 }
 
-/// Finds the source line that recorded a rule firing. Returns `None` if the line is outside these files, or if they come from
-/// another version of the web app, which can happen when the site is updated during a visit.
+/// Finds the source line that recorded `firing`. Returns `None` if that line is not in `files` or is not a `rule` call. The
+/// latter can happen when the site is updated during a visit, so that `files` come from another version of the web app.
 pub fn find_rule_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<SourcePosition> {
     let file_index = files.iter().position(|file_index| file_index.contains(firing.source_location))?;
     let line_index = (firing.source_location.line() as usize).checked_sub(1)?;
@@ -34,8 +34,9 @@ pub fn find_rule_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Optio
         .then_some(SourcePosition { file_index, line_index })
 }
 
-/// Finds the source lines that call `Context::rule` with the rule ID `id`. If no call passes the ID as a literal, returns the
-/// lines where the literal appears shortly before a call that takes a variable.
+/// Finds the source lines that record the protocol rule `id`, which are normally calls of the form `rule("id")`. If there are
+/// none, the ID may be passed in a variable. The result is then the lines where the literal `"id"` appears shortly before such a
+/// `Context::rule` call.
 pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (literal, call) = (format!("\"{id}\""), format!("rule(\"{id}\""));
     let mut calls = find_protocol_implementation_lines(files, &call, &|line| line.text.contains(&call));
@@ -58,8 +59,8 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     mentions
 }
 
-/// Finds the source lines that use the flag of the pothole `id`. Lines in the protocol's code come first, followed by those in
-/// `settings.rs`, which derive other settings from the flag.
+/// Finds the source lines that use the boolean field that enables the pothole (planted bug) `id`. Lines in the protocol's code
+/// come first. Lines in `settings.rs`, which derive other settings from the field, come last.
 pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (declaration, field) = (format!("pub {id}: bool"), format!(".{id}"));
     let uses = find_protocol_implementation_lines(files, id, &|line| {

@@ -23,7 +23,7 @@ use listing::SourceListing;
 use locate::SourcePosition;
 
 const SHOW_CODE_LABEL: &str = "Show the code";
-/// The dialog's greatest width, which fits a line of 130 characters.
+/// The maximum width of the code viewer dialog, in points. It fits a line of 130 characters.
 const MAX_DIALOG_WIDTH: f32 = 1_060.0;
 /// In a window narrower or shorter than this many points, the dialog has almost no margins.
 const COMPACT_DIALOG_BREAKPOINT: f32 = 560.0;
@@ -39,7 +39,8 @@ struct ViewCodeRequest {
 
 #[derive(Clone)]
 enum CodeSearchTarget {
-    /// The code of the rule with this ID. The firings are those of the selected event, and identify the lines that actually ran.
+    /// The code of the protocol rule with this ID. The list holds the rule firings of the selected event, which identify the
+    /// lines that actually ran.
     RuleWithFirings(String, Vec<RuleFiring>),
     /// The code that checks whether the pothole with this ID is enabled.
     Pothole(&'static str),
@@ -82,7 +83,7 @@ pub fn show_rule_code_link(ui: &mut Ui, playback: &Playback, rule: &Rule, firing
     });
 }
 
-/// Shows a link to the code that a pothole switches on.
+/// Shows a link that opens the code viewer at the lines that implement a pothole (a planted bug).
 pub fn show_pothole_code_link(ui: &mut Ui, playback: &Playback, pothole: &Pothole) {
     show_code_link(ui, playback, pothole.title, &|| CodeSearchTarget::Pothole(pothole.id));
 }
@@ -104,12 +105,13 @@ fn show_code_link(ui: &mut Ui, playback: &Playback, title: &str, subject: &dyn F
 pub struct SourceViewer {
     /// The rule or pothole being viewed, or `None` while the dialog is closed.
     request: Option<ViewCodeRequest>,
-    /// The file browser, or `None` until the lab's source code is available.
+    /// The dialog's body, which shows the code. `None` until the lab's source code is available.
     browser: Option<SourceBrowser>,
 }
 
 impl SourceViewer {
-    /// Opens the dialog if a link was clicked, and shows it until it is closed or another lab is opened.
+    /// Shows the code viewer dialog, opening it first if the user has clicked a link to a rule's or pothole's code. It stays open
+    /// until the user closes it or opens another lab.
     pub fn show(&mut self, ui: &mut Ui, playback: &Playback) {
         if let Some(request) =
             ui.data_mut(|data| data.remove_temp::<Option<ViewCodeRequest>>(Id::unique(SHOW_CODE_LABEL)))
@@ -215,7 +217,8 @@ impl SourceBrowser {
         );
     }
 
-    /// The index of the highlighted line, unless another file is open.
+    /// The zero-based line index of the current match. Returns `None` if there is no match, or if it is in a different file from
+    /// the one shown.
     fn highlighted_line(&self) -> Option<usize> {
         self.matches
             .get(self.current_match_index)
@@ -223,7 +226,8 @@ impl SourceBrowser {
             .map(|position| position.line_index)
     }
 
-    /// Shows the file menu, the match navigation and the listing, which extends down to `listing_bottom_y`.
+    /// Shows the file menu, the controls that step through the matching lines, and the code below them. The code's bottom edge is
+    /// at the screen coordinate `listing_bottom_y`.
     fn show(&mut self, ui: &mut Ui, listing_bottom_y: f32) {
         ui.horizontal_wrapped(|ui| {
             let is_compact = ui.max_rect().width() < COMPACT_DIALOG_BREAKPOINT;
