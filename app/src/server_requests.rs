@@ -31,8 +31,9 @@ fn push_fetch_result(context: &Context, result: ServerResponse) {
     context.request_repaint();
 }
 
-/// Whether the app must wait for the texts in [`crate::reading`] before it starts, because `startup_link` or the saved state
-/// opens a lesson that has not been downloaded. Starting without the text would lose the learner's place in the lesson.
+/// Whether the web app must finish downloading the lesson texts (see [`crate::downloads`]) before it starts. It must if
+/// `startup_link` or the saved state opens a lesson whose text is missing. Starting without the text would lose the learner's
+/// place in the lesson.
 pub fn must_await_lesson_download(startup_link: &str) -> bool {
     let saved = Here::default()
         .read(STATE_STORAGE_KEY)
@@ -48,7 +49,8 @@ pub use inner::{fetch_hosted_file, submit_assignment};
 mod inner {
     use super::{Context, ServerResponse, push_fetch_result};
 
-    /// Reports that hosted files can only be downloaded in a browser.
+    /// The desktop stub, which downloads nothing. It queues a [`ServerResponse`] with an error that tells the user to use a
+    /// browser.
     pub fn fetch_hosted_file(context: &Context, file_name: &str) {
         let message = "this file is hosted with the web page. Open the link in a browser, or download the file and open it here";
         push_fetch_result(
@@ -57,7 +59,7 @@ mod inner {
         );
     }
 
-    /// Reports that assignments can only be submitted from a browser.
+    /// The desktop stub, which submits nothing. It queues a [`ServerResponse`] that tells the user to submit from a browser.
     pub fn submit_assignment(context: &Context, _student_name: &str, _solution_link: &str) {
         push_fetch_result(
             context,

@@ -52,9 +52,10 @@ use side_panel::scrollable_tab_ui;
 pub enum WidthClass {
     /// A phone, or very large text: one column, a tabbed sheet and controls at the bottom.
     Phone,
-    /// The lab's view and the timeline share one tabbed area.
+    /// A window from 45 to 70 ems wide, in which the lab-specific view (such as Raft's logs) and the timeline are tabs in one
+    /// pane.
     Narrow,
-    /// The inspector is a drawer that can be closed.
+    /// A window from 70 to 100 ems wide, in which the inspector panel is a drawer that can be closed.
     Medium,
     /// All panels are visible side by side.
     Wide,
@@ -91,7 +92,8 @@ struct PanelStates {
     request_form: ClientRequestForm,
     code_editor: ProgramPanel,
     language_reference: LanguageReferencePage,
-    /// While the language reference is open, the index of the run that was current when it opened. Opening another run closes it.
+    /// The value of [`State::run_navigation_index`] when the Rhai language reference was opened, or `None` while it is closed.
+    /// Opening another run changes that value, which closes the reference.
     language_reference_opened_in_run: Option<u32>,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
@@ -105,7 +107,8 @@ struct PanelStates {
     comparison_panel: comparison::ComparisonPanel,
     comparison_canvas: Canvas,
     comparison_lower_panes: WidgetsBelowCanvas,
-    /// Identifies the run that was painted last. See [`State::run_navigation_index`].
+    /// The value of [`State::run_navigation_index`] in the last painted frame. A different value means that another run has been
+    /// opened.
     last_painted_navigation_index: u32,
     divider_offsets: center_column::PaneDividerOffsets,
     /// Whether everything that names the lab or gives away the verdict is hidden, as in a picture for a quiz.
@@ -133,21 +136,22 @@ pub struct App {
     last_frame_at_seconds: Option<f64>,
     /// Persists the state between visits. `None` in tests and screenshots.
     persister: Option<StatePersister>,
-    /// The open lesson or assignment file, which is watched for changes.
+    /// Watches the lesson or assignment file that was opened from disk, so that it is reloaded when it changes. `None` if no file
+    /// is being watched.
     #[cfg(not(target_arch = "wasm32"))]
     file_watcher: Option<FileWatcher>,
 }
 
-/// The longest press that counts as a click, in seconds. This is egui's default, to which the app adds two frame times to allow
-/// for slow frames.
+/// The longest press that counts as a click, in seconds; the same as egui's default. At run time the app extends this limit by
+/// the duration of two frames, to allow for slow frames.
 const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
 
 /// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
 /// The height of the playback bar at the bottom of the phone layout, in points.
 const PHONE_BOTTOM_BAR_HEIGHT: f32 = 60.0;
-/// The height, in points, below which a layout is too cramped to show everything. While the learner answers a prediction
-/// question, it then hides the panes or tabs that the question does not need.
+/// The height, in points, below which an area is too short to show everything. In such an area, the panes or tabs that a lesson's
+/// prediction question does not need are hidden until the learner answers.
 const CRAMPED_LAYOUT_HEIGHT_BREAKPOINT: f32 = 420.0;
 
 /// The height, in points, of the row above the cluster diagram that shows a chip for each active fault. It includes the margins.
@@ -203,8 +207,8 @@ impl App {
         context.request_repaint_after(Duration::from_secs_f64(lesson_files::POLL_INTERVAL_SECONDS));
     }
 
-    /// Creates an app for `state`, without persistence. The egui context must already have the theme applied. The first frame
-    /// applies the preferences.
+    /// Creates an app that shows `state` and never saves it to storage. The caller must already have applied the theme to the
+    /// egui context. The user's preferences are applied in the first frame.
     pub fn from_state(state: State) -> App {
         App {
             state,
@@ -334,7 +338,8 @@ impl App {
         }
     }
 
-    /// Applies a user's action. Opening the client request form also moves the keyboard focus there.
+    /// Passes a user's action to [`State::apply_action`], after updating the panels that it affects. For example, opening the
+    /// client request form gives that form the keyboard focus.
     fn apply_action(&mut self, action: UiAction) {
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
             self.panel_states.request_form.request_focus();
@@ -569,7 +574,8 @@ impl App {
 }
 
 impl App {
-    /// Runs a frame with crash detection, and saves any changes that it made.
+    /// Runs a frame and saves any changes to the app's state. During startup it also maintains a crash counter in storage, so
+    /// that the next launch can tell whether this one crashed.
     fn run_frame_with_persistence(&mut self, ui: &mut Ui) {
         if let Some(persister) = &mut self.persister {
             persister.record_startup_attempt();
@@ -609,8 +615,8 @@ impl App {
     }
 }
 
-/// The message shown after recovering from a panic in a run of `lab`. If the lab comes from another crate, it is the likelier
-/// culprit.
+/// Returns the message shown after recovering from a panic in a run of `lab`. It blames a third-party lab as the likely cause,
+/// and otherwise blames Potholes itself.
 #[cfg(not(target_arch = "wasm32"))]
 fn panic_recovery_message(lab: &dyn sim::Lab) -> String {
     let cause = if run::is_third_party_lab(lab) {

@@ -15,7 +15,8 @@ pub struct ScreenshotOptions {
     /// Pixels per point.
     pub scale: f32,
     pub theme: Theme,
-    /// The number of frames to run; the last one is captured. Early frames only measure, and three settle most layouts.
+    /// The number of frames to run; the last one is captured. egui uses the first frames to measure widgets, and most layouts are
+    /// stable after three.
     pub frames: u32,
 }
 

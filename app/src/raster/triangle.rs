@@ -226,7 +226,8 @@ pub(super) fn draw_triangle(
 
 /// How a triangle's pixels are coloured. The variants are fast paths for attributes that are constant.
 enum Shader<'a> {
-    /// Constant colour and texel. This covers most of every frame.
+    /// Every pixel has this colour, because neither the vertex colour nor the texture coordinates vary. Most of a frame's area is
+    /// painted this way.
     FlatColour(RgbaChannels),
     /// Constant texel and varying colour, as on the anti-aliased edges of shapes.
     VaryingColour { colours: BarycentricInterpolator<4> },
@@ -305,7 +306,9 @@ impl<'a> Shader<'a> {
     }
 }
 
-/// Paints a span with a colour computed from the barycentric weights of the second and third vertices.
+/// Blends a varying colour over `row`, a horizontal run of pixels inside a triangle. `colour` maps the barycentric weights of the
+/// second and third vertices to a pixel's colour. The weights are `start_weights` at the first pixel and grow by `weight_steps`
+/// per pixel.
 fn shade_span(
     row: &mut [Color32],
     start_weights: (f32, f32),

@@ -22,7 +22,8 @@ const MAX_TIMELINE_HEIGHT_FRACTION: f32 = 0.285;
 const MIN_DRAGGED_PANE_HEIGHT: f32 = 100.0;
 
 impl App {
-    /// Shows the canvas, the lab's view and the timeline, from top to bottom.
+    /// Shows the centre column: the cluster diagram, the lab-specific view (such as Raft's logs) and the timeline, from top to
+    /// bottom. During a side-by-side comparison it shows the two runs instead.
     pub(super) fn center_column_ui(
         &mut self,
         ui: &mut Ui,
@@ -89,7 +90,8 @@ impl App {
     }
 }
 
-/// The heights of the canvas, the lab's view and the timeline, in points. A hidden part has height 0.
+/// The heights of the centre column's three panes, in points. From the top, they are the cluster diagram (`canvas`), the
+/// lab-specific view (such as Raft's logs) and the timeline. A hidden pane has height 0.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct PaneHeights {
     pub canvas: f32,
@@ -97,7 +99,7 @@ pub(super) struct PaneHeights {
     pub timeline: f32,
 }
 
-/// Divides `height` among the cluster diagram, the lab's own view (if `has_lab_view`) and the timeline (if `has_timeline_pane`).
+/// Divides `height` among the cluster diagram, the lab-specific view (if `has_lab_view`) and the timeline (if `has_timeline`).
 pub(super) fn pane_heights_for(
     state: &State,
     height: f32,
@@ -117,8 +119,9 @@ pub(super) fn pane_heights_for(
     )
 }
 
-/// Divides `height` among the three panes so that the lab's overview diagram is the largest. `timeline_height` is the timeline's
-/// preferred height. Any of its share that it does not need goes equally to the overview and the cluster diagram.
+/// Divides `height` among the cluster diagram, the lab's overview diagram and the timeline, so that the overview is the largest.
+/// The timeline gets `timeline_height`, capped at [`MAX_TIMELINE_HEIGHT_FRACTION`] of the total. If it needs less than the cap,
+/// the two diagrams split the difference equally.
 fn pane_heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
     let height = height.max(0.0);
     let timeline_height = timeline_height.min(height * MAX_TIMELINE_HEIGHT_FRACTION).floor();

@@ -29,8 +29,8 @@ pub(super) const LESSON_COLUMN_WIDTH_BREAKPOINT: f32 = 1_000.0;
 /// it shows any other tab.
 const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
-/// How far from its line, in points, the editor column's divider can be grabbed. A drag that missed it would start on the cluster
-/// diagram and partition the network.
+/// How far from the editor column's divider, in points, a drag still grabs it. The margin prevents accidents: a drag that starts
+/// on the adjacent cluster diagram partitions the network.
 const DIVIDER_GRAB_DISTANCE: f32 = 7.0;
 /// How far one press of an arrow key moves a focused pane divider, in points.
 const DIVIDER_ARROW_KEY_STEP: f32 = 24.0;
@@ -39,7 +39,8 @@ const DIVIDER_ARROW_KEY_STEP: f32 = 24.0;
 #[derive(Default)]
 pub(super) struct EditorColumnSizes {
     width: Option<f32>,
-    /// The height of the lower pane when it shows the log, and when it shows a side panel.
+    /// The heights, in points, to which the user has dragged the pane below the editor: `[for the Log tab, for any other tab]`.
+    /// `None` means the default height.
     lower_pane_heights: [Option<f32>; 2],
 }
 

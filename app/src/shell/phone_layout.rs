@@ -17,8 +17,8 @@ use crate::timeline;
 use crate::widgets;
 use crate::within::Within;
 
-/// Whether the cluster diagram and the timeline each have their own area in a small window. One that does not becomes a tab in
-/// the bottom sheet.
+/// Which of the cluster diagram and the timeline get their own pane in a small window. Without its own pane, each becomes a tab
+/// in the bottom sheet.
 #[derive(Clone, Copy)]
 struct PanesOutsideBottomSheet {
     has_cluster_pane: bool,
@@ -150,7 +150,8 @@ impl App {
         });
     }
 
-    /// Whether the bottom sheet shows the summary of a shared run, in which case the sheet gets extra height.
+    /// Whether the phone's bottom sheet is showing the summary that explains a run to someone who opened a link to it. The sheet
+    /// then gets extra height.
     fn is_run_summary_in_sheet(&self) -> bool {
         let told = self.state.lesson.is_none() && self.state.visible_summary().is_some();
         told && self.state.saved.layout.sheet == SidePanelTab::Lesson
@@ -254,7 +255,8 @@ impl App {
                 == Some(SidePanelTab::LabSpecificViews)
     }
 
-    /// Shows the lab's whiteboard in the sheet, under the summary's headline if there is one.
+    /// Shows the Overview tab of the phone's bottom sheet, which holds the lab's overview diagram. If the run has a summary, its
+    /// headline goes above the diagram.
     fn bottom_sheet_overview_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         if self.state.beside.is_some() {
             return self.compared_overview_diagrams_ui(ui, ui.max_rect(), actions);

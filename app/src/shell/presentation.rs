@@ -20,8 +20,8 @@ use crate::widgets;
 pub(super) const PRESENTATION_ZOOM: f32 = 1.5;
 /// The height of the bottom bar, which holds the controls or the narration.
 const BOTTOM_BAR_HEIGHT: f32 = 52.0;
-/// Two fractions of the available height: the timeline's usual maximum, and the larger maximum that applies if it needs more room
-/// to show every lane.
+/// The timeline's height limits, as fractions of the available height: `[usual, absolute]`. The timeline exceeds the usual limit
+/// only as far as it must to show every lane.
 const TIMELINE_HEIGHT_FRACTION_RANGE: [f32; 2] = [0.42, 0.55];
 
 impl App {

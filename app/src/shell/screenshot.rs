@@ -9,11 +9,12 @@ use crate::raster::{self, ScreenshotOptions};
 use crate::state::State;
 use crate::state::saved_state::ThemeChoice;
 
-/// The number of frames to render so that interdependent sizes can settle.
+/// The number of frames to render for a screenshot. The layout needs several frames to stabilise, because some widgets' sizes
+/// depend on those of others.
 pub const SCREENSHOT_SETTLE_FRAMES: u32 = 10;
 
-/// The maximum number of batches of simulation that a screenshot spends on finding a violation's cause. Together they take a few
-/// seconds at most.
+/// Limits how long a screenshot waits for the search for a violation's cause, in batches of [`CAUSE_SEARCH_EVENTS_PER_BATCH`]
+/// simulated events. This many batches take a few seconds at most.
 const MAX_CAUSE_SEARCH_BATCHES: u32 = 20;
 /// The approximate number of events simulated in each batch of the search for a violation's cause.
 const CAUSE_SEARCH_EVENTS_PER_BATCH: u64 = 200_000;
@@ -49,7 +50,8 @@ impl App {
         raster::take_screenshot(shot, |ui| app.run_frame(ui))
     }
 
-    /// Saves a PNG of the side-by-side comparison and the run summary's headline, as they appear in presentation mode.
+    /// Saves a PNG file of the two compared runs, drawn in `theme` as they appear in presentation mode. The image includes the
+    /// headline of the run's summary.
     pub(super) fn save_comparison_screenshot(&mut self, theme: Theme) {
         match State::from_link(
             &format!("{}&present", self.state.share_link()),

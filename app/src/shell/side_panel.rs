@@ -86,8 +86,8 @@ impl App {
     }
 }
 
-/// Shows a scrollable tab, which starts at the top for each run. The scroll bar is in the margin so that it does not cover
-/// right-aligned values.
+/// Shows a side panel's tab in a scroll area. The scroll position is kept per `(tab, run_index)`, so a newly opened run starts at
+/// the top. The scroll bar is in the margin so that it does not cover right-aligned values.
 pub(super) fn scrollable_tab_ui(
     ui: &mut Ui,
     (tab, run_index): (SidePanelTab, u32),

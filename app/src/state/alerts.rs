@@ -18,7 +18,7 @@ pub(super) struct AlertsAlreadyShown {
 }
 
 impl AlertsAlreadyShown {
-    /// Warns once if the run was made by another version and may play differently in this one.
+    /// Shows a toast, once, if the run was saved by another version of Potholes and may replay differently in this one.
     pub fn warn_of_version_mismatch(&mut self, playback: &Playback, toasts: &mut ToastQueue) {
         if let (Some(warning), false) = (playback.replay_mismatch_warning(), self.has_warned_version_mismatch)
         {

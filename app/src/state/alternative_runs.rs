@@ -10,8 +10,8 @@ use super::State;
 use crate::action;
 use crate::background;
 
-/// The approximate number of events simulated per frame for each of the branch comparison, the search for a violation's causes
-/// and, in the web app, the failure forecast.
+/// The approximate number of events that each analysis may simulate per frame. The analyses are the branch comparison, the search
+/// for a violation's causes and, in the web app, the failure forecast.
 const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 /// A comparison of another branch with the current one.
@@ -23,8 +23,9 @@ struct BranchComparison {
     trace_version_at_start: u64,
 }
 
-/// The state of the two analyses that simulate alternatives to the current run: the failure forecast and the comparison with
-/// another branch.
+/// The state of two analyses that simulate alternatives to the open run. The failure forecast replays it with other random
+/// choices to find when a violation became likely. The branch comparison finds where another branch of the run first diverges
+/// from the current one.
 #[derive(Default)]
 pub struct AlternativeRunsState {
     failure_forecast: Option<background::BackgroundFailureForecast>,
@@ -170,7 +171,8 @@ impl State {
         self.alternative_runs.failure_forecast.as_ref()
     }
 
-    /// Whether a failure forecast exists and was computed for the current run's seed, settings, chaos level and commands.
+    /// Whether a [`Self::failure_forecast`] exists and is still valid for the open run. It is valid while the run's seed,
+    /// settings, commands and level of random fault injection are unchanged.
     pub fn forecast_matches_current_run(&self) -> bool {
         self.failure_forecast().is_some_and(|futures| {
             let (base, run) = (futures.estimator().plan().base_run(), self.playback.run());
@@ -187,9 +189,9 @@ impl State {
         Some((comparison.branch_name.as_str(), comparison.run_comparison.divergence()))
     }
 
-    /// Returns the time and label of each timeline marker: the run summary's steps, the divergence from a compared branch, and
-    /// the "point of no return", where the forecast probability of failure rises most. Empty while the learner has a prediction
-    /// question to answer.
+    /// Returns the time and label of each marker that the analyses put on the timeline. Markers show the steps of the run's
+    /// summary, the divergence from a compared branch, and the "point of no return", where the estimated probability of failure
+    /// rises most. Empty while the learner has a prediction question to answer.
     pub fn analysis_timeline_markers(&self) -> Vec<(Time, String)> {
         if self.is_prediction_pending() {
             return Vec::new();

@@ -12,8 +12,8 @@ const EVENTS_PER_WORK_LIMIT_CHECK: u64 = 500;
 /// responsive. The condition is evaluated after every event, and each evaluation inspects the cluster and, at worst, every record
 /// so far.
 const RUN_UNTIL_WORK_BUDGET: u64 = 400_000_000;
-/// The estimated cost of inspecting the cluster's state once during "Run until", as the number of trace records that take as long
-/// to examine.
+/// The amount of [`RUN_UNTIL_WORK_BUDGET`] that one inspection of the cluster's state uses up. It is an estimate, in units of the
+/// time needed to examine one trace record.
 const WORK_UNITS_PER_CLUSTER_INSPECTION: u64 = 10_000;
 
 impl State {

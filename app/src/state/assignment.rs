@@ -10,7 +10,7 @@ use sim::RunPosition;
 use super::State;
 use super::percent_encoding::percent_encode;
 
-/// The number of events graded per frame.
+/// The number of simulation events that the assignment grader may process per frame.
 const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
 
 /// An assignment that the learner is working on.
@@ -22,13 +22,13 @@ pub struct ActiveAssignment {
     unmet_requirements: Vec<String>,
 }
 
-/// How far grading has got.
+/// The progress of grading the learner's solution to an assignment.
 enum GradingStatus {
     /// No run has passed, and none is being graded.
     Unsolved,
-    /// A run that appeared to meet the goal and is being graded, the position at which it did so, and the grader.
+    /// This run appeared to meet the assignment's goal at this playback position, and the grader is now verifying it.
     Grading(Run, RunPosition, Box<Grader>),
-    /// This run passed grading. The position is the one at which the submission link opens it.
+    /// This run passed grading. The learner's submission link opens it at this playback position.
     Passed(Run, RunPosition),
 }
 
@@ -53,7 +53,8 @@ impl ActiveAssignment {
         matches!(self.status, GradingStatus::Passed(..))
     }
 
-    /// Why the last run that appeared to meet the goal failed grading.
+    /// The reasons why the most recently graded run failed, as messages for the learner. Empty if it passed or no run has been
+    /// graded.
     pub fn unmet_requirements(&self) -> &[String] {
         &self.unmet_requirements
     }

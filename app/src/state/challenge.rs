@@ -79,8 +79,9 @@ impl State {
         }
     }
 
-    /// If a programming exercise is open, returns the run from which to search for violations: the exercise's own settings with
-    /// the learner's program.
+    /// Returns the run in which to inject faults when testing the learner's program for violations. It has the exercise's
+    /// settings, the learner's program and no commands. `None` unless the open assignment or lesson step requires the program to
+    /// survive such a search.
     pub(super) fn base_run_for_violation_search(&self) -> Option<Run> {
         match (&self.assignment, &self.lesson) {
             (Some(open), _) => open.definition().base_run_for_grading_program(self.playback.run()),

@@ -25,7 +25,8 @@ impl State {
         self.lab().code(&self.playback.run().parameters)
     }
 
-    /// The run that a lab opens with. It has the user's latest program and that program's settings, if there is one.
+    /// Returns the run to show when the user opens `lab`. If the user has saved a program for this lab, the run has that program
+    /// and the settings saved with it. Otherwise it is the lab's default run.
     pub(super) fn initial_run(&self, lab: &'static dyn Lab) -> Run {
         let written = self.saved.programs.get(lab.about().id);
         let opened = written.and_then(|written| Run::parse(&written.run, catalog::labs()).ok());
@@ -33,7 +34,7 @@ impl State {
         run.unwrap_or_else(|| Run::new(lab))
     }
 
-    /// Saves the run's program as the lab's latest, unless it belongs to a lesson.
+    /// Saves the open run's program and settings, so that the lab opens with them next time. Does nothing during a lesson.
     fn save_program(&mut self) {
         let id = self.lab().about().id;
         let known = self.saved.programs.get(id).map_or(0, |written| written.edition);

@@ -43,8 +43,8 @@ pub struct SideBySideComparison {
 struct TraceComparison {
     compared_event_count: u64,
     first_differing_event: Option<u64>,
-    /// Whether the two runs recorded different facts while their events were still identical. That is then the first difference,
-    /// so the comparison stops.
+    /// Whether the two runs reported different facts while their events were still identical. For example, a store may accept a
+    /// write in one run and refuse it at the same time in the other. That is then the first difference, so the comparison stops.
     has_found_differing_fact: bool,
     first_difference: Option<FirstDifferenceBetweenRuns>,
 }
@@ -77,7 +77,7 @@ impl SideBySideComparison {
         })
     }
 
-    /// The number of commands that were left out because the variant's lab does not support them.
+    /// The number of the original run's commands that the second run leaves out because its lab does not support them.
     pub fn unsupported_command_count(&self) -> usize {
         self.omitted_command_count
     }
@@ -143,8 +143,8 @@ fn resolve_setting_assignment(run: &Run, assignment: &str) -> Option<(&'static s
     Some((spec.id, spec.format_value(run.parameters.value_at(at)?)))
 }
 
-/// Rewrites a `name=value` variation to use IDs instead of aliases, because links contain IDs. `variant_run` is the run that the
-/// variation produced.
+/// Rewrites a changed setting (`name=value`) to use the stable IDs that links contain, instead of the alternative names that
+/// users may type. `variant_run` is the run with that change applied. A change of lab is returned as it is.
 fn resolve_setting_aliases(variation: ComparisonVariation, variant_run: &Run) -> ComparisonVariation {
     let ComparisonVariation::Setting(assignment) = &variation else { return variation };
     resolve_setting_assignment(variant_run, assignment)
@@ -309,8 +309,8 @@ impl TraceComparison {
     }
 }
 
-/// Describes the first fact that the trace marks as significant at or after the event `from`, with its time. Returns a
-/// placeholder text if there is none yet.
+/// Describes the first significant fact, such as a node becoming leader, that was reported at or after the event `from`. The text
+/// includes the fact's time. Returns "no further events yet" if there is none.
 fn describe_next_significant_event(trace: &Trace, from: EventId) -> String {
     let fact = trace.facts.next_significant_fact_index(trace.facts.first_fact_index_from_event(from));
     let fact = fact.and_then(|index| trace.facts.get(index));

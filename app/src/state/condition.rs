@@ -8,7 +8,8 @@ use sim::EventId;
 pub const EXAMPLE_CONDITIONS: &[&str] =
     &["leads(n3)", "down(n1)", "broken(linearizable)", "field(n1, committed) >= 3"];
 
-/// The condition at which "Run until" stops, together with the first event that counts towards it.
+/// The condition at which the "Run until" command stops playback. It can be set to ignore earlier events; see
+/// [`Self::starting_at_event`].
 #[derive(Clone, Debug)]
 pub struct RunUntilCondition {
     condition: lessons::Condition,
@@ -26,7 +27,8 @@ pub fn parse_condition(text: &str, run: &Run) -> Result<RunUntilCondition, Strin
 }
 
 impl RunUntilCondition {
-    /// Ignores everything before `event`, so that the run can continue until something happens again.
+    /// Makes the condition ignore all events before `event`. A condition that an earlier event already satisfied then waits for
+    /// the next occurrence.
     pub fn starting_at_event(mut self, event: EventId) -> RunUntilCondition {
         self.visible_events = ConditionEventWindow { since: event };
         self

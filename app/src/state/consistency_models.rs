@@ -52,7 +52,7 @@ impl ModelStatusSource {
 /// The state of the page of consistency models.
 #[derive(Default)]
 pub struct ConsistencyModelsPage {
-    /// The trace hash and the event count of the run when `model_status_source` was created. If either changes, the check starts
+    /// The run's `(trace hash, number of events)` when the current consistency check started. If either changes, the check starts
     /// again.
     checked_trace_fingerprint: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,

@@ -20,7 +20,8 @@ pub(super) struct ActionAwaitingDownload {
     navigation_index_when_requested: u32,
 }
 
-/// Whether this is a built-in lesson whose text has not arrived. A file of the same name in `user_folder` takes its place.
+/// Whether `name` is a built-in lesson whose text the web app has not downloaded yet. It is false if `user_folder` has a file of
+/// that name, because that file overrides the built-in lesson.
 pub fn is_lesson_text_missing(name: &str, user_folder: Option<&LessonFolder>) -> bool {
     let (name, _) = lessons::step_references::split_lesson_and_step(name);
     !downloads::are_downloaded_texts_ready()
@@ -29,7 +30,7 @@ pub fn is_lesson_text_missing(name: &str, user_folder: Option<&LessonFolder>) ->
         && user_folder.is_none_or(|folder| folder.find_file(name).is_none())
 }
 
-/// Whether a link opens a built-in lesson whose text has not arrived.
+/// Whether `link` opens a built-in lesson whose text the web app has not downloaded yet.
 pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
     if downloads::are_downloaded_texts_ready() {
         return false;

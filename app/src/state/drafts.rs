@@ -106,8 +106,9 @@ impl State {
         }
     }
 
-    /// Returns the learner's saved draft if the nodes are running the starter program instead, as they do after a reload, a visit
-    /// to another lesson or a restart of the step. Without a draft, returns the previous step's program if that does not compile.
+    /// Returns the learner's unused work that the editor can restore, if the nodes are running the starter program. That happens
+    /// after a reload, a visit to another lesson or a restart of the step. The result is the saved draft or, without one, the
+    /// previous step's program if it could not be loaded because it does not compile.
     pub fn restorable_program_draft(&self) -> Option<&str> {
         let start = match (&self.assignment, &self.lesson) {
             (Some(open), _) => &open.definition().given.as_ref()?.run,

@@ -18,8 +18,8 @@ impl State {
         is_missing
     }
 
-    /// Like [`State::share_link`], but with a running program's output, so that the link opens without the program. Returns
-    /// `None` if the output does not fit.
+    /// Like [`State::share_link`], but embeds the output of the running external program, so that the link replays without that
+    /// program. Returns `None` if the output cannot be recorded or would exceed the size limit of a run.
     pub(super) fn link_with_recorded_program_output(&self) -> Option<String> {
         let (link, mut run) = (self.share_link(), self.playback.run().clone());
         // The first condition keeps the recorder out of the web app, which never has a running program.

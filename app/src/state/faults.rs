@@ -25,7 +25,8 @@ pub fn actor_selector(actor: ActorId) -> ActorSelector {
     ActorSelector::Actor(actor)
 }
 
-/// Returns the simulator commands that inject or heal the fault chosen by `key` for the selected actors or link.
+/// Returns the simulator commands that inject or heal a fault on the selected actors or link. `key` is the UI command that names
+/// the fault, such as `CrashNode`.
 ///
 /// # Errors
 /// A message for the user, if the fault applies to nothing in the selection.
@@ -60,8 +61,8 @@ pub fn commands_for_fault_key(
     }
 }
 
-/// Returns the command that injects the fault chosen by `key` into `actor`, or that undoes it if it is already active. `None` if
-/// the fault does not apply to this actor.
+/// Returns the simulator command that applies `key`, a UI command such as `CrashNode`, to `actor`. If that crash, pause, slowdown
+/// or disk fault is already active, the command undoes it instead. `None` if the fault does not apply to this actor.
 pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Option<Command> {
     let who = actor_selector(actor.id);
     let is_down = matches!(actor.status, ActorStatus::Down | ActorStatus::NotStarted);
@@ -93,8 +94,8 @@ pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Optio
     })
 }
 
-/// Returns the label for the button of the fault chosen by `key`. It says what the button would do to `actor` now, such as
-/// "Restart" for a crashed node.
+/// Returns the button label for `key`, a UI command that injects a fault, such as `CrashNode`. The label says what the button
+/// would do to `actor` now, such as "Restart" for a crashed node.
 pub fn fault_button_label(key: Key, actor: &ActorView) -> &'static str {
     match key {
         Key::CrashNode if matches!(actor.status, ActorStatus::Down) => "Restart",
@@ -173,8 +174,8 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
     ]
 }
 
-/// Returns the items of an actor's menu of miscellaneous faults, such as special crashes, timers, timed pauses, held messages and
-/// Byzantine behaviour. Clock and disk faults have their own menus.
+/// Returns the menu of an actor's less common faults. Examples are a crash in the middle of a write, firing a timer, a timed
+/// pause, holding back messages, and Byzantine behaviour. Clock and disk faults have their own menus.
 pub fn advanced_actor_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut choices = Vec::new();
     let me = || actor_selector(actor);

@@ -25,7 +25,8 @@ pub struct FigureResult {
     figure_choice: FigureChoice,
     /// The form contents that define the figure, if it is a custom figure.
     pub form: Option<CustomFigureForm>,
-    /// The run whose lab and settings a custom figure uses. `None` for a published figure.
+    /// The run that supplies the lab and settings for a user-defined figure. `None` for a figure that reproduces one from a
+    /// publication.
     pub run: Option<Run>,
     background_task: background::BackgroundFigureComputation,
     /// The curves computed so far.
@@ -130,7 +131,8 @@ impl FiguresPageState {
     }
 }
 
-/// The numbers of runs offered for a published figure: up to two quick approximations, then the number that its lab specifies.
+/// Returns the choices for how many simulation runs to use when reproducing `figure` from a paper. The last is the lab's full
+/// count, and up to two smaller ones before it give a quick approximation. Empty if the figure needs no simulation.
 pub fn run_count_options(figure: &Figure) -> Vec<u64> {
     match figure.ours {
         FigureReproductionMethod::Distribution { seeds, .. }

@@ -53,9 +53,9 @@ pub(super) fn auto_fit_target_for_violation(
 }
 
 impl State {
-    /// Returns the time range and the actors that the timeline should keep in view. Depending on what is open, they cover the run
-    /// summary's steps, a lesson's latest events, the first violation, or the commands just before the time at which a link
-    /// opened.
+    /// Returns the time range and the actors that the timeline should zoom to automatically. If a run summary is shown, they
+    /// cover its steps. Otherwise the range covers an open lesson's latest events, or else the first violation, or else the
+    /// commands just before the playback position of the opened link.
     pub(crate) fn timeline_auto_fit_target(&self) -> TimelineAutoFitTarget {
         let playback = &self.playback;
         if let Some(summary) = self.visible_summary().filter(|summary| summary.is_summary_of(playback.run()))

@@ -9,7 +9,7 @@ use super::playback_speed::{self, PlaybackDirection};
 use crate::action::AppPage;
 use crate::within::Within;
 
-/// The number of events simulated per frame, which takes a few milliseconds.
+/// The maximum number of events that the open run simulates per frame. Simulating this many takes a few milliseconds.
 const SIM_EVENTS_PER_FRAME: u64 = 8_000;
 /// The most real time, in seconds, by which one frame can advance playback. It keeps playback from jumping after a stall.
 const MAX_FRAME_SECONDS: f64 = 0.1;
@@ -46,7 +46,8 @@ impl State {
         self.pace.is_playing() || self.working.is_some() || working
     }
 
-    /// Gives each incremental task its share of the frame. Returns whether any needs another frame immediately.
+    /// Does one frame's work on each long-running task, such as grading, consistency checks, searches and figures. Returns
+    /// whether any needs another frame immediately.
     fn poll_background_work(&mut self, frame_seconds: f64) -> bool {
         let mut busy = self.poll_assignment_grading();
         busy |= self.poll_side_by_side_comparison();

@@ -79,7 +79,7 @@ const GALLERY_FILES: &[DownloadableText] = &[
     text_file!("gallery/gray-failure.txt"),
 ];
 
-/// Playback starts this long before the first fault.
+/// How long before its first fault a gallery entry's run starts playing, in simulated time.
 const LEAD_IN_BEFORE_FIRST_FAULT: Span = Span::millis(400);
 
 /// An entry in the failure gallery: a failure from a real incident or a paper, with a run that reproduces it.
@@ -91,14 +91,14 @@ pub struct GalleryEntry {
     pub told: &'static str,
     /// The incident report or paper that describes the failure.
     pub source: &'static str,
-    /// The violation or measurement that shows the failure.
+    /// How the failure shows in the run: as a violated guarantee, or as a metric that crosses a threshold.
     pub outcome: FailureSymptom,
     /// Other names that people search for, separated by commas.
     pub also: &'static str,
     /// The topics that this failure illustrates, separated by commas.
     pub(super) topics: &'static str,
-    /// A few words for what goes wrong, from the file's `result:` line. Used when the failure shows in a metric instead of
-    /// violating a guarantee.
+    /// A few words for what goes wrong, from the `result:` line of this entry's file in `app/gallery`. Used when the failure
+    /// shows in a metric instead of violating a guarantee.
     measured_symptom_description: &'static str,
     /// The run that reproduces the failure, in the text format that `Run::parse` reads.
     run_text: &'static str,
@@ -109,7 +109,7 @@ pub struct GalleryEntry {
 pub enum FailureSymptom {
     /// The guarantee or invariant with this ID is violated.
     Breaks(&'static str),
-    /// A measure crosses a bound, such as `elections > 10`.
+    /// A metric crosses a threshold. Holds the comparison as text, such as `elections > 10`.
     Shows(&'static str),
 }
 
@@ -202,7 +202,8 @@ impl GalleryEntry {
 }
 
 impl State {
-    /// Opens and plays the gallery failure with this title.
+    /// Opens the run of the failure gallery's entry with this title, and plays it from just before its first fault. Does nothing
+    /// if there is no such entry.
     pub(super) fn play_gallery_failure(&mut self, title: &str) {
         let Some(failure) = all_gallery_failures().find(|failure| failure.title == title) else { return };
         match failure.parse_run() {

@@ -41,7 +41,8 @@ pub enum HeadlineSubject {
     NoViolation,
 }
 
-/// The longest text that the narrowest status indicator shows, in characters.
+/// The maximum length, in characters, of the top bar's verdict badge when space is short. See
+/// [`VerdictHeadline::status_badge_text`].
 const MAX_STATUS_BADGE_CHARS: usize = 24;
 /// The generic headline for a run that violates no guarantee.
 const GUARANTEES_HOLD_TEXT: &str = "Guarantees hold";
@@ -61,8 +62,8 @@ impl VerdictHeadline {
         Self { verdict, words: format!("{short}{detail}"), short: short.to_owned(), about }
     }
 
-    /// The text for the narrowest status indicator: [`Self::short`] if it fits, or else a generic phrase such as "Guarantee
-    /// violated".
+    /// The text for the top bar's verdict badge when space is short. It is [`Self::short`] if that has at most
+    /// `MAX_STATUS_BADGE_CHARS` characters, and otherwise a generic phrase such as "Guarantee violated".
     pub fn status_badge_text(&self) -> &str {
         match self.verdict {
             _ if self.short.chars().count() <= MAX_STATUS_BADGE_CHARS => &self.short,
@@ -260,8 +261,8 @@ impl State {
         headline
     }
 
-    /// Puts each actor's role before its ID in `sentence`, which describes the run. In beginner lessons and for imported
-    /// histories, the sentence is returned unchanged.
+    /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes
+    /// "consumer n5 skips offset 3". In beginner lessons and for imported histories, `sentence` is returned unchanged.
     pub fn prefix_actor_ids_with_roles(&self, sentence: &str) -> String {
         let has_cast = !self.is_beginner_mode() && self.history.is_none();
         if has_cast {
@@ -271,7 +272,8 @@ impl State {
         }
     }
 
-    /// Whether the top bar shows the headline. In a lesson that has not introduced it yet, it appears at the first violation.
+    /// Whether the top bar shows the run's verdict, such as "Lost write". A lesson may hide the verdict until a later step, but a
+    /// violation always reveals it.
     pub fn is_headline_shown(&self) -> bool {
         self.saved.layout.verdict
             || self.lesson.is_some()
@@ -301,8 +303,8 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
     }
 }
 
-/// The headline saying that `guarantee` holds, such as "Linearizable". Falls back to "Guarantees hold" if the guarantee's title
-/// cannot be the subject of a sentence.
+/// Returns the headline saying that `guarantee` holds: "Linearizable", or the guarantee's title followed by "holds". For a title
+/// that would read badly in that form, returns the generic "Guarantees hold".
 fn guarantee_holds_text(guarantee: Guarantee) -> String {
     match guarantee {
         Guarantee::Linearizable => "Linearizable".to_owned(),

@@ -14,8 +14,8 @@ use crate::action::Selection;
 use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::text_format::capitalize_first;
 
-/// How many of the trace's most recent facts (events with a description) are searched for one that an actor can know about, when
-/// narrating its point of view.
+/// How far back the narration searches the trace when one actor's point of view is shown, in reported facts such as "became
+/// leader". It looks for the latest significant fact in that actor's causal past.
 const MAX_EVENTS_SEARCHED_FOR_NARRATION: usize = 4_000;
 
 /// What the canvas and the timeline highlight: nothing, an event's causes and effects, or what one actor can know.
@@ -52,9 +52,9 @@ pub(super) struct ActorCausalView {
 }
 
 impl HighlightMode {
-    /// Recomputes the highlight if it is out of date. `explained_events` is the first and last event whose causes the user wants
-    /// to see. While `is_prediction_pending`, an actor's point of view is withheld, because it could reveal the answer to a
-    /// lesson's question.
+    /// Recomputes the highlighted causes and effects, or the actor's point of view, if out of date. `explained_events` holds the
+    /// first and last of the events whose causes the user wants to see. While `is_prediction_pending`, the point of view is
+    /// withheld, because it could reveal the answer to a lesson's question.
     fn refresh_cached_causal_cone(
         &mut self,
         playback: &Playback,
@@ -198,8 +198,9 @@ fn last_known_actor_view(
 }
 
 impl State {
-    /// The first and last event of the item whose causes are shown: the event that the user asked "why?" about, or else the
-    /// selected event, message, operation or violation. `None` while a prediction is pending.
+    /// Returns the first and last of the events whose causes and effects are highlighted. They come from the event that the user
+    /// asked "why?" about, or else from the selection; a delivered message gives its send and its delivery. `None` if there is no
+    /// such event, on the welcome screen, and while a lesson waits for the learner's prediction.
     pub fn causal_highlight_event_range(&self) -> Option<(EventId, EventId)> {
         if self.is_prediction_pending() || self.is_welcome_screen() {
             return None;
@@ -245,7 +246,8 @@ impl State {
         }
     }
 
-    /// The causes and effects of the item in [`State::causal_highlight_event_range`].
+    /// The causes and effects of the highlighted events, which [`State::causal_highlight_event_range`] selects. `None` if nothing
+    /// is highlighted or an actor's point of view is shown.
     pub fn highlighted_causal_cone(&self) -> Option<&CausalCone> {
         let HighlightMode::CausesAndEffects(causes) = &self.highlight_mode else { return None };
         Some(&causes.cone)

@@ -154,7 +154,8 @@ impl ImportedHistorySession {
         self.consistency_check().is_none_or(|judged| judged.imported_history().is_expected_to_hold(guarantee))
     }
 
-    /// The guarantee whose evidence is shown: the user's choice, or else the first expected guarantee that is violated.
+    /// The guarantee whose check result is shown in detail. It is the one that the user selected, or else the first violated one
+    /// for which [`Self::is_expected_to_satisfy`] is true.
     pub fn selected_guarantee(&self) -> Option<Guarantee> {
         let broken = || {
             let mut claims = self
@@ -220,7 +221,8 @@ impl ImportedHistorySession {
         if backwards { times.filter(|at| *at < now).max() } else { times.filter(|at| *at > now).min() }
     }
 
-    /// Applies a UI command such as play, pause or step to the imported history's playback. Other commands are ignored.
+    /// Applies a playback command, such as play, pause or step, to the imported history. Other commands are ignored. `Key` is an
+    /// alias for the UI command type, not a keyboard key.
     pub(super) fn handle_playback_command(&mut self, command: Key) {
         match command {
             Key::PlayOrPause if self.is_playing => self.is_playing = false,

@@ -4,7 +4,7 @@ use check::check::model_map::ModelStatusMap;
 use check::check::{GuaranteeResult, HistoryCheck, HistoryCheckOptions};
 use check::read::ImportedHistory;
 
-/// The number of checker steps per frame, which takes a few milliseconds.
+/// The number of steps that the consistency checker may perform per frame. This many steps take a few milliseconds.
 const CHECKER_STEPS_PER_FRAME: u64 = 60_000;
 /// The maximum number of checker steps spent on one history, which is about a minute of work. Some checks would otherwise never
 /// finish.

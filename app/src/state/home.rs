@@ -80,8 +80,8 @@ pub fn learning_paths() -> Vec<LearningPath> {
     paths
 }
 
-/// The lesson to take after this one: the next unfinished lesson of its path, wrapping around to the start, or else any lesson
-/// that the learner is ready for.
+/// Returns the lesson to take after `lesson`: the next unfinished one in the same lesson sequence, wrapping around to its start.
+/// If none is left, returns another unfinished lesson, preferring one whose prerequisites are finished.
 pub fn next_lesson_after(lesson: &Lesson, saved: &SavedState) -> Option<&'static Lesson> {
     let path = lessons::lessons_on_learning_path(&lesson.path);
     let here = path.iter().position(|other| other.id == lesson.id).unwrap_or(0);
@@ -139,7 +139,8 @@ impl State {
         }
     }
 
-    /// The lesson to suggest: the one after the open lesson, or else the first that the learner is ready for.
+    /// The lesson to suggest next: the one after the open lesson. If no lesson is open, it is the first unfinished one,
+    /// preferring one whose prerequisites are finished.
     pub fn suggested_lesson(&self) -> Option<&'static Lesson> {
         match &self.lesson {
             Some(course) => next_lesson_after(course.lesson(), &self.saved),
@@ -163,7 +164,8 @@ impl State {
         (self.lab().about().title.to_owned(), format!("At {}{done}", self.playback.shown_moment().at))
     }
 
-    /// Opens a page. `None` closes the open page, or leaves the home page if no page covers it.
+    /// Opens `page`. If `page` is `None`, closes the topmost page: a page that is open over the run or the home page, or else the
+    /// home page itself.
     pub(super) fn open_page(&mut self, page: Option<AppPage>) {
         match page {
             Some(AppPage::Home | AppPage::Lessons | AppPage::Labs | AppPage::FailureGallery) => {

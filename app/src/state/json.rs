@@ -12,7 +12,8 @@ use super::playback_speed::PlaybackDirection;
 use crate::action::Selection;
 
 impl State {
-    /// The run, the moment, the selection and the verdicts, as one JSON document.
+    /// Returns the app's state as one JSON document: the open run, its playback position, what the user has selected, and the
+    /// verdicts.
     pub fn state_json(&self) -> String {
         let playback = &self.playback;
         let (run, lab) = (playback.run(), playback.lab());
@@ -93,7 +94,8 @@ impl State {
         }
     }
 
-    /// The run's main verdict: the result of checking its history or, if no checker applies, the first violated guarantee.
+    /// Returns the run's overall verdict as JSON. For a lab that is judged by a history checker, this is the checker's result.
+    /// For other labs it is the status of the first violated guarantee, or of the first guarantee if none is violated.
     fn verdict_json(&self) -> Value {
         let playback = &self.playback;
         if !playback.is_checker_verdict_overall_result() {

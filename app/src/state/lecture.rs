@@ -84,7 +84,8 @@ fn sanitize_caption(text: &str) -> String {
     text.trim().chars().map(blank).take(MAX_CAPTION_CHARS).collect()
 }
 
-/// A link that presents a lesson's run with a stop at each step, without the leading `#`.
+/// Returns a link that opens a lesson's run as a lecture, which pauses with a caption at each step. The link selects embedded
+/// mode if `layout_mode` is `Embedded`, and otherwise presentation mode. It has no leading `#`.
 pub fn lecture_link(lecture: &LessonLecture, layout_mode: WindowLayoutMode) -> String {
     let shown = ["logs", "strip", "figures", "time", "timeline"];
     let show: Vec<&str> =
@@ -116,8 +117,9 @@ pub struct ActiveLecture {
 }
 
 impl State {
-    /// Starts the lecture that `params` describes, if any, and shows the first line of `caption` until its first stop. If it has
-    /// stops and came from a link that also opened the run (`is_new_run`), playback rewinds to the start.
+    /// Starts the lecture that `params` describes, or ends the current one if `params` is empty. The first line of `caption` is
+    /// shown until the lecture first pauses. Playback rewinds to the start if the lecture has pauses and its link also opened the
+    /// run (`is_new_run`).
     pub(super) fn open_lecture(&mut self, params: LectureLinkParams, caption: &str, is_new_run: bool) {
         self.narration.lecture = None;
         if !params.is_any_param_set() {
@@ -187,8 +189,8 @@ impl State {
             .map_or([false, true], |lecture| [lecture.view_id.is_some(), lecture.shows_timeline])
     }
 
-    /// Whether each side of a side-by-side comparison shows its lab's overview diagram. In a lesson or a lecture, the author's
-    /// choice of view decides.
+    /// Whether each side of a side-by-side comparison shows its lab's overview diagram. This is the default. In a lesson it
+    /// requires that the Overview tab is selected, and in a lecture that the link selects that tab or has no `show=` parameter.
     pub(crate) fn shows_overview_diagrams_in_comparison(&self) -> bool {
         if self.lesson.is_some() {
             return self.is_overview_shown();
@@ -198,7 +200,8 @@ impl State {
         })
     }
 
-    /// The ID of the view that the active lecture shows.
+    /// The ID of the tab that the active lecture shows below the cluster diagram. `None` if there is no lecture or its link names
+    /// no such tab.
     pub(super) fn lecture_view_id(&self) -> Option<&str> {
         self.active_lecture()?.view_id.as_deref()
     }

@@ -25,10 +25,11 @@ pub struct ActiveLesson {
     idle_seconds: f64,
     /// Whether the learner skipped this step, which then does not count as progress.
     is_step_skipped: bool,
-    /// The last step whose view was brought to the front. That happens once, so the learner can then choose another view.
+    /// The index of the last step that selected a tab below the cluster diagram. Each step does so only once, so that the learner
+    /// can then choose another tab.
     last_step_that_switched_view: Option<usize>,
-    /// The index of the step that last checked whether to load the learner's program in place of the starter code, so that this
-    /// happens only once on entering a step.
+    /// The index of the current step at the last call to [`Self::take_program_load_request`]. It ensures that the learner's
+    /// program replaces the starter code only once on entering a step.
     last_step_that_loaded_program: Option<usize>,
     pause_scheduler: LessonPauseScheduler,
 }
@@ -85,8 +86,8 @@ impl ActiveLesson {
         ))
     }
 
-    /// The name of the view tab that the lesson last asked to bring to the front, in this step or an earlier one. Each step's
-    /// request is returned only once, and later calls return `None`.
+    /// Returns the name of the tab below the cluster diagram that the lesson wants selected. The request comes from the latest
+    /// step, up to the current one, that names a tab. Each step's request is returned only once, and later calls return `None`.
     pub(super) fn take_view_tab_to_show(&mut self) -> Option<String> {
         let steps = &self.lesson().steps[..=self.step_index()];
         let (index, strip) =
@@ -94,8 +95,8 @@ impl ActiveLesson {
         (self.last_step_that_switched_view.replace(index) != Some(index)).then_some(strip)
     }
 
-    /// Whether to load the learner's own program in place of the lesson's starter code now. It is true once each time the learner
-    /// enters a step that continues the program from an earlier step.
+    /// Whether the caller should now replace the lesson's starter code with the learner's own program. Returns true only on the
+    /// first call after entering an unfinished step that builds on an earlier step's program.
     pub(super) fn take_program_load_request(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
@@ -103,13 +104,15 @@ impl ActiveLesson {
             && self.current_step().step_supplying_starting_program(self.lesson()).is_some()
     }
 
-    /// Records that the learner issued a command while working on the step's goal, and schedules the next pause. Returns true if
-    /// the run should play now, and false if it should pause for another command.
+    /// Records that the learner issued a command while working on the step's goal. Schedules a pause for the time when the step's
+    /// recorded solution would issue its next command. Returns true if the run should play now, and false if that pause is
+    /// already due.
     pub(super) fn schedule_pause_after_learner_command(&mut self, playback: &Playback) -> bool {
         self.pause_scheduler.schedule_pause_after_command(self.session.step(), playback)
     }
 
-    /// Resumes a lesson at a step. The earlier steps are replayed from their recorded solutions, so that every checkpoint exists.
+    /// Resumes a lesson at the zero-based `step`. The earlier steps are replayed from their recorded solutions, to recreate the
+    /// saved state of the run at the start of each step.
     ///
     /// # Errors
     /// A message for the user, if the step cannot be reached.
@@ -212,7 +215,7 @@ impl ActiveLesson {
         &self.session
     }
 
-    /// The phase of the current step.
+    /// Whether the current step is playing automatically, waiting for the learner's prediction or action, or done.
     pub fn phase(&self) -> StepPhase {
         self.session.phase()
     }
@@ -227,8 +230,9 @@ impl ActiveLesson {
         }
     }
 
-    /// The lesson panel's primary button, or `None` if the step's current phase has none. If a step has both a question and its
-    /// own button, that button also submits the answer. After the last step, the button starts another lesson.
+    /// Returns the lesson panel's primary button, such as "Continue", or `None` if there is nothing to press now. If the step
+    /// asks a question and defines its own button, pressing that button also submits the answer. After the last step, the button
+    /// starts the next lesson.
     pub fn main(&self, saved: &SavedState) -> Option<LessonPrimaryButton> {
         let (step, session) = (self.current_step(), &self.session);
         let main = |words: &str, action, ready| {
@@ -342,8 +346,8 @@ impl ActiveLesson {
         self.save_progress_on_phase_change(signal, saved)
     }
 
-    /// Like [`ActiveLesson::play_until`], but also stops as soon as a significant message is in flight. When time passes quickly, a single
-    /// frame could otherwise skip a message's whole flight.
+    /// Like [`ActiveLesson::play_until`], but also stops as soon as a non-routine message is in flight, unless a partition will
+    /// drop it. At high playback speed, a single frame could otherwise skip the message's whole flight.
     pub fn play_until_non_routine_message(
         &mut self,
         playback: &mut Playback,
@@ -361,8 +365,8 @@ impl ActiveLesson {
         None
     }
 
-    /// Re-evaluates the current step's goal after the user has moved through or edited the run. Returns the step's phase change,
-    /// if any, and records a completed step in `saved`.
+    /// Re-evaluates the current step's goal after the user has moved through or edited the run. Returns `Some` if the step has
+    /// just been completed or has started waiting for the learner. A completed step is recorded in `saved`.
     pub fn check_goal(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> {
         let signal = self.session.update_phase(playback);
         self.save_progress_on_phase_change(signal, saved)
