@@ -7,8 +7,8 @@ use crate::header::display_file_name;
 
 static BUNDLED_LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
 
-/// Adds lessons for the rest of the process, each given as its ID and its text. They then behave like built-in lessons. One
-/// without a `path:` line goes on a path that is named after its lab.
+/// Registers extra lessons, each given as (ID, file text). They behave like built-in lessons until the process exits. A lesson
+/// without a `path:` line is listed in a learning path named after its lab.
 ///
 /// Call this once at startup, after `catalog::register_labs` and before the first call to [`all`](crate::all).
 ///

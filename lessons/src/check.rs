@@ -22,7 +22,7 @@ pub struct LessonCheckReport {
     pub wrong: Vec<LessonProblem>,
     /// How many steps were replayed.
     pub steps: usize,
-    /// The number of events in the run.
+    /// The number of simulator events in the run when the replay of the lesson ended.
     pub events: u64,
 }
 
@@ -31,7 +31,7 @@ pub struct LessonCheckReport {
 pub struct LessonProblem {
     /// The line number in the file, from 1.
     pub line: usize,
-    /// A description of the problem that names the step.
+    /// The error message. If the problem is in a lesson step, the message usually names that step.
     pub reason: String,
 }
 
@@ -60,7 +60,8 @@ pub fn check_lesson_allowing_redundant_actions(lesson: impl Into<LessonHandle>) 
     check_steps(lesson.into(), RedundantActionDetection::Disabled)
 }
 
-/// Whether to check that a step's solution needs every one of its actions.
+/// Whether to look for unnecessary actions in the recorded solution of each lesson step. An action is unnecessary if the step can
+/// be completed without it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RedundantActionDetection {
     Enabled,
@@ -115,7 +116,8 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
 /// The views that `show: strip=NAME` can select in any lab, in addition to the lab's own state panels.
 const VIEW_NAMES_IN_EVERY_LAB: [&str; 2] = ["overview", "rules"];
 
-/// Returns a problem if the step's `show: strip=NAME` selects a view that the lab does not have.
+/// Checks that the lab has the view that a lesson step asks to show with `show: strip=NAME`. The name must be one of the lab's
+/// state panels or be in `VIEW_NAMES_IN_EVERY_LAB`. Returns a problem if it is neither.
 fn check_requested_panel_exists(step: &LessonStep, playback: &Playback) -> Option<LessonProblem> {
     let wanted = step.strip.as_ref()?;
     let strips = &playback.view().strips;
@@ -133,7 +135,8 @@ fn check_requested_panel_exists(step: &LessonStep, playback: &Playback) -> Optio
     Some(LessonProblem { line: step.line, reason })
 }
 
-/// The line number of the instruction that could not be carried out.
+/// Returns the line number in the lesson file at which to report a failed replay. It is the failing step's `play:`, `until:` or
+/// solution line, or else the step's first line. Returns 1 if the step is unknown.
 fn failed_instruction_line(lesson: &Lesson, error: &SolutionReplayError) -> usize {
     let Some(step) = lesson.steps.iter().find(|step| step.id == error.step) else { return 1 };
     let line = match error.action.split_once(':') {
@@ -144,7 +147,8 @@ fn failed_instruction_line(lesson: &Lesson, error: &SolutionReplayError) -> usiz
     if line == 0 { step.line } else { line }
 }
 
-/// Reports the names in a lesson's conditions, `next` list and `continue` actions that do not exist.
+/// Returns a problem for each reference in a lesson to something that does not exist. It checks the names used in conditions, the
+/// follow-up links in `next`, and the steps that `continue` actions refer to.
 pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
     let mut wrong = Vec::new();
     for target in &lesson.next {
@@ -160,7 +164,8 @@ pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
     wrong
 }
 
-/// Reports the `continue` actions that name a step that does not exist. A step in another file cannot be checked from here.
+/// Returns a problem for each `continue` action that names a lesson step that does not exist. A `continue` action starts a step
+/// from the program of another step. References to another lesson file are not checked, because that file is not available here.
 fn find_continuations_of_unknown_steps(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
     lesson.steps.iter().filter_map(move |step| {
         let (source, id) = step.step_supplying_starting_program(lesson)?;
@@ -178,7 +183,8 @@ fn find_continuations_of_unknown_steps(lesson: &Lesson) -> impl Iterator<Item = 
     })
 }
 
-/// Reports unknown names in the conditions of a lesson that uses only one lab.
+/// Returns a problem for each expression in `lesson` that is invalid for its lab, for example because it uses an unknown name.
+/// The caller must first split a lesson that uses several labs into one part per lab.
 fn find_unknown_names_in_conditions(lesson: &Lesson) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let names = ConditionValidator::new(Some(&run));
@@ -237,7 +243,9 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
     found
 }
 
-/// Checks that an entry of `next` is a built-in lesson, a gallery failure or a lab with valid settings.
+/// Checks one of the links that a lesson offers when it ends (an entry of `Lesson::next`). It must be a built-in lesson's ID, or
+/// a lab with valid settings, such as `raft reads=lease`. A link to the failure gallery, such as `failure redis`, is accepted
+/// unchecked.
 fn check_suggested_follow_up_exists(target: &str) -> Result<(), String> {
     if target.starts_with("failure ") || crate::lesson_exists(target) {
         return Ok(());

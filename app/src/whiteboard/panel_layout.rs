@@ -31,8 +31,8 @@ const MAX_STRETCHED_PANEL_HEIGHT: f32 = 420.0;
 pub(super) struct CachedShapeLayer {
     pub shapes: Vec<Shape>,
     pub text_rects: Vec<Rect>,
-    /// The offset from their laid-out position at which `shapes` were last painted. It is already applied to `shapes`, but not to
-    /// `text_rects`.
+    /// How far `shapes` have been moved since layout, as of the last paint. `text_rects` are not moved, so add this offset to
+    /// them.
     pub translation_since_layout: Vec2,
 }
 
@@ -89,7 +89,8 @@ fn captions_height(captions: &[Caption]) -> f32 {
     captions.iter().map(|(galley, _)| (galley.size().y + PANEL_CAPTION_GAP).ceil()).sum()
 }
 
-/// Lays out the whiteboard's panels for a view of `size`, and returns them with the total size that they occupy.
+/// Arranges the whiteboard's panels in rows for a viewport of `size` points. Returns the laid-out panels and the total size that
+/// they occupy.
 pub(super) fn lay_out_panels(
     ui: &Ui,
     labels: &mut LabelCache,

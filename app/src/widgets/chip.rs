@@ -14,9 +14,9 @@ use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 
 /// The egui responses of a [`fault_chip`]: one for the fault's description and one for its heal button.
 pub struct FaultChipResponse {
-    /// The description of the fault.
+    /// The response of the part of the chip that shows the fault's description.
     pub body: Response,
-    /// The button that heals the fault.
+    /// The response of the chip's heal button. A click on it asks to heal the fault.
     pub mend: Response,
 }
 

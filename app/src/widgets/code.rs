@@ -163,7 +163,8 @@ impl<'a> CodeEditor<'a> {
         output
     }
 
-    /// Scrolls to the requested line, or keeps the cursor in view when an error message or a soft keyboard takes up space.
+    /// Scrolls the line that `scroll_to_line` requested into view. If there is no such line and the editor has just become
+    /// shorter, scrolls to the cursor instead. That happens when an error message or an on-screen keyboard appears.
     fn scroll_to_line_or_cursor(&self, ui: &Ui, output: &TextEditOutput, viewport: Rect) {
         let offset = output.galley_pos.to_vec2();
         let previous = ui.data_mut(|data| {

@@ -140,7 +140,8 @@ fn paint_row_highlight(ui: &Ui, response: &Response, rect: Rect) {
     paint_focus_ring(ui, response, rect, 4);
 }
 
-/// Shows a clickable, numbered step of a story, highlighted if it is `is_current`.
+/// Shows one clickable item of a numbered list, such as a key event in a run's summary. It is highlighted if `is_current` is
+/// true.
 pub fn numbered_step_row(ui: &mut Ui, number: usize, is_current: bool, text: &str) -> Response {
     const TEXT_INDENT: f32 = 30.0;
     const NUMBER_DISC_RADIUS: f32 = 10.0;

@@ -11,12 +11,12 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SearchResultRow<'a> {
     pub label: &'a str,
-    /// The result's description, which is truncated to at most `lines` lines.
+    /// The description shown below the label. It is truncated to [`Self::lines`] lines.
     pub told: &'a str,
     pub lines: usize,
     /// The result's category and the lab it belongs to.
     pub kind: &'a str,
-    /// The keyboard shortcut, if any.
+    /// The keyboard shortcut, or an empty string if there is none.
     pub key: &'a str,
 }
 

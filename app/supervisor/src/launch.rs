@@ -10,7 +10,8 @@ pub struct LaunchConfig {
     /// A path, or a name without a slash to look up in `PATH`.
     pub program: PathBuf,
     pub args: Vec<OsString>,
-    /// Variables to add to the inherited environment. They override the supervisor's own, such as `GOMAXPROCS`.
+    /// Extra environment variables for the program. They override both inherited variables and the defaults that the supervisor
+    /// sets, such as `GOMAXPROCS`.
     pub env: Vec<(OsString, OsString)>,
     /// Whether the program inherits this process's environment variables. A run is reproducible only if the variables are the
     /// same.
@@ -39,15 +40,18 @@ impl LaunchConfig {
 pub struct ProcessLimits {
     /// The maximum CPU time that a thread may use between two intercepted system calls.
     pub max_spin_time: Duration,
-    /// The maximum number of intercepted system calls in one step.
+    /// The maximum number of intercepted system calls in one [`Process::step`](crate::Process::step).
     pub max_syscalls_per_step: u64,
-    /// The maximum number of bytes that the program may write in one step, to standard output and standard error combined.
+    /// The maximum number of bytes that the program may write in one [`Process::step`](crate::Process::step), to standard output
+    /// and standard error combined.
     pub max_output_bytes_per_step: usize,
-    /// The maximum number of lines that the program may write in one step, to standard output and standard error combined.
+    /// The maximum number of lines that the program may write in one [`Process::step`](crate::Process::step), to standard output
+    /// and standard error combined.
     pub max_output_lines_per_step: usize,
     /// The maximum number of live threads, summed over all of the program's processes.
     pub max_threads: usize,
-    /// The maximum resident memory of each process. It is sampled only during long steps, to stop a runaway loop.
+    /// The maximum resident memory of each process, meant to stop a runaway loop. It is sampled only while a
+    /// [`Process::step`](crate::Process::step) is in progress, every 100 ms of real time, so shorter steps are not checked.
     pub max_memory_bytes: u64,
 }
 

@@ -5,7 +5,8 @@ use std::fmt;
 /// The simulated node's clock readings at the start of a [`Process::step`](crate::Process::step).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ClockReadings {
-    /// Nanoseconds since any fixed moment, such as the start of the run. A value lower than an earlier one is ignored.
+    /// The monotonic clock, in nanoseconds since a fixed origin that the caller chooses, such as the start of the run. If the
+    /// value is lower than an earlier one, the program's monotonic clock does not go back.
     pub monotonic_ns: u64,
     /// Nanoseconds since the Unix epoch. This clock may jump in either direction.
     pub wall_ns: u64,

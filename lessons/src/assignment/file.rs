@@ -41,11 +41,11 @@ use std::ops::Range;
 
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: [&str; 2] = ["at", "solution"];
-/// The categories that an assignment's `change:` header can allow students to change. The header also accepts the names of
-/// individual settings and potholes.
+/// The parts of a run that an assignment's `change:` header can allow students to change. `mistakes` means all settings that
+/// plant a bug, and `settings` all others. The header also accepts the name of a single setting of either kind.
 const STUDENT_EDITABLE_RUN_PARTS: &[&str] = &["seed", "settings", "mistakes", "program"];
-/// The simulator's built-in commands that do not count as faults in an assignment. The exception is a `set` that enables a
-/// pothole, which does count.
+/// The simulator's built-in commands that an assignment's `faults:` header does not accept as types of fault. A `set` command
+/// that enables a planted bug can still count towards the fault limit.
 const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
 /// The maximum number of runs that an assignment's `survives:` header may require. It is limited because each run is simulated
 /// for every student.

@@ -10,8 +10,8 @@ use sim::lab::InvariantMode;
 use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
 
-/// How many extra calls to `Playback::advance_pending_work` the consistency checkers get once playback has reached the position
-/// to be graded. A guarantee that they have not checked by then counts as undecided.
+/// Limits the work that the consistency checkers may do after playback has reached the position to be graded. The unit is calls
+/// to `Playback::advance_pending_work`. A guarantee that is still unchecked at the limit counts as undecided.
 const MAX_EXTRA_CHECKER_CALLS: u32 = 200;
 /// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
 /// replaying the run without it.
@@ -22,7 +22,8 @@ const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
 /// The result of grading a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grade {
-    /// Whether the submission passes. `None` if that cannot be decided.
+    /// The verdict: `Some(true)` if the submission passes and `Some(false)` if it fails. `None` if grading has no verdict yet, or
+    /// if a requirement could not be decided; [`Self::why`] then says which.
     pub done: Option<bool>,
     /// The unmet requirements and broken rules, one sentence each.
     pub why: Vec<String>,
@@ -52,8 +53,8 @@ enum GradingCheck {
     CommandIsNecessary(usize),
     /// Check that the student's program violates no guarantee in the submitted run.
     SubmittedRunHasNoViolation,
-    /// Check that the student's program violates no guarantee in one of the runs that the failure search generates. The number
-    /// selects the run.
+    /// Check that the student's program violates no guarantee in a run with automatically generated faults. The number is the
+    /// run's index, from 0, in the sequence that `CandidateRunGenerator` produces.
     GeneratedRunHasNoViolation(u64),
 }
 
@@ -258,8 +259,9 @@ impl Grader {
 const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
 impl RequirementCheckingReplay {
-    /// Simulates about `event_budget` more events, first up to `submitted_at` and then, if necessary, to the end of the run.
-    /// Returns the unmet and undecided requirements once it has finished, and `None` until then.
+    /// Continues the replay for about `event_budget` events. The replay runs to `submitted_at`, and on to the end of the run if
+    /// the goal is not met there or the assignment lists guarantees. Returns `None` until it has finished, and then the
+    /// requirements that failed or could not be decided.
     fn advance_toward_outcome(
         &mut self,
         assignment: &Assignment,
@@ -334,8 +336,9 @@ impl RequirementCheckingReplay {
         outcome
     }
 
-    /// Whether the guarantee or invariant `name` holds, or `Ok(None)` if that is undecided. Returns `Err` with an explanation if
-    /// the guarantee applies only once all faults are healed and one is still active.
+    /// Returns whether the guarantee or invariant with the ID `name` holds, or `Ok(None)` if that is undecided. Some guarantees
+    /// can be checked only after all faults are healed. For those, it returns `Err` with an explanation if a fault is still
+    /// active.
     fn guarantee_holds(&self, name: &str) -> Result<Option<bool>, String> {
         let promise = self.playback.guarantee_statuses().iter().find(|promise| promise.guarantee == name);
         if let Some(promise) = promise {
@@ -368,8 +371,8 @@ impl Assignment {
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
-    /// Checks that a student cannot pass by submitting the starting run unchanged, either at its start or when its goal first
-    /// holds.
+    /// Checks that a student cannot pass by submitting the starting run unchanged. It grades that run twice: as if submitted at
+    /// the very beginning, and as if submitted when the goal first holds.
     ///
     /// # Errors
     /// Returns a message for the teacher if the unchanged run passes.
@@ -394,7 +397,8 @@ impl Assignment {
         Some(Grader::new(self, run, shown).grade_to_completion())
     }
 
-    /// The first moment of a run at which the goal holds.
+    /// Replays `run` and returns the first position at which the assignment's goal holds. Returns `None` if there is no goal, or
+    /// if it is not reached by the end of the run or within `MAX_EVENTS_PER_RUN` events.
     fn goal_reached_at(&self, run: &Run) -> Option<RunPosition> {
         let goal = self.goal.as_ref()?;
         let mut playback = Playback::new(run.clone());

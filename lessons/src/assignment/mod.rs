@@ -21,9 +21,10 @@ use sim::RunPosition;
 use sim::kit::pluralize;
 use sim::names::NameKind;
 
-/// The maximum length of a task embedded in a link, in characters.
+/// The maximum length, in characters, of the task text in a legacy assignment link. The text becomes the assignment's title, and
+/// any excess is cut off.
 const MAX_TASK_TITLE_CHARS: usize = 300;
-/// The maximum length of a goal embedded in a link, in characters.
+/// The maximum length, in characters, of the goal expression in a legacy assignment link. Any excess is cut off.
 const MAX_GOAL_CONDITION_CHARS: usize = 500;
 
 /// A task for students, with its requirements and rules.
@@ -35,7 +36,7 @@ pub struct Assignment {
     pub task: Vec<Paragraph>,
     /// A condition that must hold either at the position in the run where the student submits it, or at the end of the run.
     pub goal: Option<Condition>,
-    /// The goal in plain words. Empty if the teacher gave none.
+    /// The goal in plain words, which students see instead of the [`Self::goal`] expression. Empty if the teacher gave none.
     pub waiting: String,
     /// The IDs of the guarantees that the run must violate.
     pub breaks: Vec<&'static str>,
@@ -52,10 +53,10 @@ pub struct Assignment {
     pub commands: Option<usize>,
     /// Whether every command that the student adds must be necessary: removing any one of them must leave a requirement unmet.
     pub smallest: bool,
-    /// The run that students start from, and what they may change in it. `None` for an assignment from an older link, which
-    /// contains only a task and a goal.
+    /// The run that students start from, and what they may change in it. `None` if the assignment came from a link in the legacy
+    /// format, which holds only a task, a goal and a fault limit (see [`Self::from_legacy_link_fields`]).
     pub given: Option<AssignmentStartingRun>,
-    /// The teacher's solution, which is used to check the file.
+    /// The teacher's solution, if the file has one. It is graded to confirm that the assignment can be passed.
     pub solution: Option<ReferenceSolution>,
     /// The file's text without the solution. This is what students receive.
     pub text: String,
@@ -75,18 +76,19 @@ pub struct ReferenceSolution {
 /// An assignment's starting run, and what the student may change in it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AssignmentStartingRun {
-    /// The starting run.
+    /// The lab, settings, seed and commands that every student starts from.
     pub run: Run,
-    /// What the student may change. Each entry is the ID of a setting, or one of `seed`, `program`, `mistakes` (any pothole, or
-    /// planted bug) and `settings` (any other setting).
+    /// What the student may change in the starting run. Each entry is the ID of one setting, or a category: `seed`, `program`,
+    /// `mistakes` (all settings that plant a bug) or `settings` (all other settings).
     pub change: Vec<String>,
 }
 
 impl Assignment {
-    /// Builds an assignment from the fields of an older link: a task, a goal and a fault limit.
+    /// Builds an assignment from a link in the legacy format, which holds only a task, a goal and a fault limit. If `run` is
+    /// given, the names in the goal are checked against it.
     ///
     /// # Errors
-    /// Returns a message if the goal cannot be parsed or is not a meaningful condition.
+    /// Returns a message if the goal cannot be parsed or is not a valid true-or-false condition.
     pub fn from_legacy_link_fields(
         task: &str,
         goal: &str,

@@ -7,8 +7,8 @@ use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Command, Parameters, Span, TimedCommand};
 
-/// Counts the faults among a run's enabled commands. Besides crashes, partitions and the like, this includes reseeding the run
-/// (`redraw`), adding latency between sites (`apart`) and enabling a pothole (a planted bug).
+/// Counts the faults that a run's enabled commands inject, such as crashes and partitions. Reseeding the run (`redraw`), adding
+/// latency between sites (`apart`) and enabling a planted bug also count as faults.
 pub fn fault_count(run: &Run) -> u32 {
     count_faults(run, run.commands.iter().filter(|timed| !timed.disabled), &[])
 }
@@ -69,23 +69,25 @@ fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -
     allowed_changes.iter().any(|word| word == id || word == kind)
 }
 
-/// A submitted run, normalised for grading, and the rules that it breaks.
+/// The result of checking a submission against an assignment's rules. It holds the rules that were broken, and the cleaned-up run
+/// that will be graded.
 pub(super) struct SubmissionRuleReport {
-    /// The submitted run as it will be graded. If the assignment has a starting run, it ends at the same time, and later commands
-    /// are dropped.
+    /// The submitted run as it will be graded. If the assignment has a starting run, this run takes its end time, and commands
+    /// after that time are dropped.
     pub normalized_run: Run,
-    /// The indices of the commands that the student added.
+    /// The indices in `normalized_run.commands` of the commands that the student added.
     pub student_command_indices: Vec<usize>,
     pub fault_count: u32,
     pub broken_rules: Vec<String>,
-    /// Notes on what was ignored, one sentence each.
+    /// Notes on the parts of the submission that grading ignores, such as commands issued after the time limit. Each is one
+    /// sentence.
     pub ignored_change_notes: Vec<String>,
 }
 
 impl Assignment {
-    /// Returns the run from which to search for failures in the learner's program, or `None` if the assignment has no `survives:`
-    /// requirement or `learner_run` is from another lab. It is `learner_run` if that follows the rules, and otherwise the
-    /// assignment's starting run with the learner's program. Either way, its commands are removed.
+    /// Returns the run to which generated faults are added to test the learner's program. It is `learner_run` if that follows the
+    /// assignment's rules, and otherwise the starting run with the learner's program; in both cases without commands. Returns
+    /// `None` if the assignment has no `survives:` requirement or `learner_run` is from another lab.
     pub fn base_run_for_grading_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
@@ -96,9 +98,10 @@ impl Assignment {
         Some(run)
     }
 
-    /// Returns the run to submit for grading, which is normally `learner_run`. The exception is an assignment that grades only
-    /// the program: if `learner_run` breaks its rules, as a minimised failing run does, this returns the assignment's starting
-    /// run with the learner's program.
+    /// Returns the run to submit for grading, which is normally `learner_run`.
+    ///
+    /// If the assignment grades only the program and `learner_run` breaks the assignment's rules, this returns the starting run
+    /// with the learner's program instead. That happens, for example, when the learner is viewing a minimised counterexample.
     pub fn run_to_submit(&self, learner_run: &Run) -> Run {
         let only_program =
             self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();

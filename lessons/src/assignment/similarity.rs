@@ -13,16 +13,17 @@ use sim::{ActorId, Span, Time, TimedCommand};
 
 /// Commands from two submissions count as matching only if they were issued at most this far apart in simulated time.
 const COMMAND_TIME_TOLERANCE: Span = Span::millis(10);
-/// How many time offsets are tried, at most, to detect a copy whose commands were all shifted in time. Each offset lines up one
-/// submission's first command with one of the other submission's first commands.
+/// The maximum number of time offsets to try when looking for a copy whose commands were all shifted in time. One submission's
+/// first command is lined up in turn with each of the other's earliest commands, up to this many.
 const MAX_COMMAND_ALIGNMENTS_TRIED: usize = 8;
 /// The number of bits deducted from the similarity score when two submissions' commands match only after a constant time shift,
 /// because two students may simply work at the same pace.
 const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
 /// The maximum number of commands compared per submission.
 const MAX_COMPARED_COMMANDS: usize = 300;
-/// The number of bits by which a similarity score must exceed log2 of the number of pairs of submissions. With 4 bits, about one
-/// class in 16 has a pair that is reported by chance.
+/// A safety margin, in bits, against reporting two submissions that match by chance. A pair's similarity score must be at least
+/// log2 of the number of pairs in the class, plus this margin. With 4 bits, about one class of students in 16 gets a false
+/// report.
 const CHANCE_MATCH_SAFETY_MARGIN_BITS: u32 = 4;
 /// The lowest similarity score, in bits, at which matching commands are reported. A larger class needs a higher score, because it
 /// has more pairs that could match by chance.
@@ -44,7 +45,8 @@ const RHAI_KEYWORDS: [&str; 15] = [
 /// The fingerprint of a submission, used to compare it with others.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct SubmissionFingerprint {
-    /// The canonical text of the run as it is graded.
+    /// The graded run serialised as text, with simultaneous commands in a fixed order. Two submissions count as identical if
+    /// these texts are equal.
     #[serde(rename = "run")]
     canonical_run_text: String,
     commands: Vec<CommandFingerprint>,
@@ -74,8 +76,8 @@ pub struct SubmissionSimilarity {
     /// The evidence that the commands were copied, in bits: a score of `n` means that they would match by chance with a
     /// probability of roughly 2^-n.
     copied_commands_evidence_bits: u32,
-    /// A note for the teacher, such as "3 commands in common, at identical times". For identical runs it is empty, or says that
-    /// the match may be a coincidence.
+    /// A note for the teacher, such as "3 commands in common, at identical times". For identical runs it is empty, unless the run
+    /// is so simple that the match may be a coincidence; then the note says so.
     pub how: String,
 }
 
@@ -249,9 +251,9 @@ impl CommandFingerprint {
         Self { issued_at: timed.at.at, command_name, actors: words.filter_map(who).collect() }
     }
 
-    /// Whether two commands could be the same action: they have the same name and an actor in common, or the same name and one of
-    /// them names a role or no actor. One common actor is enough because a partition has several spellings, such as `cut n1` and
-    /// `cut n2 n3`.
+    /// Whether two commands could be the same action. They need the same name and an actor in common; a command that names a role
+    /// such as `@leader`, or no actor, matches any actors. One common actor is enough because a partition has several spellings,
+    /// such as `cut n1` and `cut n2 n3`.
     fn is_same_action(&self, other: &Self) -> bool {
         let is_anybody = |command: &Self| command.actors.is_empty() || command.actors.contains(&None);
         let meet = self.actors.iter().any(|actor| other.actors.contains(actor));

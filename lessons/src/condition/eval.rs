@@ -34,7 +34,8 @@ pub enum ConditionValue {
 }
 
 impl ConditionValue {
-    /// Whether the value counts as true in a condition.
+    /// Whether the value counts as true in a condition. Every value does except `Bool(false)`, `Number(0)`, `Happened(None)` and
+    /// `Missing`.
     pub fn is_truthy(&self) -> bool {
         match self {
             ConditionValue::Bool(b) => *b,
@@ -275,7 +276,8 @@ struct FunctionCall<'a> {
     playback: &'a Playback,
     lab_display_names: DisplayNames,
     scope: ConditionEventWindow,
-    /// The evaluated arguments. They are computed once, because functions read them repeatedly and calls can be nested.
+    /// The value of each argument as a list of words: `n1 n2` gives two. They are computed once, because functions read them
+    /// repeatedly and calls can be nested.
     evaluated_arguments: Vec<Vec<String>>,
 }
 
@@ -341,8 +343,8 @@ impl FunctionCall<'_> {
         self.argument_words(index).join(" ")
     }
 
-    /// The text of the argument at `index`, followed by its equivalents in other releases if the lab has reworded it. Matching
-    /// any of them keeps older conditions working.
+    /// Returns the text of the argument at `index`, followed by any older or newer wordings of it that the lab lists. Callers
+    /// accept any of them, so that a condition still matches after the lab rewords a text.
     fn argument_text_with_aliases(&self, index: usize) -> Vec<String> {
         self.lab_display_names.all_known_wordings(&self.argument_text(index))
     }
@@ -429,8 +431,8 @@ impl FunctionCall<'_> {
             .any(|cell| texts.iter().any(|text| *cell.text == *text) && is_wanted_state(cell.state))
     }
 
-    /// The time and event at which the guarantee or invariant `guarantee_id` was violated. `None` if it has not been
-    /// violated by the playback's current position.
+    /// Returns the time and the event at which `guarantee_id` was violated. The ID may name a consistency guarantee or one of the
+    /// lab's invariants. Returns `None` if there is no violation in the part of the run played so far.
     fn violation_time_and_event(&self, guarantee_id: &str) -> Option<(Time, EventId)> {
         self.playback.violation_time_and_event(guarantee_id)
     }
@@ -511,8 +513,8 @@ impl FunctionCall<'_> {
         ConditionValue::Happened(last)
     }
 
-    /// The average number of node-to-node messages per client request, rounded up. Returns `ConditionValue::Missing` if no
-    /// request is in scope.
+    /// Returns the average number of node-to-node messages per client request, rounded up. Only events in the condition's event
+    /// window count, up to the current playback position. Returns `ConditionValue::Missing` if they include no request.
     fn messages_per_request(&self) -> ConditionValue {
         let story = self.playback.timeline();
         let requests = story

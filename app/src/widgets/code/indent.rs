@@ -15,15 +15,18 @@ const INDENT_UNIT: &str = "    ";
 const OPENING_BRACKETS: [char; 3] = ['{', '[', '('];
 const CLOSING_BRACKETS: [char; 3] = ['}', ']', ')'];
 
-/// The editor's text during one frame. Positions are byte offsets unless they are egui's cursors.
+/// An egui `TextBuffer` that wraps the editor's text for one frame and indents it as the user types. Its `usize` positions are
+/// byte offsets, whereas egui's cursor types count characters.
 pub(super) struct AutoIndentBuffer<'a> {
     text: &'a mut String,
     /// Whether an input method (IME) is composing text. If so, closing brackets are not realigned, because the IME relies on the
     /// preceding text not moving.
     is_ime_composing: bool,
-    /// The selection that egui has just deleted. It deletes the selection before every insertion, even for Tab.
+    /// The selected text that egui has just deleted. egui deletes the selection before every insertion, even for Tab, so the text
+    /// is saved here to be restored and indented.
     deleted_selection: String,
-    /// The lines that Tab or Shift-Tab has just shifted. They stay selected, although egui collapses the selection to its end.
+    /// A selection that covers the lines that Tab or Shift-Tab has just reindented. It is saved so that the lines can be selected
+    /// again after egui replaces the selection with a cursor at its end.
     reindented_selection: Option<CCursorRange>,
 }
 
@@ -32,8 +35,9 @@ impl<'a> AutoIndentBuffer<'a> {
         Self { text, is_ime_composing, deleted_selection: String::new(), reindented_selection: None }
     }
 
-    /// Returns the selection that covers the lines just indented or unindented, if egui has collapsed `cursor` to their end. The
-    /// caller restores it so that the lines stay selected.
+    /// Returns the selection to restore after Tab or Shift-Tab has reindented the selected lines. egui replaces the selection
+    /// with a plain cursor at the end of those lines. Returns `None` if nothing was reindented, or if `cursor` is no longer that
+    /// plain cursor.
     pub fn selection_after_reindent(&self, cursor: &CCursorRange) -> Option<CCursorRange> {
         self.reindented_selection
             .filter(|shifted| cursor.is_empty() && cursor.primary.index == shifted.primary.index)

@@ -13,8 +13,9 @@ use crate::Error;
 /// The value of the code segment register (`cs`) in a 64-bit process.
 const USER_CS_64_BIT: u64 = 0x33;
 
-/// Prepares a newly loaded executable: replaces its vDSO and the kernel's `AT_RANDOM` bytes with deterministic ones, and adds
-/// command-line flags for its language runtime. Returns the address at which the new vDSO looks for its reserved clock readings.
+/// Makes a newly loaded executable deterministic. Replaces its vDSO and the kernel's `AT_RANDOM` bytes, and adds command-line
+/// flags for its language runtime. Returns the address at which the new vDSO expects its [`vdso::ClockLease`], a batch of virtual
+/// clock readings.
 pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u64> {
     let mut registers = tracee.registers()?;
     if registers.cs != USER_CS_64_BIT {

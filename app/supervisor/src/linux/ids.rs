@@ -18,7 +18,8 @@ pub(super) struct VirtualPidMap {
 }
 
 impl VirtualPidMap {
-    /// Creates an empty map whose first virtual ID depends on `seed`, because programs build unique IDs from their process ID.
+    /// Creates an empty map whose first virtual ID depends on `seed`. Programs often build unique IDs from their process ID, so
+    /// nodes with different seeds should get different process IDs.
     pub fn new(seed: u64) -> Self {
         let pid_for_unsupervised_processes =
             MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;

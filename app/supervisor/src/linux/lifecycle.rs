@@ -25,7 +25,8 @@ impl Tracer {
         }
     }
 
-    /// Waits for one event of any thread, while the watchdog watches `watched`, and records threads that appear or end.
+    /// Waits for the next ptrace event from any thread, and returns the thread's ID and the event. Also updates the tracer's
+    /// records if a thread has started or ended. During the wait, the watchdog enforces its limits on the thread `watched`.
     fn wait_for_any_event(&mut self, watched: Tracee) -> Result<(Pid, TraceeEvent)> {
         self.watchdog_state.set_awaited_thread(watched.0);
         let result = next_event();
@@ -40,8 +41,8 @@ impl Tracer {
         self.watchdog_state.kill_reason().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
     }
 
-    /// Waits until a dying thread is gone, with any process that is dying with it. Nothing else may run before that, because
-    /// the order in which the kernel finishes them varies.
+    /// Waits until a dying thread is gone, and then until every process in `dying_processes` is gone too. No other thread may run
+    /// meanwhile, because the order in which the kernel ends threads is not deterministic.
     pub fn reap_thread(&mut self, tracee: Tracee) -> Result<()> {
         while self.thread_mut(tracee).is_ok() {
             self.wait_for_any_event(tracee)?;

@@ -34,8 +34,8 @@ use crate::{ClockReadings, Error, LaunchConfig, ProcessLimits, StepOutput};
 use tracer::Tracer;
 use watchdog::{Watchdog, WatchdogState};
 
-/// Checks for the required kernel facilities by loading this executable under the supervisor, which uses each of them. The
-/// process is killed before it runs.
+/// Checks that the kernel provides every facility that the supervisor needs. As a test, it spawns the current executable under
+/// supervision, which uses each of them. That process is killed before its first instruction.
 pub(crate) fn check_platform_support() -> Result<(), Error> {
     Process::spawn(&LaunchConfig::new("/proc/self/exe", 0)).map(drop)
 }
@@ -49,7 +49,7 @@ pub(crate) struct Process {
     replies: Receiver<Result<StepOutput, Error>>,
     shared_state: Arc<WatchdogState>,
     limits: ProcessLimits,
-    /// The result of every further step, once the program has exited or failed.
+    /// The result that all later calls to `step` return once the program has exited or failed. `None` while it is running.
     final_result: Option<Result<StepOutput, Error>>,
     _tracer_thread: JoinOnDrop,
 }
@@ -139,8 +139,9 @@ fn serve_step_requests(
     Ok(())
 }
 
-/// Pins the calling thread to `cpu`, and with it the program that it starts. The two never run at the same time, and switching
-/// between them is several times faster on one CPU. Errors are ignored, because they only cost speed.
+/// Pins the calling (tracer) thread to `cpu`, so that the program it starts inherits the same CPU. The tracer and the program
+/// never run at the same time, and switching between them is several times faster on one CPU. Errors are ignored, because they
+/// only cost speed.
 fn pin_to_cpu(cpu: usize) {
     let mut cpus = CpuSet::new();
     let _ = cpus.set(cpu).and_then(|()| sched_setaffinity(Pid::from_raw(0), &cpus));

@@ -6,24 +6,26 @@ use super::tracee::{Result, Tracee, TraceeError, TraceeEvent};
 use super::tracer::Tracer;
 use crate::Error;
 
-/// The longest wait that is completed within the current step by advancing the clock. A longer wait ends the step, and the caller
-/// has to schedule another one.
+/// The longest wait that the tracer skips by jumping the clock ahead when all threads are blocked. A longer wait ends the current
+/// `Process::step`, and the caller has to schedule another one.
 const MAX_FAST_FORWARDED_WAIT_NS: u64 = 100 * NANOS_PER_MICROSECOND;
-/// The most virtual time that one step may skip to complete short waits. A wait that ends later is left for a later step.
+/// How far the clock may jump ahead within one `Process::step`, measured from the step's start. When all threads are blocked, the
+/// tracer jumps the clock to the end of a short wait. A wait that ends beyond this budget is left for a later step.
 const STEP_FAST_FORWARD_BUDGET_NS: u64 = 2 * NANOS_PER_MILLISECOND;
 /// Deadlines at or after this virtual time (about 146 years) are treated as never expiring.
 const INFINITE_DEADLINE_THRESHOLD_NS: u64 = 1 << 62;
 
-/// The number of polls between the forced sleeps of a thread that polls without waiting or doing I/O. It applies until the thread
-/// reaches `BUSY_WAIT_POLL_THRESHOLD`.
+/// How often a polling thread is put to sleep at first: once per this many consecutive polls. A poll is an operation that returns
+/// without waiting or doing I/O, such as a clock read. From `BUSY_WAIT_POLL_THRESHOLD` polls on,
+/// `BUSY_WAIT_POLLS_BETWEEN_THROTTLES` applies instead.
 const INITIAL_POLLS_BETWEEN_THROTTLES: u64 = 200;
 /// The number of polls after which a thread is considered to be busy-waiting. Further polls are wasted work, so it is then put to
 /// sleep every `BUSY_WAIT_POLLS_BETWEEN_THROTTLES` polls.
 const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
 const BUSY_WAIT_POLLS_BETWEEN_THROTTLES: u64 = 10;
 const MAX_THROTTLE_NS: u64 = 20 * NANOS_PER_MILLISECOND;
-/// The number of polls after which busy-waiting is an error, provided that input has also gone unanswered for
-/// `BUSY_WAIT_OUTPUT_TIMEOUT_NS`.
+/// The number of consecutive polls, such as clock reads, after which a busy-waiting thread causes [`Error::BusyWaiting`]. The
+/// error is raised only if the program has also written no line within `BUSY_WAIT_OUTPUT_TIMEOUT_NS` of receiving input.
 const BUSY_WAIT_ERROR_POLL_THRESHOLD: u64 = 4_000;
 /// How long a busy-waiting program may go without writing a line after it receives input, in virtual time.
 const BUSY_WAIT_OUTPUT_TIMEOUT_NS: u64 = 5 * SECOND;
@@ -33,7 +35,7 @@ const BUSY_WAIT_OUTPUT_TIMEOUT_NS: u64 = 5 * SECOND;
 pub(super) enum SchedulerAction {
     /// Keeps running the thread.
     Continue,
-    /// Picks any runnable thread.
+    /// Picks one of the runnable threads at random, which may be the current one.
     Reschedule,
     /// Picks another thread, if one is runnable.
     Yield,
@@ -127,8 +129,9 @@ impl Tracer {
         if self.scheduler_rng.below(4) == 0 { SchedulerAction::Reschedule } else { SchedulerAction::Continue }
     }
 
-    /// Counts one poll by the thread, and returns whether it keeps running. A thread that keeps polling is put to sleep for
-    /// longer and longer, so that virtual time advances.
+    /// Counts one poll by the thread, and throttles the thread if it keeps polling. A poll is an operation that returns without
+    /// waiting, such as a clock read. Returns `Continue`, or `Reschedule` after putting the thread to sleep; the sleeps get
+    /// longer, so that virtual time advances.
     pub fn record_poll_and_back_off(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let now = self.clock.now();
         let is_unresponsive =
@@ -202,7 +205,8 @@ impl Tracer {
         }
     }
 
-    /// Retries the blocked calls that a read may have unblocked.
+    /// Wakes the threads that may be waiting to write, so that they retry their system calls. Call it after a read, which may
+    /// have freed space in a pipe.
     pub fn retry_blocked_writes(&mut self) {
         for thread in &mut self.threads {
             if matches!(

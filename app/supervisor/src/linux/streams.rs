@@ -14,7 +14,8 @@ use super::clock::SECOND;
 use crate::{Error, ProcessLimits};
 
 const MAX_INPUT_BACKLOG_BYTES: usize = 64 << 20;
-/// How long a line of output may stay unfinished, in virtual time.
+/// How long a line of standard output may stay without its newline, in virtual time. After that, the program fails with
+/// [`Error::OutputMissingNewline`].
 const UNFINISHED_LINE_TIMEOUT_NS: u64 = SECOND;
 const MAX_UNFINISHED_LINE_EXCERPT_CHARS: usize = 80;
 
@@ -52,8 +53,8 @@ pub(super) struct StdioStreams {
     stdout_bytes: Vec<u8>,
     stderr_bytes: Vec<u8>,
     output_lines_this_step: usize,
-    /// The virtual time, in nanoseconds, at which a step first ended with the current line of standard output still missing its
-    /// newline.
+    /// The virtual time, in nanoseconds, from which the timeout for an unfinished line of standard output runs. It is set the
+    /// first time that a `Process::step` ends with the line still missing its newline.
     partial_line_since: Option<u64>,
     limits: ProcessLimits,
 }
@@ -148,8 +149,9 @@ impl StdioStreams {
         (lines, String::from_utf8_lossy(&std::mem::take(&mut self.stderr_bytes)).into_owned())
     }
 
-    /// Returns when the program needs its next step: at `alarm`, or earlier if an unfinished line of standard output would time
-    /// out first. Fails if that line has already timed out, or if there is no `alarm` at which the program could finish it.
+    /// Returns the virtual time at which the program must next run. This is `alarm`, its earliest timeout or timer, unless an
+    /// unfinished line of standard output reaches `UNFINISHED_LINE_TIMEOUT_NS` first. Fails if such a line has already reached
+    /// the timeout, or if there is no `alarm` at which the program could finish it.
     pub fn next_wakeup_or_line_timeout(
         &mut self,
         now: u64,

@@ -8,18 +8,20 @@ pub(super) struct Thread {
     pub tracee: Tracee,
     /// The real ID of the process that the thread belongs to.
     pub process: Pid,
-    /// The address in the thread's process at which the tracer writes the clock readings reserved for the vDSO.
+    /// The address of the `ClockLease` in this thread's process. The tracer writes a batch of virtual clock readings there, which
+    /// the vDSO returns without a system call.
     pub vdso_clock_lease_address: u64,
     pub state: ThreadState,
     /// The virtual time, in nanoseconds, at which the thread's current wait times out.
     pub wake_deadline: Option<u64>,
-    /// The register values to set before the thread next runs. While the thread waits, they hold the result that its system call
-    /// returns unless the wake-up supplies another, such as `ETIMEDOUT` for a futex.
+    /// The register values to set before the thread next runs. While the thread waits in a system call, they hold that call's
+    /// default result, such as `ETIMEDOUT` for a futex wait. Whatever wakes the thread may overwrite the result.
     pub registers_to_set_on_resume: Option<Registers>,
     /// The virtual time at which the thread's blocked I/O call times out. It is saved so that restarting the call does not
     /// restart its timeout.
     pub blocked_io_deadline: Option<u64>,
-    /// The virtual ID that an unfinished `clone`, `fork` or `vfork` has to return.
+    /// The virtual ID of the child that this thread has just created, while its `clone`, `fork` or `vfork` has not yet returned.
+    /// The call returns this ID instead of the real one.
     pub pending_clone_result: Option<i32>,
     /// The address of the futex that is cleared and woken when the thread exits, or 0 if there is none.
     pub clear_child_tid_address: u64,
@@ -100,9 +102,10 @@ pub(super) struct FutexWait {
 pub(super) enum WakeCondition {
     /// Only new data on standard input can unblock the call.
     Stdin,
-    /// New data on standard input can unblock the call, and so can any write or close by the program.
+    /// The call is waiting for something to read. It is retried when standard input gets new data, and when any of the program's
+    /// threads writes to or closes a descriptor.
     Readable,
-    /// New data on standard input can unblock the call, and so can any write or close by the program, or a read that frees space
-    /// in a pipe.
+    /// The call may be waiting either to read or to write. It is retried in the same cases as [`Self::Readable`], and also after
+    /// a read, which may free space in a pipe.
     ReadableOrWritable,
 }

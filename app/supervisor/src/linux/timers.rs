@@ -20,7 +20,8 @@ pub(super) struct Timer {
 pub(super) enum ExpiryAction {
     /// Sends SIGALRM to the owner.
     SendSigalrm,
-    /// A pipe stands in for the timerfd. It holds either nothing or one 8-byte count of expirations.
+    /// Makes the program's timerfd readable, by writing to the pipe that emulates it. The pipe holds either nothing or one 8-byte
+    /// count of expirations.
     NotifyTimerfd { pipe: Pipe, clock: ClockKind },
 }
 

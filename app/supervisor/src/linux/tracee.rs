@@ -111,7 +111,8 @@ impl Tracee {
         map_ptrace_error(ptrace::syscall(self.0, None))
     }
 
-    /// Lets the thread run its system call with an interrupt pending, so that the kernel returns instead of sleeping.
+    /// Resumes the thread with a ptrace interrupt already pending, so that its system call cannot block. Where the call would
+    /// have to wait, the kernel interrupts it instead.
     pub fn resume_with_pending_interrupt(self) -> Result<()> {
         map_ptrace_error(ptrace::interrupt(self.0))?;
         self.resume(0)
@@ -142,7 +143,8 @@ impl Tracee {
         map_ptrace_error(ptrace::setsiginfo(self.0, &info))
     }
 
-    /// Fills `buffer` from the thread's memory. An invalid address is the program's error, `EFAULT`.
+    /// Fills `buffer` from the thread's memory at `address`. An invalid address fails with `EFAULT`, which the program's system
+    /// call then returns.
     pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<()> {
         let len = buffer.len();
         let remote = RemoteIoVec { base: address as usize, len };

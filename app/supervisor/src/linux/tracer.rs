@@ -32,8 +32,8 @@ pub(super) struct Tracer {
     pub root_pid: Pid,
     pub root_exit: Option<ProcessExit>,
     pub clock: VirtualClock,
-    /// The process whose vDSO got the latest batch of reserved clock readings, and the virtual time of the last reading in that
-    /// batch.
+    /// Identifies the latest `ClockLease`, the batch of clock readings given to a vDSO: its process, and the virtual time of its
+    /// last reading. The scheduler writes a new batch if another process is about to run or the clock has moved since.
     pub last_vdso_clock_lease: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
     pub pid_map: VirtualPidMap,
@@ -44,7 +44,8 @@ pub(super) struct Tracer {
     pub last_futex_arrival_order: u64,
     pub limits: ProcessLimits,
     pub ptrace_stops_in_step: u64,
-    /// The virtual time of the first input that the program has received since it last wrote a line to standard output, if any.
+    /// The virtual time since which the program has left input unanswered. It is set when input arrives, unless it is already
+    /// set, and cleared when the program writes a line to standard output.
     pub awaiting_output_since: Option<u64>,
     pub watchdog_state: Arc<WatchdogState>,
 }

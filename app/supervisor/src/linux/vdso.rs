@@ -10,8 +10,9 @@ use nix::libc::{self, c_long};
 /// readings left, the nanoseconds between readings, the last monotonic reading and the last wall clock reading.
 pub(super) type ClockLease = [u64; 4];
 
-/// The x86-64 fast path of the vDSO's `clock_gettime(edi, rsi)`, which returns one of the reserved clock readings that `r8`
-/// points to. If none is left or the clock is unsupported, it jumps past its end, where the real system call follows.
+/// The x86-64 machine code for the fast path of the vDSO's `clock_gettime(edi, rsi)`. It takes the next reading from the
+/// [`ClockLease`] that `r8` points to. If none is left or the clock is unsupported, it jumps to the code that follows, which
+/// makes the real system call.
 #[rustfmt::skip]
 const CLOCK_GETTIME_FAST_PATH_CODE: &[u8] = &[
     0x83, 0xff, 0x07,               // cmp edi, 0x7
@@ -76,8 +77,8 @@ const DT_VERDEFNUM: u64 = 0x6fff_fffd;
 /// The `st_info` value of an ELF symbol that is a global function (`STB_GLOBAL` and `STT_FUNC`).
 const GLOBAL_FUNC_SYMBOL_INFO: u64 = 0x12;
 
-/// Builds the replacement vDSO, a minimal ELF shared library whose `clock_gettime` uses the reserved clock readings at
-/// `lease_address`.
+/// Builds the replacement vDSO, a minimal ELF shared library. Its `clock_gettime` avoids a system call by using a [`ClockLease`],
+/// a batch of virtual clock readings that the tracer writes at `lease_address`.
 pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
     let mut strings = format!("\0{}\0{}\0", SONAME_AND_HASH.0, SYMBOL_VERSION_NAME_AND_HASH.0).into_bytes();
     let mut symbols = vec![0; SYMBOL_BYTES as usize];

@@ -49,8 +49,8 @@ impl WatchdogState {
 pub(super) struct Watchdog<'a> {
     shared_state: &'a WatchdogState,
     limits: ProcessLimits,
-    /// The tracer's current wait for a thread: its `current_wait_number`, and the thread's CPU time when the watchdog first saw
-    /// this wait.
+    /// The baseline for detecting a spinning thread, as (wait number, CPU time). The number identifies one wait by the tracer, as
+    /// in `current_wait_number`. The time is the awaited thread's CPU time when the watchdog first saw that wait.
     cpu_baseline_for_wait: Option<(u64, Duration)>,
     consecutive_checks_blocked_in_kernel: u32,
 }

@@ -17,8 +17,8 @@ use crate::linux::tracer::Tracer;
 const ERESTARTSYS_RESULT: i64 = -512;
 /// The kernel-internal result of an interrupted system call that is restarted unless a signal handler runs.
 const ERESTARTNOHAND_RESULT: i64 = -514;
-/// The kernel-internal result of an interrupted system call that would resume with its real-time timeout. The tracer replaces it,
-/// because timeouts must use virtual time.
+/// The kernel-internal result of an interrupted system call that the kernel would resume with the rest of its timeout. That
+/// timeout runs in real time, not virtual time, so the tracer substitutes `ERESTARTNOHAND_RESULT`.
 const ERESTART_RESTARTBLOCK_RESULT: i64 = -516;
 const EINTR_RESULT: i64 = negated_errno(Errno::EINTR);
 
@@ -77,7 +77,9 @@ impl Tracer {
         })
     }
 
-    /// Handles a call that has no handler of its own, and so may block, unblock another thread or produce output.
+    /// Handles a system call that has no handler of its own, by trying it without blocking. If it would block, the thread waits
+    /// to retry it. If it succeeds, the tracer collects output and retries other threads' blocked I/O, because the call's effects
+    /// are unknown.
     pub(super) fn handle_syscall_fallback(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let attempt = self.try_without_blocking(call, call.args)?;
         if attempt.has_succeeded() {

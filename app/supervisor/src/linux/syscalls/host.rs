@@ -23,8 +23,8 @@ pub(super) const GETPRIORITY_RESULT_FOR_NICE_ZERO: i64 = 20;
 /// The length of a clock tick, the unit in which the `times` system call reports times.
 const TIMES_SYSCALL_TICK_NS: u64 = 10 * NANOS_PER_MILLISECOND;
 
-/// Path prefixes that the program cannot open, because the files reveal host details such as its size or load. Without them,
-/// runtimes fall back to system calls.
+/// Path prefixes that the program cannot open, because the files reveal details of the host, such as its CPU count, memory or
+/// load. When these files are missing, language runtimes fall back to system calls.
 const HIDDEN_PATH_PREFIXES: &[&[u8]] = &[
     b"/proc/cpuinfo",
     b"/proc/loadavg",
@@ -57,8 +57,9 @@ pub(super) fn getcpu(call: &Syscall) -> Result<SyscallOutcome> {
     Ok(SyscallOutcome::Return(0))
 }
 
-/// Handles `socket`. Unix and IP sockets may be created, because libraries do so just to see which kinds exist; only using one is
-/// an error. Other families fail with `EAFNOSUPPORT`, since netlink would reveal the host's network interfaces.
+/// Handles `socket`. Creating a Unix or IP socket succeeds, because libraries do so just to see which kinds exist; the error
+/// comes when the program tries to use it. Other families fail with `EAFNOSUPPORT`, since netlink would reveal the host's network
+/// interfaces.
 pub(super) fn socket(call: &Syscall) -> Result<SyscallOutcome> {
     match call.args[0] as i32 {
         libc::AF_UNIX | libc::AF_INET | libc::AF_INET6 => Ok(SyscallOutcome::PassToKernel),

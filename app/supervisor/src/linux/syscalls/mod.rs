@@ -61,13 +61,16 @@ impl Syscall {
 
 /// How a system call completes and what its thread does next, as decided by the call's handler.
 pub(super) enum SyscallOutcome {
-    /// The thread resumes with its registers unchanged, so the kernel executes the call unless it already has.
+    /// The tracer leaves the call alone and resumes the thread. The kernel then executes the call or, if the handler has already
+    /// had it executed, returns its result.
     PassToKernel,
-    /// The kernel executes the call, which counts as a poll for the detection of busy-waiting.
+    /// The kernel executes the call. The call checks for something without waiting, so it counts towards the thread's
+    /// busy-waiting limit.
     PassToKernelAndCountAsPolling,
     /// The call returns this result.
     Return(i64),
-    /// The call returns this result without further work by the kernel, and counts as a poll for the detection of busy-waiting.
+    /// The call returns this result, and the kernel does nothing more for it. It did not wait, as with a clock read, so it counts
+    /// towards the thread's busy-waiting limit.
     ReturnAndCountAsPolling(i64),
     /// The call returns this result, and another thread may run first.
     ReturnAndMaybePreempt(i64),
@@ -269,8 +272,8 @@ impl Tracer {
         }
     }
 
-    /// Lets the kernel execute a call that cannot block, such as `close`, and retries the blocked I/O that it may unblock. The
-    /// woken threads run only after the call has finished.
+    /// Lets the kernel execute a call that cannot block, such as `close`. The call may unblock other threads' I/O, so those
+    /// threads are woken to retry. They run only after the call has finished.
     fn pass_through_waking_io_waiters(&mut self) -> Result<SyscallOutcome> {
         self.retry_blocked_io();
         Ok(SyscallOutcome::PassToKernel)

@@ -84,8 +84,8 @@ impl Tracer {
         }
     }
 
-    /// Handles `handle_timerfd_create`. Instead of a real timerfd, the program gets the read end of a pipe that the tracer writes to
-    /// when the virtual timer expires.
+    /// Handles `timerfd_create`. Instead of a real timerfd, the program gets the read end of a pipe. The tracer writes to the
+    /// pipe when the virtual timer expires.
     pub(super) fn handle_timerfd_create(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let pipe = Pipe::new(true, true).map_err(|_| Errno::EMFILE)?;
         let path = format!("/proc/{}/fd/{}\0", std::process::id(), pipe.reader.as_raw_fd());
@@ -147,9 +147,11 @@ impl Tracer {
         Ok(SyscallOutcome::Return(remaining.div_ceil(SECOND) as i64))
     }
 
-    /// Sets the timer at `index` from the structure at `new_address`, and writes its previous setting to `old_address`. Either
-    /// address may be null. `subsecond_unit_ns` is 1 for an `itimerspec` and 1,000 for an `itimerval`. The new expiration is an absolute time
-    /// on `absolute_clock` if one is given, and a duration otherwise.
+    /// Sets `self.timers[index]` from the structure at `new_address`, and writes its previous setting to `old_address`. Either
+    /// address may be null, which skips that half.
+    ///
+    /// `subsecond_unit_ns` is 1 for an `itimerspec` and 1,000 for an `itimerval`. The new expiration is an absolute time on
+    /// `absolute_clock` if one is given, and a duration otherwise.
     fn get_and_set_timer(
         &mut self,
         call: &Syscall,
