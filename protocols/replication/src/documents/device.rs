@@ -29,8 +29,8 @@ pub struct Device {
     peers: SortedMap<ActorId, PeerState>,
     /// Changes buffered until their causal dependencies arrive.
     buffered_changes: Vec<Arc<Change>>,
-    /// Two periodic samples of this device's version vector, used to expire tombstones by age: `(latest sample, when it was
-    /// taken, previous sample)`. The changes in the previous sample count as expired.
+    /// Two periodic samples of this device's version vector: `(latest sample, when it was taken, previous sample)`. They are used
+    /// to expire tombstones by age. A deletion in the previous sample is old enough for its tombstone to expire.
     samples_for_tombstone_expiry: (VersionVector, Time, VersionVector),
 }
 
@@ -100,9 +100,9 @@ impl Device {
         self.send_after_sync(from, Message::Reply { number, answer }, context);
     }
 
-    /// Executes the user's request `ask`, unless `request_id` shows that it is a retry or out of date. The ID is persisted even
-    /// if the request changes nothing. Otherwise a retry could delete an item added in the meantime, or add an item after the
-    /// user was told that the list is full.
+    /// Executes the user's request `ask`, unless this device has already executed that request or a later one. `request_id` is
+    /// persisted even if the request changes nothing, so that a retry stays a no-op. Otherwise a retry could delete an item added
+    /// in the meantime, or add an item after the user was told that the list is full.
     fn execute_unless_duplicate(&mut self, request_id: u64, ask: &UserRequest, context: &mut Context<'_>) {
         let (latest, list) = (self.replica.request, &self.replica.document.list);
         if request_id <= latest {
@@ -254,8 +254,9 @@ impl Device {
         self.send_version_vector(from, changes.len() == MAX_CHANGES_PER_BATCH, context);
     }
 
-    /// Merges `theirs`, the full document of device `from`, into this device's document, unless it is not needed. After a
-    /// merge, replies with the resulting document if `wants_reply` is true, and otherwise with this device's version vector.
+    /// Merges `theirs`, the full document of device `from`, into this device's document. It normally ignores the snapshot if the
+    /// missing changes can still be fetched one by one. After a merge, it replies with the resulting document if `wants_reply` is
+    /// true, and otherwise with this device's version vector.
     fn on_snapshot(&mut self, from: ActorId, theirs: Snapshot, wants_reply: bool, context: &mut Context<'_>) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
         let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
@@ -321,8 +322,8 @@ impl Device {
         }
     }
 
-    /// Returns a version vector of changes that this device has held for at least the tombstone lifetime,
-    /// `settings.forget_after`. To track their age, it samples the device's version vector at most once per lifetime.
+    /// Returns the changes that this device has held for at least the tombstone lifetime, `settings.forget_after`. Their age is
+    /// estimated from samples of the device's version vector. This call takes a new sample if the last one is a lifetime old.
     fn refresh_changes_past_tombstone_lifetime(&mut self, settings: &Settings, now: Time) -> VersionVector {
         let (last, since, _) = self.samples_for_tombstone_expiry;
         if now.since(since) >= settings.forget_after {

@@ -96,7 +96,8 @@ impl ExpectedDocumentContents {
         self.check_registers(device, replica, report);
     }
 
-    /// Checks that a tag is shown exactly if it has an addition that no removal had observed.
+    /// Checks that `replica` shows the right tags. A tag must be shown if and only if one of its additions has not been removed.
+    /// A removal cancels only the additions that its author had seen.
     fn check_tags(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
         for (name, tag) in self.tags.iter() {
             let removals = || tag.removals.latest_per_author(replica.have);

@@ -3,7 +3,8 @@
 use super::{Change, ChildSide, Context, Document, Edit, VersionVector};
 use sim::kit::pluralize;
 
-/// Explains why a device that has the changes in `applied_changes` applies another device's change, or buffers it.
+/// Records, for display to the user, why a device applies (`applies_now`) or buffers another device's `change`. `applied_changes`
+/// is the receiving device's version vector.
 pub(super) fn explain_delivery(
     applied_changes: &VersionVector,
     change: &Change,
@@ -22,8 +23,8 @@ pub(super) fn explain_delivery(
     });
 }
 
-/// Reports, for display to the user, which CRDT rule is about to merge `change` into `document` and with what result. Does not
-/// modify the document.
+/// Records an explanation for the user of how `change` is about to be merged into `document`: which CRDT rule applies, and the
+/// result. It does not modify the document.
 pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut Context<'_>) {
     let rule = match change.edit {
         Edit::Insert { .. } | Edit::Delete { .. } => "list",

@@ -43,8 +43,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that the lab tolerates and that chaos injects: everything except Byzantine devices and a wiped device that keeps
-/// its ID.
+/// Returns the faults that the lab tolerates, which random fault injection chooses from. It excludes Byzantine devices, and a
+/// device that loses its disk but keeps its ID.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(100_000_000)
 }

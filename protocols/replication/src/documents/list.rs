@@ -32,14 +32,14 @@ pub struct ListCrdt {
     ordered_items: Vec<(ChangeId, Arc<ListItem>)>,
 }
 
-/// The key by which list items with the same parent and side are sorted: `(0, device number, item ID)`. For newest-first
-/// ordering, the first two parts are the Lamport time and the device number, each subtracted from `u64::MAX`.
+/// The sort key for list items with the same parent and side. It is normally `(0, device number, item ID)`. For newest-first
+/// ordering it is `(u64::MAX - Lamport time, u64::MAX - device number, item ID)`.
 type SiblingSortKey = (u64, u64, ChangeId);
 
 impl ListItem {
-    /// Creates a list item that the change `id` inserted at `spot`, after its author had applied the changes in `seen`.
-    /// `continues_run` is true if it is adjacent to the item that the author had just inserted. Siblings sort by device or, with
-    /// `spot.newest_first`, by descending `lamport_time` and then descending device.
+    /// Creates the list item that the change `id` inserted at tree position `spot`. `seen` is the author's version vector before
+    /// the insertion, and `continues_run` is true if the item is next to the one that the author had just inserted. Siblings sort
+    /// by device or, with `spot.newest_first`, by descending `lamport_time` and then descending device.
     pub fn new(
         id: ChangeId,
         text: Arc<str>,
@@ -59,7 +59,7 @@ impl ListItem {
         Some(&self.text).filter(|_| self.deleted_by.is_empty())
     }
 
-    /// Returns the ID of a change that deleted the item, if any.
+    /// Returns the ID of the first deletion of this item that this replica recorded, or `None` if the item is not deleted.
     pub fn first_deleting_change(&self) -> Option<ChangeId> {
         self.deleted_by.first().copied()
     }
@@ -99,8 +99,9 @@ impl ListCrdt {
         }
     }
 
-    /// Returns the index in `ordered_items` for the new item `id` at `position`, if it simply goes next to its parent. Returns `None`
-    /// if a full traversal is needed: the item has children or siblings on the same side, or its parent is the root or missing.
+    /// Returns the index in `ordered_items` for the new item `id` at `position`, if it simply goes next to its parent. Returns
+    /// `None` if a full traversal is needed. That is so if the item already has children, if another item is on the same side of
+    /// its parent, or if its parent is the root or missing.
     fn fast_path_insertion_index(&self, id: ChangeId, position: &TreePosition) -> Option<usize> {
         let is_sibling = |spot: &TreePosition| (spot.parent, spot.side) == (position.parent, position.side);
         if self.items.values().any(|item| item.spot.parent == Some(id) || is_sibling(&item.spot)) {

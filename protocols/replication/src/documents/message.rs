@@ -35,14 +35,14 @@ pub enum UserRequest {
 }
 
 impl UserRequest {
-    /// Returns the request's label in the wording that users see. It can differ from `label()`, whose text is fixed because it is
-    /// part of the trace hash.
+    /// Returns the request's label in the wording that users see. It can differ from `label()`, whose text must not change
+    /// because it is part of the hash that identifies a run's trace.
     pub(super) fn display_label(&self) -> String {
         super::names::current_wording(&self.label()).into_owned()
     }
 }
 
-/// A device's response, which always includes the current list.
+/// A device's response to its user. It always includes the visible items of the shared document's list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum DeviceResponse {
     #[says("ok")]
@@ -78,8 +78,8 @@ pub enum Message {
     #[says("{}", summarize_changes(changes))]
     #[asks]
     Changes { changes: Arc<[Arc<Change>]> },
-    /// The sender's version vector (`have`) and the changes that it knows to be stable (`closed`). `wants` requests the missing
-    /// changes.
+    /// Announces the sender's version vector (`have`) and the changes that it knows every device to have (`closed`). If `wants`
+    /// is true, the receiver replies with any changes that the sender lacks.
     #[says("has {}", pluralize(have.change_count(), "change"))]
     #[detail("the sender's version vector covers {changes}{and_requests_the_rest}", changes = pluralize(have.change_count(), "change"), and_requests_the_rest = if *wants { "; the sender requests the missing changes" } else { "" })]
     #[routine]

@@ -29,8 +29,8 @@ struct ObservedDeviceState {
 struct UserSession {
     /// The ID of the pending request.
     pending_request_id: u64,
-    /// The change that the device made for the pending request, and a flag that is true if a crash has since rolled it back.
-    /// Removals are not tracked.
+    /// The change that the device made for the pending request, and a flag that is true if a crash has since rolled it back. It
+    /// is not set for a change that deletes an item or removes a tag.
     pending_change_with_rollback_flag: Option<(Arc<Change>, bool)>,
     /// The latest change, other than a removal, that the device has acknowledged to its user.
     last_acked_change: Option<Arc<Change>>,
@@ -171,8 +171,8 @@ impl Monitor {
         }
     }
 
-    /// Handles the response that `device` gave its user, whose label is `answer`. If it acknowledges a change that a crash has
-    /// rolled back, checks whether that change is lost.
+    /// Handles a response from `device` to its user. `answer` is the response's label, such as "ok". If it acknowledges a change
+    /// that a crash has rolled back, this checks whether any device still has the change.
     fn on_user_response(&mut self, device: ActorId, answer: &str, report: &mut MonitorReport) {
         let session = self.sessions.entry(device).or_default();
         let is_done = answer == DeviceResponse::Done { list: Arc::default() }.label();
@@ -249,8 +249,8 @@ impl Monitor {
         self.delivery_deadlines.push(at + self.settings.max_convergence_time(0), change);
     }
 
-    /// Checks the invariants on a device's visible document. When several changes arrive together, only the last one triggers the
-    /// check, because the state already reflects them all.
+    /// Checks that a device's visible document matches the changes that it has applied, and has no interleaved insertions. If the
+    /// device applied several changes at once, the check is skipped until the monitor has seen the last of them.
     fn check_document(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
         let (document, have) = (&device.replica().document, device.replica().have);
         if self.device_states.get(&actor).is_none_or(|last| last.applied_changes != have) {

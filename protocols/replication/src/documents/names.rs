@@ -97,8 +97,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("letters torn apart", "adjacent letters split by interleaving"),
 ];
 
-/// Translates a label into the wording that users see today, or returns it unchanged if it was never reworded. The original
-/// labels cannot change, because they are part of the trace hash.
+/// Translates a label into the wording that users see, or returns it unchanged if it was never reworded. The original labels must
+/// not change, because they are part of the hash that identifies a run's trace.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

@@ -18,9 +18,11 @@ pub struct DocumentSnapshot {
 /// How a device combines a received snapshot with its own document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum MergeStrategy {
-    /// Keep the items of both, except those that either version vector shows to be deleted.
+    /// Keep the items of both documents, except deleted ones. An item that one side lacks counts as deleted if that side's
+    /// version vector includes its insertion.
     UnionRespectingDeletes,
-    /// Keep the items of both, which can resurrect deleted items.
+    /// Keep the items of both documents. This resurrects a deleted item if one side has garbage-collected its tombstone and the
+    /// other missed the deletion.
     UnionIgnoringDeletes,
     /// Keep only the document that was modified last.
     LastModifiedWins,
@@ -35,8 +37,8 @@ pub enum DiskRecord {
     Take(Arc<Change>),
     /// Records a request that changed nothing, because it was a no-op or the list was full.
     Heard { request: u64, full: bool },
-    /// Marks these changes as stable, meaning that every device has them. They are dropped from the log, and the device no longer
-    /// positions new list items relative to the items that they deleted.
+    /// Marks these changes as stable, meaning that every device has them, and drops them from the log. Items that they deleted
+    /// may soon be garbage-collected, so new list items are no longer attached to those items.
     Close(VersionVector),
     /// Garbage-collects the tombstones left by the deletions in this version vector. Normally these are the deletions that every
     /// device has reported as stable (received by all devices).
@@ -59,8 +61,8 @@ pub struct Replica {
     pub request: u64,
     /// True if the latest user request was rejected because the list was full.
     pub full: bool,
-    /// The list item that the last applied change inserted, or `None` if that change was not an insertion or a snapshot has been
-    /// merged since. It is used to detect items that a user adds in a row.
+    /// The list item inserted by the most recently applied change, used to detect that a user is adding items in a row. It is
+    /// `None` if that change was not an insertion, or if a snapshot has been merged since.
     pub typed: Option<ChangeId>,
     /// The changes that other devices may lack, in causal order.
     change_log: Arc<Vec<Arc<Change>>>,

@@ -85,8 +85,8 @@ impl Settings {
         self.latency_max * 2 + self.sync_max * 4 + self.work * 8
     }
 
-    /// Returns true if devices keep up with their load and users wait long enough for a response, so that liveness can be
-    /// claimed.
+    /// Returns true if these settings allow the lab to guarantee liveness. Devices must process messages fast enough for their
+    /// load, and users must wait long enough for a response before they give up.
     pub fn can_guarantee_progress(&self) -> bool {
         let arrives = u64::from(self.nodes) * 16;
         self.work * arrives <= self.beat.min(self.think).min(self.timeout)

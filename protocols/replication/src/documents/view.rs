@@ -41,8 +41,8 @@ fn describe_device(device: &Device, view: &mut ActorView) {
     view.add_field_if_some("deleted", "tombstones", (deleted > 0).then_some(deleted), "forgets");
 }
 
-/// Lays out the devices in two columns, each with its user beside it. With more than four devices it uses a circle, because a
-/// column of three would hide the links between them.
+/// Lays out up to four devices in two columns, each device with its user beside it. More devices go on a circle, because in a
+/// column of three the middle device would hide the link between the other two.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     if settings.nodes > 4 {
         return ClusterLayout::Circle;

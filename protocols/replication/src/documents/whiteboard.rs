@@ -5,12 +5,13 @@ use super::{Actor, Change, ChangeId, DocumentsLab, Fact, ListCrdt, Replica, view
 use ItemStyle::{Down, Faint, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// The length of simulated time that the whiteboard's timeline shows. It can double if there is no background load.
+/// The length of simulated time that the timeline of edits shows. If users generate no edits of their own, the timeline shows
+/// twice as much once the run is this old.
 const VISIBLE_HISTORY_DURATION: Span = Span::secs(5);
 /// The most lines that fit in a device's box.
 const MAX_LINES_PER_CARD: usize = 12;
-/// The most edits for which the timeline still draws arrows to the devices that received them. Above this, only arrows that mark
-/// a violation are drawn.
+/// The timeline draws arrows from each edit to the devices that received it only while it shows at most this many edits. With
+/// more, it draws only the arrows that mark a violation.
 const HIDE_ARROWS_ABOVE_EDIT_COUNT: usize = 12;
 /// The maximum number of edits on the whiteboard's timeline. The most recent ones are shown.
 const MAX_SHOWN_EDITS: usize = 120;
@@ -78,8 +79,8 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
     GraphCard { lines, ..GraphCard::new(head) }
 }
 
-/// Returns at most `limit` display lines for the document's list, centred on the first item with an anomaly. Tombstones are shown
-/// only if everything fits. Clicking an item deletes it on behalf of `user`.
+/// Returns at most `limit` display lines for the document's list, centred on the first item that `anomalies` marks as wrong.
+/// Tombstones are shown only if everything fits. Clicking an item deletes it on behalf of `user`.
 fn render_list_crdt_items(
     list: &ListCrdt,
     user: ActorId,

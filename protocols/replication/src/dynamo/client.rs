@@ -61,7 +61,8 @@ impl ClientRequest {
     }
 }
 
-/// The values that a client's next write replaces. The history records these, because a checker sees values and not version IDs.
+/// The values that a client's next write to a key will replace. They are recorded with the write in the operation history,
+/// because consistency checkers see only values, not version IDs.
 #[derive(Clone, Debug, Default, Serialize)]
 struct ValuesToOverwrite {
     /// The values that the latest read returned.
@@ -77,7 +78,8 @@ impl ValuesToOverwrite {
         }
     }
 
-    /// Records that the write of `value` was acknowledged, which replaces all previously known values.
+    /// Records that the client's write of `value` was acknowledged (`None` for a deletion). That write replaced everything that
+    /// the client had read or written, so only `value` is left to overwrite.
     fn on_write_acked(&mut self, value: Option<&Arc<str>>) {
         self.last_read_values = Arc::default();
         self.own_written_values.retain(|written| Some(written) == value);
@@ -137,9 +139,9 @@ impl ClientState {
         KeyOperation::Put { value: value.clone(), name: Dot { who: me, count }, past }
     }
 
-    /// Returns the arguments to record for a write in the operation history: its value, if any. If reads return siblings, it
-    /// appends the values that the write replaces, since it may not replace them all, and remembers `value` for the client's next
-    /// write.
+    /// Returns a write's arguments for the operation history, starting with its `value` unless it is a deletion. If reads return
+    /// siblings, the values that the write replaces follow, because it may replace only some of them. In that mode `value` is
+    /// also remembered, for the client's next write to replace.
     fn record_write_arguments(
         &mut self,
         key: &Key,
@@ -260,8 +262,8 @@ impl Requests for ClientState {
     }
 }
 
-/// Completes the write operation `id`, which the node `coordinator` acknowledged. Under the write-then-read-back workload it also
-/// schedules the read, unless another request is queued.
+/// Completes the client's write `id`, which the node `coordinator` acknowledged. With `Workload::WriteThenReadBack`, it also
+/// schedules a read of the same key, unless another request is queued.
 fn on_write_acked(
     client: &mut Client<ClientState>,
     id: OperationId,
@@ -297,8 +299,8 @@ pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mu
     }
 }
 
-/// Converts a read's result for the history: nil, one value, or a sorted list of siblings. A store that behaves like a single
-/// copy never returns a list.
+/// Converts a read's values into its output in the operation history: nil, one value, or a sorted list of siblings. A list shows
+/// that the store did not behave like a single copy of the data.
 fn to_history_read_output(values: &[Arc<str>]) -> Value {
     let mut values: Vec<Value> = values.iter().cloned().map(Value::Text).collect();
     values.sort();
@@ -336,7 +338,8 @@ fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
     random_actor_among(&nodes, context.new_rng())
 }
 
-/// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
+/// Parses the arguments of a client command. `put` takes `KEY=VALUE`, while `get`, `merge` and `del` take an optional key. Any of
+/// them may end with a node to contact, as in `to n1`.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     use ClientOperation::{Get, Put};
     let (arguments, only) = split_off_target_node(arguments)?;

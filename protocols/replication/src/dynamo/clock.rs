@@ -21,9 +21,9 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{who}:{count}")]
 pub struct Dot {
-    /// The actor that assigned the ID: the client or, with some potholes, the coordinator.
+    /// The actor that assigned the ID. It is the client, or the coordinator under the injected bugs `retries_anew` and `no_dots`.
     pub who: ActorId,
-    /// The write's sequence number among the writes to this key that the actor `who` has numbered, starting at 1.
+    /// The write's sequence number, starting at 1. The actor `who` keeps a separate counter for each key.
     pub count: u64,
 }
 
@@ -116,9 +116,9 @@ impl VectorClock {
         self.entry_mut(dot.who).insert(dot.count);
     }
 
-    /// Adds all the writes that `dot`'s actor numbered before `dot`, but not `dot` itself. This is correct for a client, which
-    /// has seen all its own writes. It also models a version vector with one counter per coordinator, which cannot represent
-    /// gaps.
+    /// Adds every earlier write of `dot`'s actor, but not `dot` itself. A client does this because it has seen all its own
+    /// writes. The injected bug `no_dots` uses it to imitate a version vector with one counter per coordinator, which cannot
+    /// represent gaps.
     pub fn fill_gaps_before(&mut self, dot: Dot) {
         if dot.count > 1 {
             self.entry_mut(dot.who).include_up_to(dot.count - 1);
@@ -132,7 +132,8 @@ impl VectorClock {
         }
     }
 
-    /// Returns true if this clock contains every write in `other`, which is then equal to it or an ancestor.
+    /// Returns true if this clock contains every write in `other`. In other words, `other` is equal to this clock or happened
+    /// before it.
     pub fn dominates(&self, other: &VectorClock) -> bool {
         other.dots_missing_from(self).next().is_none()
     }
@@ -165,7 +166,7 @@ impl VectorClock {
         Some(clock)
     }
 
-    /// Returns the number of writes in the clock, which determines its colour on screen.
+    /// Returns the number of writes in the clock. Views use this number to pick a colour for a version.
     pub fn write_count(&self) -> u64 {
         self.all.iter().map(|entry| entry.contiguous_up_to + entry.counters_past_gap.len() as u64).sum()
     }

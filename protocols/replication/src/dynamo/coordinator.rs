@@ -30,8 +30,8 @@ impl ReplicaRequest {
         }
     }
 
-    /// Returns true if the node that was asked may lack part of `merged`, the read's result. That is so if it has not responded
-    /// or its response lacked something, unless it has acknowledged a read repair.
+    /// Returns true if the node that was asked may be missing a version in `merged`, the read's result. A node is known to be up
+    /// to date only if its response had everything, or if it has acknowledged a read repair.
     fn is_stale(&self, merged: &VersionSet, context: &Context<'_>) -> bool {
         let lacks = |entry: &VersionSet| entry.would_change_by_merging(merged, context.settings().conflicts);
         !self.is_repair_acked && self.returned_versions.as_deref().is_none_or(lacks)
@@ -105,8 +105,9 @@ impl Node {
         }
     }
 
-    /// Creates one `ReplicaRequest` for each replica of `key`. If fallback nodes count towards the quorum, the request for a
-    /// suspected replica goes straight to a fallback.
+    /// Creates one `ReplicaRequest` for each replica of `key`. A fallback is a later node in the preference list that stands in
+    /// for a replica. If fallbacks count towards the quorum, the request for a replica that is suspected of having failed goes
+    /// straight to one.
     fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> ReplicaRequests {
         let counts_fallbacks = context.settings().counts_fallbacks_in_quorum();
         let mut legs = ReplicaRequests::new();
@@ -369,8 +370,9 @@ impl Node {
         self.forget_request(id, context);
     }
 
-    /// Returns `(current, required)` for a blocking read repair: how many nodes that count towards the quorum have the read's
-    /// merged result, and how many must have it before the client gets its response.
+    /// Returns the progress of a blocking read repair as `(up to date, required)`. The first is how many nodes in the quorum have
+    /// the read's merged result. The client gets its response once that reaches the second, which is W capped at the number of
+    /// replicas.
     fn repaired_vs_required_replica_counts(get: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
         let QuorumOperation::Get { found, .. } = &get.operation else { return (0, 0) };
         let counted = get.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));

@@ -19,8 +19,8 @@ pub enum ResponseVersionInfo {
 }
 
 impl ResponseVersionInfo {
-    /// Returns the writes that the response revealed to the client, as a vector clock: its own write, or everything that its read
-    /// covered.
+    /// Returns a vector clock of the writes that the client learned of from this response. For a write, that is the write itself.
+    /// For a read, it is the returned versions and the writes that they supersede.
     pub(super) fn to_clock(&self) -> VectorClock {
         match self {
             ResponseVersionInfo::Wrote(dot) => VectorClock::from_iter([*dot]),
@@ -33,7 +33,8 @@ impl ResponseVersionInfo {
 /// the settings can change during a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct QuorumGuarantees {
-    /// True if every read quorum is claimed to overlap every write quorum as long as there are no faults.
+    /// True if the settings promise that every read quorum overlaps every write quorum while there are no faults. Reads in a
+    /// fault-free run must then reflect every acknowledged write.
     pub overlaps: bool,
     /// True if a read is guaranteed to reflect every write that was acknowledged before it began, even under faults.
     pub fresh: bool,
@@ -77,7 +78,7 @@ pub enum Fact {
     #[says("{me} hears from {node} again and stops suspecting it")]
     Trusted { node: ActorId },
     /// A coordinator created the version `dot` of `key`, with the value `text`. `read` is the causal context that the client
-    /// sent. `past` is the one stored in the version, which differs only with the `no_dots` pothole.
+    /// sent, and `past` is the one stored in the version. They differ only under the injected bug `no_dots`.
     #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = version_text_to_phrase(text), causal_context = describe_causal_context(read))]
     #[values(key, text, dot.to_string())]
     Made { key: Key, text: Arc<str>, dot: Dot, read: VectorClock, past: VectorClock },
@@ -86,7 +87,8 @@ pub enum Fact {
     #[says("{me} stores {} for key “{key}” as a hint for {owner}", version_text_to_phrase(text))]
     #[matters]
     Hinted { owner: ActorId, key: Key, text: Arc<str> },
-    /// A node dropped a hint after delivering it to its owner or, if the key has `moved`, to the key's new owners.
+    /// A node delivered the hint that it held for the replica `owner`, and dropped it. `moved` is true if `owner` is no longer a
+    /// replica of the key, so the hint went to the current replicas instead.
     #[says("{}", describe_hint_delivery(me, *owner, key, *moved))]
     #[values(owner, key)]
     #[matters]
@@ -149,7 +151,8 @@ pub enum Fact {
     #[says("{me} gives up on the request “{text}” without learning its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },
-    /// A command asked for what was already the case. It changes nothing, so it adds nothing to the trace hash.
+    /// A node ignored a command that would change nothing, such as a `join` for an existing member. The text is the reason. It is
+    /// not serialised, so the command does not affect the hash of the run's trace.
     #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]

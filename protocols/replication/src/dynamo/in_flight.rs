@@ -12,7 +12,7 @@ pub struct ReplicaRequest {
     pub owner: ActorId,
     /// The node that was asked most recently: `owner` itself, or a fallback node that stands in for it.
     pub node: ActorId,
-    /// True if the replica itself has responded.
+    /// True if the intended replica, `owner`, has responded. A response from a fallback node does not count.
     pub(super) owner_responded: bool,
     /// True if a fallback node has responded in the replica's place.
     pub(super) fallback_responded: bool,
@@ -31,8 +31,8 @@ pub enum QuorumOperation {
     Put { dot: Dot, entry: Arc<VersionSet> },
     /// A read of all versions.
     Get {
-        /// The versions merged from the replicas' responses so far. Responses that arrive during blocking read repair are left
-        /// out of the client's result.
+        /// The versions merged from the replicas' responses so far. Once blocking read repair starts, later responses are left
+        /// out of the client's result, because the repaired replicas would lack them.
         found: VersionSet,
         /// True once blocking read repair has begun.
         repairing: bool,
@@ -49,7 +49,8 @@ pub struct CoordinatedRequest {
     pub(super) label: Arc<str>,
     pub(super) operation: QuorumOperation,
     pub(super) replica_requests: SmallVec<[ReplicaRequest; 3]>,
-    /// True once the client has its response. The request then stays only to update the remaining owners.
+    /// True once the coordinator has responded to the client. After that, the request is kept only to bring the key's remaining
+    /// replicas up to date.
     pub(super) has_replied_to_client: bool,
 }
 

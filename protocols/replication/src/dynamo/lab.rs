@@ -60,9 +60,9 @@ pub(super) const PLOTS: &[Plot] = &[Plot {
 const NODE_LEAVE_FAULT: FaultClass = FaultClass::Verb("leave {node}");
 const NODE_JOIN_FAULT: FaultClass = FaultClass::Verb("join {node}");
 
-/// Returns the faults that the lab tolerates and that chaos injects. Clock faults are excluded if timestamps resolve conflicts.
-/// Membership changes are excluded if fresh reads are guaranteed, because quorums from before and after a change need not
-/// overlap.
+/// Returns the faults that the lab tolerates, which random fault injection chooses from. Clock faults are excluded if timestamps
+/// resolve conflicts. Membership changes are excluded if fresh reads are guaranteed, because quorums from before and after a
+/// change need not overlap.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let clock_faults = [FaultClass::ClockDrift { limit_ppb: 100_000_000 }, FaultClass::ClockStep];
     ToleratedFaults::standard()

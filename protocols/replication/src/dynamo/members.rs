@@ -9,7 +9,8 @@ use sim::prelude::*;
 pub struct MembershipStatus {
     /// How many times the node has joined or left.
     pub changes: u32,
-    /// True if the node has left. It is compared last, so leaving wins a tie on `changes`.
+    /// True if the node has left. The derived ordering compares `changes` first and this field second, so a leave wins over a
+    /// concurrent join when views are merged.
     pub left: bool,
 }
 
@@ -19,7 +20,7 @@ pub struct MembershipStatus {
 pub struct MembershipView(SortedMap<ActorId, MembershipStatus>);
 
 impl MembershipView {
-    /// Returns the initial membership, n1 to n`node_count`, as a configuration file would list it.
+    /// Returns the initial membership, as a configuration file would list it: the nodes numbered from 1 to `node_count`.
     pub fn initial(node_count: u16) -> Self {
         Self((1..=node_count).map(|number| (ActorId::node(number), MembershipStatus::default())).collect())
     }

@@ -10,7 +10,7 @@ use super::{Key, RingRange, Version, VersionSet};
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
 
-/// The depth of a tree: how many times an arc is halved from root to leaf.
+/// The depth of a Merkle tree: how many times the root's range of the ring is halved to reach a leaf.
 pub const TREE_DEPTH: u8 = 4;
 
 /// A Merkle tree node: the hash of all keys in one range of the ring.
@@ -24,7 +24,8 @@ pub struct MerkleNode {
     pub hash: u64,
 }
 
-/// The input for computing tree hashes: each key's ring position and entry hash, sorted by position.
+/// A Merkle tree over a node's keys, whose hashes are computed on demand. It stores only `(ring position, hash of the key and its
+/// versions)` for each key, sorted by position.
 pub struct MerkleTree(Vec<(u32, u64)>);
 
 impl MerkleTree {

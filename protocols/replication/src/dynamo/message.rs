@@ -174,8 +174,9 @@ pub enum Message {
     #[bytes(48 + 17 * branches.len() as u32)]
     #[routine(merkle_tree_level(branches) == 0)]
     Compare { branches: Arc<[MerkleNode]> },
-    /// Anti-entropy data: the sender's `entries` in the ring ranges (`parts`) whose Merkle hashes differ. If `answers` is true,
-    /// this is the response, and has only the entries that the other node lacks.
+    /// Exchanges the data on which two nodes differ during anti-entropy. `parts` are the ring ranges whose Merkle hashes differ,
+    /// and `entries` are the sender's keys and versions in them. `answers` marks the reply, which has only the entries that the
+    /// other node lacks.
     #[named(if *answers { "exchanged" } else { "exchange" })]
     #[says("{}", match &entries[..] {
         [] => "sync".to_owned(),

@@ -104,9 +104,10 @@ pub enum Timer {
     /// A node starts anti-entropy with the next member.
     #[named("compare")]
     AntiEntropy,
-    /// The replica timeout: a coordinator stops waiting for the nodes that it asked and tries fallbacks.
+    /// The replica timeout for the request with this ID. The coordinator stops waiting for the nodes that it asked, and tries the
+    /// next nodes in the preference list.
     Patience(u64),
-    /// The quorum timeout: a coordinator gives up on the request.
+    /// The quorum timeout for the request with this ID. The coordinator gives up on the request.
     Deadline(u64),
     #[named("think")]
     ClientNextRequest,

@@ -19,7 +19,7 @@ use smallvec::SmallVec;
 /// The monitor's record of which writes to one key a single node stores or has seen.
 #[derive(Clone, Debug, Default)]
 struct ReplicaState {
-    /// The writes in the node's entry, and all the writes that they superseded.
+    /// The IDs of the versions of the key that the node stores, not counting hints, and of all the writes that they superseded.
     stored_clock: VectorClock,
     /// The IDs of the versions of the key that the node currently stores, not counting hints.
     stored_version_dots: SmallVec<[Dot; 2]>,
@@ -27,8 +27,8 @@ struct ReplicaState {
     hints_clock: VectorClock,
     /// The IDs of the versions of the key that the node holds as hints for other nodes.
     hint_dots: SmallVec<[Dot; 2]>,
-    /// Every write that the node has stored or seen superseded since it last restarted or handed off the key. If one of them
-    /// leaves `stored_version_dots` and later reappears there, it has been resurrected.
+    /// The writes that the node has stored or seen superseded, used to detect resurrected versions. A version is resurrected if
+    /// it leaves `stored_version_dots` and later reappears there. The set is reset when the node restarts or hands off the key.
     writes_seen_since_restart: VectorClock,
 }
 
@@ -46,8 +46,8 @@ struct TrackedKeyState {
     /// The deletions whose tombstones were purged, and the writes that they deleted. These are meant to disappear, so their
     /// absence is not data loss, but their reappearance is a violation.
     purged_writes: VectorClock,
-    /// When the most recent deletion whose tombstone has been purged was executed. Under last-write-wins it superseded all
-    /// earlier writes, so their absence is not a loss. Other conflict rules do not use it.
+    /// The execution time of the latest deletion whose tombstone has been purged. Under last-write-wins, that deletion superseded
+    /// all earlier writes, so their absence is not data loss. It is unused if conflicts are not resolved by timestamp.
     latest_purged_deletion_at: Time,
     /// The first and last time at which a coordinator executed each write. They differ if the write was retried, which may give
     /// it a new timestamp. It is filled only if conflicts are resolved by timestamp.
@@ -61,8 +61,8 @@ struct TrackedKeyState {
 }
 
 impl TrackedKeyState {
-    /// Returns the IDs of all writes to the key that some node still accounts for: the versions in its entry or hints, and the
-    /// writes that those versions supersede.
+    /// Returns the IDs of the writes to this key that have not been lost. These are the versions that any node stores, as a
+    /// replica or as a hint, and the writes that those versions supersede.
     fn writes_held_anywhere(&self) -> VectorClock {
         let mut held = VectorClock::new();
         for node in self.replica_states.values() {
@@ -72,8 +72,8 @@ impl TrackedKeyState {
         held
     }
 
-    /// Returns the IDs of the versions that some node currently stores, in its own entry or in a hint. Writes that those versions
-    /// only supersede are not included.
+    /// Returns the IDs of the versions that some node currently stores, as a replica or as a hint. Unlike `writes_held_anywhere`,
+    /// it leaves out the older writes that appear only in those versions' causal contexts.
     fn currently_stored_dots(&self) -> impl Iterator<Item = &Dot> {
         self.replica_states.values().flat_map(|node| node.stored_version_dots.iter().chain(&node.hint_dots))
     }
@@ -106,8 +106,8 @@ pub struct Monitor {
     ring: Ring,
     replication_factor: u16,
     tokens_per_node: u16,
-    /// The guarantees that have held under the settings for the whole run so far. Once a settings change has given one up at any
-    /// response, it is no longer checked.
+    /// The read guarantees that are still checked. A guarantee is dropped for the rest of the run as soon as a client gets a
+    /// response under settings that do not provide it.
     guarantees: QuorumGuarantees,
     /// True if conflicts are resolved by timestamp. The checks then assume that the nodes' wall clocks are correct.
     uses_last_write_wins: bool,
@@ -117,13 +117,15 @@ pub struct Monitor {
     guarantees_permanent_deletions: bool,
     /// True while there has been no fault and no membership change.
     is_fault_free: bool,
-    /// The time within which owners must converge after all faults have healed, or `None` if convergence is not guaranteed.
+    /// The time within which each key's replicas must converge after all faults have healed, or `None` if convergence is not
+    /// guaranteed.
     convergence_time_bound: Option<Span>,
     /// True while no fault is active.
     are_all_faults_healed: bool,
     /// Convergence is not checked before this time, so that replicas can catch up after faults heal or the membership changes.
     convergence_checks_start_at: Time,
-    /// Convergence deadlines: by each time, these writes to the key must be on all its owners.
+    /// The pending convergence checks, as `(deadline, key, writes)`. Every replica of the key must have the writes by the
+    /// deadline.
     convergence_deadlines: VecDeque<(Time, Key, VectorClock)>,
 }
 
@@ -265,16 +267,16 @@ impl Monitor {
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
     }
 
-    /// Returns the writes to `key` that nodes have purged along with expired tombstones, which reads are therefore allowed to
-    /// miss. It is empty if deletions are guaranteed to be permanent.
+    /// Returns the writes to `key` that nodes purged along with expired tombstones. Reads are allowed to miss these writes. The
+    /// result is empty if the settings guarantee that deleted values never come back.
     fn deliberately_purged_writes(&self, key: &Key) -> VectorClock {
         let history = self.key_histories.get(key).filter(|_| !self.guarantees_permanent_deletions);
         history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
-    /// Checks the result of a read that client `reader` started at time `started_at`, and describes the violation if it
-    /// contains an overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing
-    /// write, that write has been purged, or the replicas have had time to converge.
+    /// Returns a violation message if the read that `reader` began at `started_at` returned an overwritten or deleted value.
+    /// Stale values are allowed while the replacing write may still be propagating. They are violations once the read's clock
+    /// includes that write, the write has been purged, or the replicas have had time to converge.
     fn check_read_for_overwritten_value(
         &mut self,
         reader: ActorId,
@@ -435,8 +437,8 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if the sibling with the highest timestamp hides an acknowledged write that was really executed later.
-    /// This matters when reads return only that sibling.
+    /// Reports a violation if clock skew makes reads hide an acknowledged write. That happens when the sibling in `entry` with
+    /// the highest timestamp was executed earlier, in true time, than that write. It matters when reads return only that sibling.
     fn check_read_hides_later_write(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
         let TrackedKeyState { acked_writes, attempt_time_range_by_write: times, .. } =
             self.key_history_mut(key);
@@ -495,8 +497,8 @@ impl Monitor {
 
     // --- convergence ---
 
-    /// Sets a deadline for the writes in `clock` that no node has stored before to reach all replicas of `key`. No deadline is
-    /// set during a fault, or if convergence is not guaranteed.
+    /// Sets a deadline by which the new writes in `clock` must reach all replicas of `key`. A write is new if no node has stored
+    /// it before. No deadline is set during a fault, or if convergence is not guaranteed.
     fn set_convergence_deadline(&mut self, at: Time, key: &Key, clock: VectorClock) {
         let history = self.key_history_mut(key);
         let new: VectorClock = clock.dots_missing_from(&history.ever_stored_writes).collect();

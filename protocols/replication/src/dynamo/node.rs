@@ -36,14 +36,15 @@ pub struct Node {
     pub(super) in_flight_requests: SortedMap<u64, CoordinatedRequest>,
     /// Each client's latest request that this node coordinated, so that a duplicate is executed only once.
     pub(super) latest_requests: SortedMap<ActorId, RequestDeduplicationEntry>,
-    /// The handoffs in progress, keyed by the replica that a hint is held for and the data key. The replica is `None` if this
-    /// node is handing off its own entry for a key that it no longer owns.
+    /// The handoffs in progress, by `(hint owner, key)`. The hint owner is the replica for which this node holds a hint. It is
+    /// `None` if this node is handing off its own data for a key of which it is no longer a replica.
     pub(super) active_handoffs: SortedMap<(Option<ActorId>, Key), Handoff>,
     /// Actions that are waiting for fsyncs, in order.
     pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
     /// The ID of the most recently started fsync, or `None` once it has completed.
     pub(super) pending_sync: Option<SyncId>,
-    /// The latest message ID. IDs are unique across restarts, so old responses cannot be mistaken for new ones.
+    /// The last ID that this node assigned to an outgoing request. IDs are unique across restarts, so old responses cannot be
+    /// mistaken for new ones.
     last_message_id: u64,
     gossip_round: u64,
     pub(super) anti_entropy_round: u64,
@@ -78,7 +79,7 @@ impl Node {
         node
     }
 
-    /// Creates a node that has this durable state and no other.
+    /// Creates a node from its durable state, with empty volatile state. The hash ring is not built and no timers are set.
     pub(super) fn with_durable_state(id: ActorId, durable: Durable) -> Self {
         Self {
             id,
@@ -193,7 +194,8 @@ impl Node {
         self.pending_sync = Some(context.sync());
     }
 
-    /// Returns the fsync that must complete before this node reveals its state, if any. With `ack_before_fsync` there is none.
+    /// Returns the pending fsync, if any, that must complete before this node acknowledges a write or sends its stored data.
+    /// Always `None` with the injected bug `ack_before_fsync`.
     fn fsync_to_await(&self, context: &Context<'_>) -> Option<SyncId> {
         self.pending_sync.filter(|_| !context.settings().potholes.ack_before_fsync)
     }
@@ -273,7 +275,8 @@ impl Node {
 
     // --- membership (§4.8.1) ---
 
-    /// Handles an operator's `join` or `leave` command. A leave is rejected if this node's ring would have fewer than N members.
+    /// Handles an operator's `join` or `leave` command for the node named in `arguments`. A leave is rejected if, in this node's
+    /// view of the membership, fewer nodes than the replication factor N would remain.
     fn on_membership_command(&mut self, verb: &str, arguments: &[Arc<str>], context: &mut Context<'_>) {
         let Some(node) = arguments.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
         let (joins, n) = (verb == "join", context.settings().n);

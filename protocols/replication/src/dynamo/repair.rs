@@ -29,7 +29,8 @@ impl Node {
         }
     }
 
-    /// Sends an entry, or the hint for `owner`, to each unsuspected node in `to` that has not yet acknowledged it.
+    /// Sends this node's versions of `key` to the nodes in `to`, skipping those that have acknowledged them or are suspected of
+    /// having failed. If `owner` is set, it sends the hint held for that replica instead of the node's own data.
     fn hand_off(&mut self, owner: Option<ActorId>, key: Key, to: Vec<ActorId>, context: &mut Context<'_>) {
         let Some(entry) = self.durable.own_or_hinted_versions(&key, owner).cloned() else { return };
         let handoff_key = (owner, Arc::clone(&key));
@@ -67,7 +68,9 @@ impl Node {
         }
     }
 
-    /// Drops an entry that all its recipients have acknowledged, unless it has changed in the meantime.
+    /// Ends a handoff that every recipient has acknowledged, and deletes this node's copy of `key` (its hint for `hint_owner`, if
+    /// set). The copy is kept if it changed during the handoff, or if it is not a hint and this node is a replica of the key
+    /// again.
     fn complete_handoff(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
         let handoff = self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         let Some(Handoff { versions, recipients, .. }) = handoff else { return };
@@ -138,9 +141,9 @@ impl Node {
         }
     }
 
-    /// Compares a peer's Merkle tree nodes (`branches`) with the local tree. For an inner node that differs it replies with the
-    /// children's hashes, and for a leaf with the entries in that range. Entries are sent only once durable, because a version
-    /// that is sent and then lost in a crash could have its ID reused.
+    /// Compares a peer's Merkle tree nodes (`branches`) with the local tree, and replies about those that differ. For an inner
+    /// node it sends the children's hashes, and for a leaf the keys and versions in its range. Versions are sent only once
+    /// durable, because one that is sent and then lost in a crash could have its ID reused.
     pub(super) fn on_merkle_hashes(
         &mut self,
         from: ActorId,

@@ -27,9 +27,10 @@ pub(super) struct AckedOverwrite {
 /// Whether a value has been written once, written several times, or replaced by a later write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ValueOverwriteStatus {
-    /// A client has requested a write of the value.
+    /// Exactly one write of this value has been requested, and no acknowledged write has replaced it yet.
     WrittenOnce,
-    /// The value was written more than once, so a read could return either write.
+    /// Clients have requested more than one write of this value. A read of it cannot be attributed to one write, so it is not
+    /// reported as overwritten.
     WrittenRepeatedly,
     /// A client that had seen the value has replaced it.
     ReplacedBy(AckedOverwrite),
@@ -61,7 +62,8 @@ impl OverwrittenValueTracker {
         self.status_by_value.insert(Arc::clone(value), status);
     }
 
-    /// Records that a client's pending write was acknowledged, which replaces the values that it had seen.
+    /// Records that the pending write of client `writer` was acknowledged. The values that the client had seen before it
+    /// requested the write now count as overwritten by `dot`.
     pub fn on_write_acked(&mut self, writer: ActorId, dot: Dot, acked_at: Time) {
         let Some((replaced, is_deletion)) = self.pending_overwrites_by_client.remove(&writer) else { return };
         self.seen_values_by_client.entry(writer).or_default().retain(|known| !replaced.contains(known));
@@ -78,8 +80,9 @@ impl OverwrittenValueTracker {
         }
     }
 
-    /// Records that `client` read `values`, and returns the first one that it should not have seen, with the write that replaced
-    /// it. A replaced value counts only if `must_be_visible` returns true for that write.
+    /// Records that `client` read `values`, and checks them for an overwritten value. Returns the first such value, with the
+    /// write that replaced it. `must_be_visible` says whether the read had to reflect a given write; if not, the value that it
+    /// replaced is allowed.
     pub fn check_read(
         &mut self,
         client: ActorId,

@@ -4,12 +4,14 @@ use super::message::format_versions;
 use super::{ConflictResolution, Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet};
 use sim::prelude::*;
 
-/// Says whether an entry is stored as a hint, and whether the node's write counter is updated with it.
+/// Options for storing a key's versions on a node. They say whether to store them as a hint, and whether to update the node's
+/// count of assigned write IDs in the same disk write.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct StoreOptions {
     /// If set, the entry is stored as a hint for this owner.
     pub hint_owner: Option<ActorId>,
-    /// The node's new write counter for the key, if the node assigned this write's ID.
+    /// How many write IDs the node has assigned for the key, including this write's. `None` unless the node assigned this write's
+    /// ID.
     pub new_write_counter: Option<u64>,
 }
 

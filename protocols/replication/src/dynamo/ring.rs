@@ -10,8 +10,8 @@
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_word};
 
-/// The salt for token hashes. It is chosen so that five nodes with four tokens each share the ring evenly, and the lessons' key
-/// `list` has the preference list n1 to n5.
+/// The salt for token hashes. It is chosen so that five nodes with four tokens each share the ring evenly. It also gives the key
+/// `list`, which the lessons use as their example, the preference list n1 to n5.
 const TOKEN_HASH_SALT: u64 = 74_613;
 
 /// A range of ring positions, from `after` (exclusive) to `upto` (inclusive).
@@ -29,7 +29,7 @@ impl RingRange {
         distance(position) <= distance(self.upto)
     }
 
-    /// Splits the arc into two halves, or returns `None` if it is a single position.
+    /// Splits the range into two halves, or returns `None` if it is a single position.
     pub fn split_in_half(self) -> Option<[RingRange; 2]> {
         let last = self.upto.wrapping_sub(self.after).wrapping_sub(1);
         let middle = self.after.wrapping_add(last / 2).wrapping_add(1);
@@ -88,7 +88,7 @@ impl Ring {
         owners
     }
 
-    /// Returns the arcs between adjacent tokens. All keys within one arc have the same preference list.
+    /// Returns the ranges of the ring between adjacent tokens. All keys within one range have the same preference list.
     pub fn token_ranges(&self) -> impl Iterator<Item = RingRange> + '_ {
         let mut positions: Vec<u32> = self.tokens.iter().map(|(at, _)| *at).collect();
         positions.dedup();

@@ -228,8 +228,8 @@ const WORKLOAD_KEYS: [&str; 8] = [super::store::DEFAULT_KEY, "x", "y", "z", "a",
 const INTERVAL_MEANING_DISABLED: Span = Span::ZERO;
 
 impl Settings {
-    /// Reads the settings from `parameters` and adjusts them for the enabled potholes (injected bugs). The adjustments make the
-    /// run claim the guarantee that each bug breaks, and give it a workload that exposes the bug.
+    /// Reads the settings from `parameters` and adjusts them for the enabled injected bugs. The adjustments turn on the guarantee
+    /// that a bug breaks, or choose a workload that exposes it. For example, `fallbacks_count` selects strict quorums.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -265,8 +265,8 @@ impl Settings {
         self.quorum == QuorumMode::Sloppy || self.potholes.fallbacks_count
     }
 
-    /// Returns true if the store claims that every read quorum overlaps every write quorum. It does if R + W > N, and also,
-    /// falsely, with the `weak_quorum` pothole.
+    /// Returns true if the store promises that every read quorum overlaps every write quorum, which it does if R + W > N. With
+    /// the injected bug `weak_quorum`, it makes the promise even though it is false.
     pub fn advertises_quorum_overlap(&self) -> bool {
         self.potholes.weak_quorum || self.r + self.w > self.n
     }

@@ -191,8 +191,9 @@ impl StalenessResults {
     }
 }
 
-/// Estimates the fraction of reads that return one of a key's latest `versions` versions, if each operation picks a random quorum
-/// (§3.1). The exact value is `1 - p^versions`, where `p = C(N - W, R) / C(N, R)`.
+/// Estimates, from `trials` trials, the probability that a read returns one of a key's latest `versions` versions (Bailis et al.,
+/// §3.1). Each read picks `r` of the `n` replicas at random, and each write picks `w`. The exact value is `1 - p^versions`, where
+/// `p = C(n - w, r) / C(n, r)`.
 pub fn k_staleness_probability(n: u64, r: u64, w: u64, versions: u64, trials: u64) -> f64 {
     let mut within = 0u64;
     for trial_index in 0..trials {

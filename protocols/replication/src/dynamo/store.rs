@@ -10,13 +10,14 @@ pub type Key = Arc<str>;
 /// One update to a node's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// Sets the node's entry for a key. If the node assigned the write's ID, `issued` is its new write counter for the key, which
-    /// is stored atomically with the entry.
+    /// Sets the versions that the node stores for `key`. If this node assigned the write's ID, `issued` is how many IDs it has
+    /// now assigned for the key. That count is stored atomically with the versions.
     Keep { key: Key, entry: Arc<VersionSet>, issued: Option<u64> },
     /// Sets the hint (§4.6) that this node holds for `key` on behalf of the replica `owner`. Hints are stored apart from the
-    /// node's own entries. If the node assigned the write's ID, `issued` is its new write counter for the key.
+    /// node's own data. If this node assigned the write's ID, `issued` is how many IDs it has now assigned for the key.
     Hint { owner: ActorId, key: Key, entry: Arc<VersionSet>, issued: Option<u64> },
-    /// Updates the node's write counter for a key that it coordinated but does not store.
+    /// Records that this node has now assigned `count` write IDs for `key`. It is used when the node coordinates a write but does
+    /// not store the key.
     Issued { key: Key, count: u64 },
     /// Removes the node's entry for a key.
     Drop(Key),
@@ -34,8 +35,8 @@ pub type Hints = SortedMap<(ActorId, Key), Arc<VersionSet>>;
 pub struct Durable {
     pub entries: Arc<SortedMap<Key, Arc<VersionSet>>>,
     pub hints: Arc<Hints>,
-    /// For each key, how many write IDs this node has assigned. It is used only with the potholes in which coordinators assign
-    /// IDs, and is durable because a reused ID would merge two writes into one.
+    /// For each key, how many write IDs this node has assigned. Nodes assign IDs only under the injected bugs `retries_anew` and
+    /// `no_dots`. The count is durable because a reused ID would merge two writes into one.
     pub issued: Arc<SortedMap<Key, u64>>,
     /// The node's view of the membership, or `None` until it first changes.
     pub members: Option<Arc<MembershipView>>,
@@ -88,7 +89,8 @@ impl Durable {
         }
     }
 
-    /// Returns the hints held for `key`, each with its owner.
+    /// Returns the versions of `key` that this node holds for hinted handoff, each set with the ID of the replica that it is
+    /// meant for.
     pub fn hints_for_key<'a>(
         &'a self,
         key: &'a Key,

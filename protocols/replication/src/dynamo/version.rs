@@ -60,7 +60,7 @@ pub const TOMBSTONE_TEXT: &str = "deleted";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{}", join_or_fallback(versions, " | ", "nothing"))]
 pub struct VersionSet {
-    /// Mutually concurrent versions, sorted by dot.
+    /// Mutually concurrent versions (siblings), sorted by write ID.
     versions: SmallVec<[Arc<Version>; 1]>,
 }
 
@@ -80,7 +80,7 @@ impl VersionSet {
         self.versions.is_empty()
     }
 
-    /// Returns true if the entry has only tombstones.
+    /// Returns true if there is at least one version and all versions are tombstones.
     pub fn is_deleted(&self) -> bool {
         !self.is_empty() && self.versions.iter().all(|version| version.value.is_none())
     }
@@ -104,7 +104,7 @@ impl VersionSet {
         values
     }
 
-    /// Returns every write that the entry contains or supersedes.
+    /// Returns a vector clock of these versions' own writes and all the writes that they supersede.
     pub fn combined_clock(&self) -> VectorClock {
         let mut seen = VectorClock::new();
         for version in &self.versions {

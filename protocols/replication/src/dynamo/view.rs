@@ -134,9 +134,9 @@ fn replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &K
     entries.next().is_some_and(|first| entries.any(|entry| !entry.has_same_versions(&first)))
 }
 
-/// Builds the table cell that shows what one node stores for `key`: its own entry, then each hinted handoff with an arrow to its
-/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `disagree` whether those replicas
-/// hold different versions.
+/// Builds the table cell that shows what one node stores for `key`: its own versions, then each hint with an arrow to its
+/// intended replica. The two flags affect the cell's style. `is_replica` is true if the node is a replica of the key, and
+/// `disagree` if the replicas hold different versions.
 fn stored_versions_table_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> TableEntry {
     let own = durable.entries.get(key);
     let hints: Vec<_> = durable.hints_for_key(key).collect();

@@ -8,14 +8,14 @@ use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, is_showi
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
-/// The smallest gap between the slowest and fastest nodes' wall clocks at which the whiteboard notes that a clock is behind.
+/// The smallest difference between two nodes' wall clocks at which the lab's diagram points out that the slowest clock is behind.
 const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
 
-/// The key whose versions and requests the whiteboard shows, and where and when an old version of it reappeared, if one did.
+/// The key that the lab's diagram is about. It also records where and when an old version of the key reappeared, if one did.
 struct DisplayedKey {
     key: Key,
-    /// The node that stored a deleted or overwritten version of the key again, and when it did so. `None` unless the whiteboard
-    /// is showing that violation.
+    /// The node on which a deleted or overwritten version of the key reappeared, and when. `None` unless the diagram is showing
+    /// that violation.
     resurrected_at: Option<(ActorId, Time)>,
 }
 
@@ -46,7 +46,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     Whiteboard { panels }
 }
 
-/// Returns when `invariant` was violated, or `None` if the whiteboard is not showing a violation of it.
+/// Returns when `invariant` was violated, or `None` if the lab's diagram is not currently showing a violation of it.
 fn violated_at(past: &TraceSoFar<'_>, invariant: Invariant) -> Option<Time> {
     Some(past.violation().filter(|_| is_showing_violation_of(past, invariant.name()))?.at)
 }
@@ -63,8 +63,8 @@ fn focus_on_resurrected_key(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
     })
 }
 
-/// If the whiteboard is showing a durability violation, finds the latest write that was acknowledged before it but that no node
-/// has stored. Marks that write as lost in `requests`, and returns its key.
+/// Marks a lost write in `requests` and returns its key, if the diagram is showing a durability violation. The lost write is the
+/// latest one acknowledged before the violation that no node now stores or has superseded.
 fn mark_lost_write(
     cluster: &Cluster<'_, DynamoLab>,
     past: &TraceSoFar<'_>,
@@ -89,8 +89,8 @@ fn mark_lost_write(
     })
 }
 
-/// Draws a table of the focused key's versions, with a row for each of its replicas (`owners`) and then for each other node that
-/// holds a version.
+/// Draws a table of the versions of `focus.key`. It has a row for each of the key's replicas (`owners`), then one for each other
+/// node that holds a version.
 fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &DisplayedKey) -> Panel {
     let (settings, key) = (cluster.settings, &focus.key);
     let shows_timestamps = settings.conflicts != ConflictResolution::KeepSiblings;
@@ -139,7 +139,7 @@ fn stored_versions_diagram_item(entry: &VersionSet, shows_timestamps: bool) -> D
     item.tooltip(&super::message::format_versions(entry))
 }
 
-/// The node whose wall clock is furthest behind the fastest one, if the difference is notable.
+/// Returns the node with the slowest wall clock, if it is at least `MIN_NOTABLE_CLOCK_SKEW` behind the fastest.
 fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> {
     let clocks = cluster.clocks.iter().filter(|(id, _)| id.is_node());
     let times = clocks.map(|(id, clock)| (clock.wall_error_nanos(cluster.now), *id));
@@ -147,8 +147,8 @@ fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> 
     (fastest.abs_diff(slowest) >= MIN_NOTABLE_CLOCK_SKEW.0).then_some(node)
 }
 
-/// Draws the timeline row of replica `id` over `period`: its downtime, and each value that it stored for the focused key. If
-/// background load is on (`has_background_load`), only a value that violates an invariant gets a label.
+/// Draws the timeline row of replica `id` over `period`. It shows the replica's downtime and each value that it stored for
+/// `focus.key`. If clients generate their own requests (`has_background_load`), only a resurrected value gets a label.
 fn replica_lane(
     past: &TraceSoFar<'_>,
     id: ActorId,

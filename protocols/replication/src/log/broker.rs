@@ -20,8 +20,8 @@ pub enum PartitionRole {
         leader: ActorId,
         /// The ID of the pending fetch. Responses to other fetches are stale.
         asked: u64,
-        /// True once the follower has handled a response in this epoch which says that its log diverges from the leader's and
-        /// must be truncated.
+        /// True once the follower has handled a response, in this epoch, that tells it to truncate its diverged log. With the
+        /// injected bug `cut_to_leaders_end`, the follower then stops checking for divergence.
         cut: bool,
     },
 }
@@ -49,8 +49,8 @@ pub struct Broker {
     offsets_awaiting_fsync: VecDeque<(SyncId, u16, u64)>,
     /// The ID of the broker's latest fetch request.
     pub(super) last_fetch_id: u64,
-    /// The in-memory state of the group and transaction coordinator, used only while this broker has that role by leading the
-    /// internal partition 0.
+    /// The in-memory state of the coordinator for consumer groups and transactions. It is used only while this broker is the
+    /// coordinator, which is the leader of the internal partition 0.
     pub(super) volatile_coordinator_state: VolatileCoordinatorState,
 }
 
@@ -150,8 +150,9 @@ impl Broker {
         }
     }
 
-    /// Truncates a partition's log to `end_offset`. Also caps the high watermark and the pending fsyncs at that offset, so that
-    /// an earlier fsync cannot make the replacement records count as durable.
+    /// Truncates a partition's log to `end_offset`, and lowers the high watermark and the durable offset to match. It also lowers
+    /// the offset that each pending fsync will make durable. Otherwise an earlier fsync could make the replacement records count
+    /// as durable.
     pub(super) fn truncate_log(&mut self, partition: u16, end_offset: u64, context: &mut Context<'_>) {
         let lost = self.log_end_offset(partition).saturating_sub(end_offset);
         let replica = self.replica_by_partition.get_mut(&partition);
