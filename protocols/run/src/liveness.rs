@@ -10,8 +10,8 @@ use sim::timeline_data::{ExecutedCommand, OperationRecord};
 use sim::trace::{EventKind, Trace};
 use std::collections::BTreeMap;
 
-/// Returns the first case of a client waiting longer than the claim's bound during a healthy period. Byzantine nodes do not
-/// end a healthy period if the claim tolerates that many.
+/// Returns the first case, up to `now`, of a client waiting longer than `claim`'s time limit while the cluster was healthy. The
+/// cluster still counts as healthy with as many Byzantine nodes as `claim` tolerates.
 pub(crate) fn first_liveness_violation(
     trace: &Trace,
     claim: &GuaranteeClaim,
@@ -44,8 +44,9 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
 }
 
-/// Returns the `(start, end)` times of each period up to `now` in which the cluster is healthy enough for the liveness guarantee
-/// `claim` to apply.
+/// Returns the `(start, end)` of each period up to `now` in which the liveness guarantee `claim` applies. A period starts with
+/// the run or when faults are healed, and ends at the next fault. Byzantine nodes end it only if there are more than `claim`
+/// tolerates.
 fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Time, Time)> {
     let mut stretches: Vec<(Time, Time)> = Vec::new();
     let mut since = Some(Time::ZERO);
@@ -114,8 +115,9 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
     stretches
 }
 
-/// If `executed` is a lab-specific fault that `claim` tolerates, returns the time at which it ends by itself, since `heal` does
-/// not end it. The duration is the command's last argument, such as `2s` in `surge c1 16x 2s`.
+/// Returns the time at which the lab-specific fault `executed` ends by itself, since `heal` does not end such faults. Its
+/// duration is the command's last argument, such as `2s` in `surge c1 16x 2s`. Returns `None` for any other command, or if
+/// `claim` does not tolerate the fault.
 fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
     let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&executed.text) else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
@@ -131,8 +133,8 @@ enum CommandEffectOnClusterHealth {
     HealsNodes(Vec<ActorSelector>),
     MakesByzantine(ActorSelector),
     InjectsFault,
-    /// The command is not a fault, but it may start work, such as an upgrade, that takes as long as recovering from one. The
-    /// bound on waiting time therefore starts again.
+    /// The command restarts the time limit within which clients must get a response. It is not a fault, but it may start work,
+    /// such as an upgrade, that takes as long as recovering from one.
     RestartsLivenessDeadline,
     NeitherHarmsNorHeals,
 }
@@ -228,9 +230,9 @@ fn first_stalled_operation(
     None
 }
 
-/// Returns the time by which the client of the operation at `operation_index` must have had a response: `due`, extended by any
-/// pauses between manually issued requests that exceed half of `max_wait`. The bound allows for normal think time but not for
-/// such pauses. Returns `None` if the client stops sending requests before the deadline.
+/// Returns the time by which the client of the operation at `operation_index` must get a response. This is `due`, extended by
+/// each idle gap longer than half of `max_wait` before a request that the user issued manually, since `max_wait` allows only for
+/// normal think time. Returns `None` if the client stops sending requests before the deadline.
 fn deadline_excluding_pauses(
     trace: &Trace,
     operation_index: usize,

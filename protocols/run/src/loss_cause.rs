@@ -16,7 +16,8 @@ pub struct MessageLossCauseFinder<'a> {
 }
 
 impl<'a> MessageLossCauseFinder<'a> {
-    /// Collects the relevant commands from `marks`. `initial_sites` holds the sites at the start of the run.
+    /// Creates a finder from the run's executed commands, `marks`, keeping those that start or end message loss. `initial_sites`
+    /// says which nodes are at each site (data centre) when the run starts, and is used to resolve commands that name a site.
     pub fn new(initial_sites: &Sites, marks: &'a [ExecutedCommand]) -> Self {
         let matters = |mark: &&ExecutedCommand| {
             !mark.nothing_to_do && MESSAGE_LOSS_COMMAND_KEYWORDS.contains(&&*mark.word)
@@ -142,7 +143,8 @@ fn selector_may_match_actor(selector: &ActorSelector, actor: ActorId) -> bool {
     }
 }
 
-/// Whether `links` may include the link from `from` to `to`.
+/// Whether `links` could select the link from `from` to `to`. A role such as `@leader` is assumed to match any node, since its
+/// holder is not known here.
 pub fn may_include_link(links: &LinkSelector, from: ActorId, to: ActorId) -> bool {
     match links {
         LinkSelector::All => true,

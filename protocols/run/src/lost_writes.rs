@@ -48,7 +48,8 @@ struct AcknowledgedWrite {
     response_index: usize,
     invocation_index: usize,
     write: OperationId,
-    /// The index in `acknowledged_writes` of the most recently invoked write, out of this write and those acknowledged before it.
+    /// The index in `acknowledged_writes` of the write that was invoked last, among this entry and all earlier entries. Writes
+    /// can be acknowledged out of order, so it need not be this entry's own index.
     last_invoked_write_index: usize,
 }
 
@@ -212,9 +213,9 @@ fn history_index_of_invocation(trace: &Trace, operation: &OperationRecord) -> us
     trace.history[from..].iter().position(same).map_or(from, |history_index| from + history_index)
 }
 
-/// Whether `read` can show that `write` was lost, rather than being a stale read from an old leader. It can if the same node
-/// answered both in the same term (role version), if the read was answered in a later term, or if a term or answering node is
-/// unknown.
+/// Whether `read` can prove that `write` was lost, as opposed to being a stale read from an old leader. This is true if the read
+/// was answered in a later term (or view) than the write, or by the same node in the same term. It is also true if either term or
+/// answering node is unknown.
 fn can_read_prove_loss(trace: &Trace, write: &OperationRecord, read: &OperationRecord) -> bool {
     let (Some(first), Some(second)) = (write.answered_by, read.answered_by) else { return true };
     let version = |actor: ActorId, history_index: Option<Time>| {

@@ -6,14 +6,15 @@ use sim::lab::{FaultClass, GuaranteeClaim, Lab};
 use sim::parameter::Parameters;
 use sim::trace::Trace;
 
-/// A guarantee to check in a run, with the lab's claim for it. It is checked even if the lab does not offer it under the run's
-/// settings.
+/// A guarantee to check in a run, with the terms on which the lab promises it. It is checked even if the run's settings mean that
+/// the lab does not promise it.
 #[derive(Clone, Debug)]
 pub(crate) struct GuaranteeToCheck {
-    /// The lab's claim for this guarantee, which lists the faults that it tolerates. If the settings changed during the run, it
-    /// keeps only the faults tolerated under all of them, and the longest time bound.
+    /// The terms on which the lab promises this guarantee: the faults that it tolerates and any time limit. If the settings
+    /// changed during the run, this holds the faults tolerated under every version of the settings, and the longest time limit.
     pub claimed_by_lab: GuaranteeClaim,
-    /// The reason why the settings do not offer the guarantee, such as `Not guaranteed with w=1.` `None` if they do.
+    /// Why the lab does not promise this guarantee under the run's settings, such as `Not guaranteed with w=1.` It is `None` if
+    /// the lab does promise it.
     pub not_offered_reason: Option<String>,
 }
 
@@ -40,8 +41,9 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
     terms
 }
 
-/// Returns the guarantees to check, each marked as offered or not, given the `set` commands in the first `event_count` events. A
-/// guarantee that a `set` command withdraws stays withdrawn even if the setting is changed back, because its effects persist.
+/// Returns the guarantees to check after the first `event_count` events, each with whether the lab still promises it. A `set`
+/// command, which changes a setting during the run, can end a promise. Changing the setting back does not restore the promise,
+/// because the effects of the first change persist.
 pub(crate) fn offered_guarantees_after_events(
     lab: &dyn Lab,
     parameters: &Parameters,
@@ -70,7 +72,8 @@ pub(crate) fn offered_guarantees_after_events(
     terms
 }
 
-/// Returns a placeholder claim, with no tolerated faults and no time bound, for a guarantee that the lab does not offer.
+/// Returns a [`GuaranteeClaim`] with no tolerated faults and no time limit. It stands in for a guarantee that the lab does not
+/// promise, and so has no claim for.
 pub(crate) fn placeholder_claim(guarantee: &'static str) -> GuaranteeClaim {
     GuaranteeClaim { guarantee, stands: Vec::new(), within: None, partial_heal: false }
 }

@@ -47,8 +47,9 @@ fn is_read(operation: &OperationRecord) -> bool {
     matches!(operation.function, "read" | "get")
 }
 
-/// Whether the client got a definite response to `operation`. A failed operation counts only if the response gives a reason or
-/// rejects a compare-and-set, since such a rejection need not say which value the server found.
+/// Whether the client got a response saying that `operation` succeeded or failed. A failure normally counts only if its output
+/// gives a reason. A compare-and-set that a server rejected counts without one, because the server need not report the value that
+/// it found.
 pub(crate) fn has_definite_response(operation: &OperationRecord) -> bool {
     match operation.outcome {
         OperationOutcome::Ok => true,

@@ -21,8 +21,8 @@ const SETTINGS_RANDOM_STREAM_ID: u64 = 0x76_6172_7900;
 const LONG_RUN_PROBABILITY_PERCENT: u64 = 1;
 /// The virtual duration (one hour) to which a small share of randomised runs is extended.
 const LONG_RUN_VIRTUAL_DURATION: Time = Time(3_600_000_000_000);
-/// Runs that would take many more events than this are shortened, because some settings cause millions of events per
-/// second.
+/// The approximate maximum number of events in a randomised run. A run that would take many more is shortened, because some
+/// settings cause millions of events per second.
 const MAX_EVENTS_PER_RUN: u64 = 400_000;
 /// The approximate maximum number of events in a randomised run that was extended to an hour. A run that would take more is
 /// shortened.
@@ -34,8 +34,8 @@ const MIN_RANDOM_OPTIONAL_DURATION: Span = Span::millis(10);
 const MIN_RUN_LENGTH: Time = Time(5_000_000_000);
 /// The length of the trial simulation used to estimate a run's event count.
 const TRIAL_DURATION_FOR_EVENT_ESTIMATE: Time = Time(2_000_000_000);
-/// The latest point at which an added random fault may start, as a percentage of the run's length. It comes before 80 %, when
-/// random fault injection (chaos) heals all faults.
+/// The latest time at which `add_random_faults` starts a fault, as a percentage of the run's length. It is below 80 because
+/// random fault injection (chaos) heals all faults at 80 % of the run.
 const FAULT_START_WINDOW_PERCENT: u64 = 70;
 
 /// Returns `run` with this seed and with settings and faults chosen at random from it. Settings that `run` has changed
@@ -131,8 +131,8 @@ fn log_uniform(rng: &mut KeyedRng, low: u64, high: u64) -> u64 {
     (drawn / unit * unit).clamp(low, high)
 }
 
-/// Shortens the run to about `max_events` events, extrapolating from a simulation up to `trial_end`. Returns false if that
-/// simulation gets stuck, as it can when the settings make a cluster send a million messages at once.
+/// Shortens `run` if it would take more than about `max_events` events, as estimated by a trial simulation up to `trial_end`.
+/// Returns true unless the trial could not continue, as when the settings make a cluster send a million messages at once.
 fn try_shorten_to_event_limit(run: &mut Run, trial_end: Time, max_events: u64) -> bool {
     let mut world = run.lab().start(run.simulator_setup());
     let tried = trial_end.min(run.end);
@@ -148,8 +148,8 @@ fn try_shorten_to_event_limit(run: &mut Run, trial_end: Time, max_events: u64) -
 
 // --- faults ---
 
-/// Adds faults from the lab's fault model in forms that chaos does not generate: on two nodes at once, on a single
-/// client, or in one direction for a long time.
+/// Schedules random faults of the kinds that the lab is designed to tolerate. They cover cases that ordinary random fault
+/// injection (chaos) does not: two nodes at once, a single client, or one direction of a link for a long time.
 fn add_random_faults(run: &mut Run, rng: &mut KeyedRng) {
     let lab = run.lab();
     let population = lab.population(&run.parameters);

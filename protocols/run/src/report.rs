@@ -104,8 +104,8 @@ impl RunExecution {
         self.is_done
     }
 
-    /// Simulates at most `max_events` events up to a moment, without checking the history yet. Returns whether it got there or
-    /// cannot go further.
+    /// Simulates at most `max_events` events towards `until`, without checking the history. Returns false if it hit that limit
+    /// first, and true if it reached `until` or the simulation cannot continue.
     pub(crate) fn advance_to(&mut self, until: RunPosition, max_events: u64) -> bool {
         self.simulation.advance(until, max_events, &mut TraceRecorder::for_trace(&mut self.trace))
             != StopReason::EventLimitReached
@@ -138,8 +138,8 @@ impl RunExecution {
         self.set_commands(commands);
     }
 
-    /// Returns the position at which to schedule a new command so that it runs before the next event. Its time is as round a
-    /// number as possible.
+    /// Returns the position at which to schedule a new command so that it runs before the next event. Of the possible times, it
+    /// picks one with few digits, such as 1.2 s rather than 1.2037 s.
     pub(crate) fn position_for_new_command(&mut self) -> RunPosition {
         self.simulation.hand_moment()
     }
@@ -179,7 +179,7 @@ impl RunExecution {
         !self.checker.has_pending_work()
     }
 
-    /// Whether the lab claims, under this run's settings, the main guarantee that the history is checked for.
+    /// Whether the lab promises, under this run's settings, the guarantee that [`Self::main_guarantee_verdict`] reports on.
     pub(crate) fn is_main_guarantee_claimed(&self) -> bool {
         self.checker.is_main_guarantee_claimed()
     }
@@ -209,7 +209,8 @@ impl RunExecution {
         self.simulation.standings()
     }
 
-    /// The verdict on the lab's main guarantee for the history so far.
+    /// The consistency checker's verdict on the history so far. It covers only the first of the lab's guarantees that can be
+    /// checked from the history, such as linearizability.
     pub fn main_guarantee_verdict(&self) -> LiveVerdict {
         self.checker.main_guarantee_verdict(&self.trace, self.simulation.events())
     }
@@ -241,8 +242,8 @@ impl RunExecution {
         guarantee_status::attribute_violation(&self.run, &self.trace, guarantee, event)
     }
 
-    /// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee that the
-    /// lab does not offer under the run's settings.
+    /// Whether a violation of the invariant with the ID `invariant` at `event` fails the run. It does, unless that ID also names
+    /// a guarantee that the lab does not promise under the settings used up to `event`.
     pub fn is_violation_a_failure(&self, invariant: &str, event: EventId) -> bool {
         guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
@@ -278,7 +279,8 @@ impl RunExecution {
         }
     }
 
-    /// The report together with the notes on its settings and commands.
+    /// Builds the document that `potholes run --json` prints: the report, the display titles for its IDs, and warnings about the
+    /// run's settings and commands.
     pub fn report_document(&self) -> JsonReportDocument {
         let report = self.report();
         let titles =
@@ -437,7 +439,7 @@ pub struct ReportTitlesById {
     /// The lab's title.
     #[serde(rename = "lab")]
     pub lab_title: &'static str,
-    /// The standard name of each guarantee and invariant, by ID.
+    /// The display title of each guarantee and invariant, by ID.
     #[serde(rename = "guarantees")]
     pub titles_by_property_id: SortedMap<&'static str, Cow<'static, str>>,
     /// The title of each measure, by ID.
@@ -486,7 +488,7 @@ pub struct RunReport {
     pub invariants: Vec<InvariantReport>,
     /// The commands that had no effect, with the reasons.
     pub nothing_to_do: Vec<IneffectiveCommand>,
-    /// The link to the end of this run, without `#`.
+    /// The URL fragment (the part after `#`) of a link that opens this run at its end.
     pub link: String,
     /// Why the run was stopped early, if it was.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -494,8 +496,8 @@ pub struct RunReport {
 }
 
 impl RunReport {
-    /// Whether a claimed guarantee or an `always` invariant was violated, even by a fault outside the lab's fault model.
-    /// Guarantees that the settings do not claim are ignored.
+    /// Whether a guarantee or an `always` invariant was violated. Guarantees that the lab does not promise under the run's
+    /// settings are ignored. A violation counts even if it was caused by a fault that the lab is not designed to tolerate.
     pub fn has_violation(&self) -> bool {
         self.claims.iter().any(|claim| claim.counts && claim.holds == Some(false))
             || self.invariants.iter().any(|invariant| invariant.counts && invariant.holds == Some(false))
@@ -557,7 +559,8 @@ pub struct OperationCounts {
     pub unknown: u64,
     /// Operations still pending when the run ended.
     pub open: u64,
-    /// Completed operations that never got a response. Latency measures exclude them.
+    /// Operations that ended without a response, for example because the client timed out. They are also counted under their
+    /// outcome, and latency measures exclude them.
     pub unanswered: u64,
 }
 
@@ -630,8 +633,8 @@ pub struct GuaranteeVerdictReport {
     /// A description of what caused the violation, or `None` if the guarantee was not violated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub blame: Option<String>,
-    /// Whether a violation of this guarantee fails the run. It is false if the lab does not offer the guarantee under the run's
-    /// settings, or if the guarantee does not apply yet.
+    /// Whether a violation of this guarantee fails the run. It is false if the lab does not promise the guarantee under the run's
+    /// settings, or promises it only once the current faults have healed.
     #[serde(skip)]
     pub counts: bool,
 }
@@ -643,7 +646,7 @@ pub struct ViolationEvidenceReport {
     pub sentence: String,
     /// The time of the violation, in nanoseconds.
     pub at_ns: u64,
-    /// The event that caused the violation.
+    /// The ID of the event that caused the violation.
     pub event: u64,
     /// The explanation of why the operations violate the guarantee, one step per entry. It is empty if no checker produced a
     /// counterexample.
@@ -671,7 +674,8 @@ pub struct InvariantReport {
     /// A description of the violation, or `None` if the invariant was not violated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sentence: Option<String>,
-    /// Whether the lab claims this property under the run's settings.
+    /// Whether a violation of this invariant fails the run. It does not if the invariant is a guarantee that the lab does not
+    /// promise under the run's settings.
     #[serde(skip)]
     pub counts: bool,
 }

@@ -71,7 +71,7 @@ impl Run {
         run
     }
 
-    /// Returns the setup that the kernel starts from. Its commands are sorted, and disabled ones are left out.
+    /// Returns the inputs that the simulator needs to start this run. They include only the enabled commands, in execution order.
     pub fn simulator_setup(&self) -> RunSetup {
         RunSetup {
             parameters: self.parameters.clone(),
@@ -125,7 +125,8 @@ pub struct ParsedRun {
     pub run: Run,
     /// The moment that was on screen when the run was saved. Defaults to the start.
     pub shown: RunPosition,
-    /// The [`short_digest`] of the trace up to the moment `shown`, if one was saved.
+    /// The saved hash of the run's events up to the position [`Self::shown`], if any, truncated by [`short_digest`]. It is used
+    /// to detect a replay that differs from the original.
     pub digest: Option<u64>,
     /// A warning that the run may not replay as it did when it was saved, for example because the lab has changed since or the
     /// text is truncated.

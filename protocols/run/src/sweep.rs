@@ -82,7 +82,8 @@ pub struct SweepViolationRecord {
     pub at_ns: u64,
     /// A description of the violation.
     pub sentence: String,
-    /// A sentence that attributes the violation to a pothole, a fault or the settings.
+    /// A sentence that says what caused the violation: a pothole (a deliberate bug that can be switched on), a fault or the
+    /// settings.
     pub blame: String,
     /// The command line that reproduces the run with this violation.
     pub replay: String,
@@ -110,8 +111,8 @@ pub struct SeedResult {
     pub operations: OperationCounts,
     /// Why the run was stopped early, if it was.
     pub stopped: Option<String>,
-    /// If the run was stopped early or a guarantee has no verdict: a message that says so and gives the command line that
-    /// reproduces the run.
+    /// A message that says why this seed's result is inconclusive, with the command line that reproduces the run. It is `None`
+    /// unless the run was stopped early or a guarantee has no verdict.
     pub open: Option<String>,
 }
 
@@ -494,13 +495,14 @@ impl MeasureDistribution {
         Some(Self { seeds, low_is_bad, min, p1: rank(1)?, p50: rank(50)?, p99: rank(99)?, max: rank(100)? })
     }
 
-    /// The 1st or 99th percentile, whichever is worse. `None` if there are fewer than 100 seeds.
+    /// The value at which the worst 1 % of seeds begin: the 1st percentile if lower values are worse, and otherwise the 99th.
+    /// Returns `None` if fewer than 100 seeds have a value.
     pub fn worst_one_percent_threshold(&self) -> Option<f64> {
         let tail = if self.low_is_bad { self.p1 } else { self.p99 };
         (self.seeds >= MIN_SEEDS_FOR_TAIL_PERCENTILE).then_some(tail)
     }
 
-    /// The minimum or the maximum, whichever is worse.
+    /// The worst value over all seeds: the minimum if lower values are worse (`low_is_bad`), and otherwise the maximum.
     pub fn worst_value(&self) -> f64 {
         if self.low_is_bad { self.min } else { self.max }
     }

@@ -116,8 +116,8 @@ enum PastedLinkKind {
     DamagedHomeworkAssignment,
     #[default]
     HomeworkAssignmentOrLesson,
-    /// A link to a run whose text is uncompressed and lacks the `shown` line that normally ends it, so it may have been cut
-    /// short.
+    /// A link to a run that may have been cut short. Its text is uncompressed and lacks the usual last line, `shown …`, which
+    /// gives the playback position.
     TruncatedRun,
     Run,
 }

@@ -96,9 +96,9 @@ impl Playback {
         self.lab().check_in(command, self.parameters(), &self.run.commands)
     }
 
-    /// Schedules `command` at the moment shown and then shows the moment just after it ran. Its time is the roundest one before
-    /// the next event. If the run already continues past the moment shown, a new branch is created with only the earlier commands
-    /// and this one.
+    /// Runs `command` at the current playback position and moves to just after it. The command's time is rounded to few digits,
+    /// but stays before the next event. If the run already continues past this position, a new branch is created with only the
+    /// earlier commands and this one.
     ///
     /// # Errors
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
@@ -169,7 +169,7 @@ impl Playback {
         self.cancel_seek();
     }
 
-    /// Discards the trace records that are later than the state of `latest_simulation`, after that has been rewound.
+    /// Discards the trace records that `latest_simulation` has not reached. Call this after rewinding that simulation.
     fn truncate_trace_to_latest_simulation(&mut self) {
         self.trace_version = self.trace_version.wrapping_add(1);
         let Self { trace, latest_simulation, .. } = self;
@@ -228,8 +228,8 @@ impl Playback {
 
     // --- editing ---
 
-    /// Replaces the list of commands, reusing the computed prefix that both lists share. [`Playback::advance_pending_work`] then
-    /// returns to the moment shown.
+    /// Replaces the run's commands, as an undoable edit. What was simulated before the first changed command is reused. Call
+    /// [`Playback::advance_pending_work`] to get back to the current playback position.
     pub fn set_commands(&mut self, commands: Vec<TimedCommand>) {
         self.replace_commands_with_undo_label(commands, "edit the commands");
     }
@@ -296,8 +296,8 @@ impl Playback {
         self.replace_run(run, &label, true);
     }
 
-    /// Changes the length of the run. With chaos enabled, this restarts the run on a new branch. Otherwise past events
-    /// are unaffected.
+    /// Changes the virtual time at which the run ends. If random fault injection (chaos) is on, its schedule depends on that
+    /// time, so the run restarts on a new branch. Otherwise past events are unaffected.
     pub fn set_end_time(&mut self, end: Time) {
         let mut run = self.run.clone();
         run.end = end.clamp(Time(1), crate::run::MAX_RUN_LENGTH);
@@ -384,7 +384,8 @@ impl Playback {
         self.simulate_events_at_time_zero();
     }
 
-    /// Runs whatever is scheduled at the very start of the run, so that `latest_simulation` never holds a partly simulated moment.
+    /// Runs the commands scheduled at the very start of the run. Afterwards, `latest_simulation` includes everything at
+    /// [`RunPosition::START`].
     fn simulate_events_at_time_zero(&mut self) {
         let mut budget = u64::MAX;
         self.simulate_within_event_budget(RunPosition::START, &mut budget);
@@ -396,8 +397,8 @@ impl Playback {
         }
     }
 
-    /// Makes `commands` the enabled commands. If the simulation has already reached the first command that differs from the old
-    /// list, it is rewound to the last keyframe before that command.
+    /// Gives the simulation `commands` as its new list of commands to execute. If it has already reached the first command that
+    /// differs from the old list, it is rewound to the last snapshot (keyframe) before that command.
     fn apply_enabled_commands(&mut self, commands: Arc<[TimedCommand]>) {
         let same =
             self.enabled_commands.iter().zip(commands.iter()).take_while(|(old, new)| old == new).count();
@@ -466,9 +467,9 @@ impl Playback {
         self.redo_stack.last().map(|edit| edit.label.clone())
     }
 
-    /// Reverts the last edit and returns its label. [`Playback::advance_pending_work`] then returns to the moment shown. The edited run
-    /// is preserved as a branch. If the edit created a branch, the parent branch becomes current again, with its whole
-    /// future.
+    /// Reverts the last edit and returns its label, or `None` if there is nothing to undo. The edited run stays available as a
+    /// branch. If the edit created that branch, the parent becomes current again, including its commands after the fork. Call
+    /// [`Playback::advance_pending_work`] to get back to the current playback position.
     pub fn undo(&mut self) -> Option<String> {
         let mut edit = self.undo_stack.pop()?;
         if edit.created_branch.is_none() && !self.is_prefix_of_another_branch() {
@@ -533,8 +534,9 @@ impl Playback {
         branch.reached = self.latest_simulated_moment;
     }
 
-    /// Whether another branch has the same parameters, seed, chaos level and length, and starts with all of the current run's
-    /// commands. If so, an undo need not save the current run as a branch, so a series of undos saves only the longest version.
+    /// Whether another branch's run is the current run plus zero or more later commands, with the same parameters, seed, chaos
+    /// level and length. An undo normally saves the current run as a branch, but skips that if this is true. A series of undos
+    /// therefore saves only the longest version.
     fn is_prefix_of_another_branch(&self) -> bool {
         let same = |run: &Run| {
             run.parameters == self.run.parameters

@@ -17,7 +17,8 @@ impl Playback {
         self.shown_moment_cache.actor_roles.get_or_init(|| self.lab().cast(self.parameters()))
     }
 
-    /// The lab's diagram of the moment shown, or `None` if the lab draws none.
+    /// The lab's own diagrams of its state at the current playback position, as shown in the Overview tab. Returns `None` if the
+    /// lab draws none.
     pub fn whiteboard(&self) -> Option<&Whiteboard> {
         let draw = || {
             let past = TraceSoFar::new(
@@ -31,9 +32,9 @@ impl Playback {
         self.shown_moment_cache.whiteboard.get_or_init(draw).as_ref()
     }
 
-    /// Returns the violation that the lab's diagram should show: the earliest up to the moment shown that counts as a failure. If
-    /// there is none, it is the earliest violation of a guarantee that is not offered, because the diagram should show what
-    /// happened either way.
+    /// Returns the violation to show in the lab's diagrams: the earliest one that fails the run, up to the current playback
+    /// position. If none does, returns the earliest violation of a guarantee that the lab does not promise, so that the diagrams
+    /// still show what happened.
     fn first_violation(&self) -> Option<Violation<'_>> {
         let guarantees = self.guarantee_statuses().iter().filter_map(|promise| {
             let breach = promise.broken.as_ref()?;
@@ -54,7 +55,8 @@ impl Playback {
         first.map(|(.., violation)| violation)
     }
 
-    /// The rules that fired after `from` and up to `to`. This replays that stretch of the run.
+    /// Returns a record of each time that an actor applied one of the protocol's rules, after position `from` and up to `to`.
+    /// This replays that part of the run.
     pub fn rules_fired_between(&self, from: RunPosition, to: RunPosition) -> Vec<RuleFiring> {
         self.replay_to(from)
             .advance_collecting_rules(to.min(self.latest_simulated_moment), MAX_EXPLANATION_REPLAY_EVENTS)
@@ -86,8 +88,8 @@ impl Playback {
         steps.iter().map(&mut explain).collect()
     }
 
-    /// Returns the events in which the sender may have decided to send `message`: the event that started the disk sync, if the
-    /// message waited for one, and then the event that sent it.
+    /// Returns the events in which the sender may have decided to send `message`, oldest first. The last is the event that sent
+    /// it. If the message was held back until a disk sync finished, the event that started the sync comes first.
     fn possible_send_decision_events(&self, message: &MessageArrow) -> Vec<EventId> {
         let sync = self.trace.event(message.sent_by).filter(|record| record.kind == EventKind::DiskSynced);
         sync.map(|record| record.trigger).into_iter().chain([message.sent_by]).collect()
@@ -102,7 +104,8 @@ impl Playback {
             .collect()
     }
 
-    /// The rules that fired during an event. This replays the run from the previous keyframe.
+    /// Returns a record of each protocol rule that an actor applied during `event`. This replays the run from the previous
+    /// snapshot (keyframe).
     pub fn rules_fired_in(&self, event: EventId) -> Vec<RuleFiring> {
         let Some((before, at)) = self.moments_before_and_after(event) else { return Vec::new() };
         let mut firings = self.rules_fired_between(before, at);

@@ -12,22 +12,22 @@ use sim::time::RunPosition;
 pub const EVENTS_PER_KEYFRAME: u64 = 2_000;
 /// The default memory limit for keyframes, in bytes.
 pub const DEFAULT_MEMORY_BUDGET_BYTES: u64 = 192 << 20;
-/// The number of snapshot bytes that take as long to copy as one event takes to simulate. It is used to space large keyframes
-/// further apart.
+/// The snapshot size, in bytes, that takes as long to copy as one event takes to simulate. A snapshot of `n` times this size is
+/// followed by at least `n` events before the next, so that copying does not dominate.
 const SNAPSHOT_BYTES_COSTING_ONE_EVENT: u64 = 2_048;
 
 /// A snapshot of the simulation.
 struct Keyframe {
-    /// The moment at which the snapshot was taken, or `None` for the initial state, in which not even the commands at time zero
-    /// have run. The snapshot has everything up to this moment, except commands that a later edit scheduled at exactly this
-    /// moment.
+    /// The position in the run at which the snapshot was taken. It is `None` for the initial state, in which not even the
+    /// commands at time zero have run. If a later edit schedules a command at exactly this position, the snapshot does not
+    /// include it.
     taken_at: Option<RunPosition>,
     event_count: u64,
     size_bytes: u64,
     simulation: Box<dyn Running>,
 }
 
-/// The keyframes of one run, in chronological order.
+/// Snapshots of one run's simulation (keyframes), oldest first. Seeking replays from the nearest one instead of from the start.
 pub(super) struct Keyframes {
     frames: Vec<Keyframe>,
     events_per_keyframe: u64,
@@ -48,7 +48,8 @@ impl Keyframes {
         }
     }
 
-    /// Discards all keyframes and starts over from `start`, keeping the interval and the budget.
+    /// Replaces all snapshots with the initial state `start`. The number of events between snapshots and the memory limit stay
+    /// the same.
     pub fn discard_all_and_start_from(&mut self, start: Box<dyn Running>) {
         *self = Self {
             events_per_keyframe: self.events_per_keyframe,
@@ -88,7 +89,8 @@ impl Keyframes {
         (self.last().event_count + distance).saturating_sub(events).max(1)
     }
 
-    /// Saves a snapshot of `simulation` if a keyframe is due.
+    /// Saves a snapshot of `simulation`, which is at position `moment`, if enough events have passed since the last one (see
+    /// [`Self::events_until_next_keyframe`]). Other snapshots may be evicted to stay within the memory limit.
     pub fn save_if_due(&mut self, simulation: &dyn Running, moment: RunPosition) {
         let event_count = simulation.events().0;
         if event_count <= self.last().event_count || self.events_until_next_keyframe(event_count) > 1 {
@@ -135,7 +137,7 @@ impl Keyframes {
         self.truncate(self.frames.partition_point(|frame| frame.taken_at.is_none_or(|bound| bound < moment)));
     }
 
-    /// Drops the keyframes taken after `moment` or after more than `events` events.
+    /// Keeps only the snapshots that were taken at or before `moment` and that include at most `events` events.
     pub fn retain_up_to(&mut self, moment: RunPosition, events: u64) {
         let within = |frame: &Keyframe| {
             frame.event_count <= events && frame.taken_at.is_none_or(|bound| bound <= moment)

@@ -54,7 +54,8 @@ use sim::whiteboard::Whiteboard;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-/// The maximum number of events that one call replays to collect the nodes' decision notes or the protocol rules that fired.
+/// The maximum number of events replayed to explain one part of a run. Such a replay collects the reasons that nodes give for
+/// their decisions, or the protocol rules that they apply.
 const MAX_EXPLANATION_REPLAY_EVENTS: u64 = 100_000;
 
 /// A player for one run, with seeking, branches and undo. It holds the run, the trace simulated so far and the moment that the
@@ -80,10 +81,11 @@ pub struct Playback {
     shown_state_predates_edit: bool,
     /// The moment that [`Playback::advance_pending_work`] is seeking to, or `None` if no seek is in progress.
     seek_target: Option<RunPosition>,
-    /// The simulation that is replaying towards `seek_target`, kept here between calls when the event budget runs out.
+    /// The simulation that is partway through replaying to `seek_target`. It is kept here when [`Playback::advance_pending_work`]
+    /// reaches its event limit, so that the next call can resume it.
     seeking_simulation: Option<Box<dyn Running>>,
-    /// After a switch back to a branch, how far that branch had been simulated before. [`Playback::advance_pending_work`]
-    /// simulates up to this moment again.
+    /// The position that the current branch had been simulated to when the user last left it. After a switch back to the branch,
+    /// [`Playback::advance_pending_work`] simulates that far again.
     resimulation_target: RunPosition,
     /// The reason why the simulation cannot continue, if it has stopped.
     stop_reason: Option<Arc<str>>,
@@ -104,7 +106,8 @@ pub struct Playback {
     last_search_without_violation: Option<(Parameters, u64)>,
 }
 
-/// Values derived lazily from the moment shown. Reset whenever that moment changes.
+/// Results that are computed on first use for the current playback position, such as the cluster view and the guarantees'
+/// statuses. They are cleared whenever the position changes.
 #[derive(Default)]
 struct ShownMomentCache {
     view: OnceCell<ClusterView>,
@@ -191,8 +194,8 @@ impl Playback {
         playback
     }
 
-    /// A warning that explains why this replay may differ from what the link's sender saw. A digest mismatch is
-    /// detected only once the saved moment has been reached.
+    /// A warning that this replay may differ from what the sender of its link saw, with the reason. A difference in the events
+    /// themselves is detected only once playback reaches the position saved in the link.
     pub fn replay_mismatch_warning(&self) -> Option<&str> {
         self.version_mismatch_warning.as_deref()
     }
@@ -251,7 +254,8 @@ impl Playback {
         self.trace_version
     }
 
-    /// The part of the trace that the timeline draws.
+    /// The data that the timeline draws, such as each actor's states, the messages and the client operations. It covers
+    /// everything simulated so far.
     pub fn timeline(&self) -> &TimelineData {
         &self.trace.story
     }
@@ -281,8 +285,8 @@ impl Playback {
         self.last_search_without_violation = Some((parameters.clone(), runs));
     }
 
-    /// The number of other runs that were tried with the current parameters and program and violated no guarantee. It is zero if
-    /// this run has a violation at the moment shown.
+    /// The number of runs that the last search for a violation tried without finding one. It is zero if the parameters or the
+    /// program have changed since, or if this run has a violation by the current playback position.
     pub fn violation_free_search_run_count(&self) -> u64 {
         let noted = self
             .last_search_without_violation
@@ -302,7 +306,7 @@ impl Playback {
         self.shown_simulation().digest()
     }
 
-    /// A hash of all state at the moment shown.
+    /// A hash of all actor states, disks and messages in flight at the current playback position.
     pub fn state_digest(&self) -> u64 {
         self.shown_simulation().state_digest()
     }
@@ -317,13 +321,13 @@ impl Playback {
         self.lab().invariants().iter().zip(self.shown_simulation().standings().iter().cloned()).collect()
     }
 
-    /// Checks every invariant with a full scan of the state shown, which is slow. Returns the name and message of each
-    /// violated invariant.
+    /// Checks every invariant from scratch against the cluster's state at the current playback position, which is slow. Returns
+    /// the ID of each violated invariant and a description of the violation.
     pub fn scan_for_violations(&self) -> Vec<(&'static str, String)> {
         self.shown_simulation().scan()
     }
 
-    /// The link to this run at this moment, without `#`.
+    /// Returns the URL fragment (the part after `#`) of a link that opens this run at the current playback position.
     pub fn shareable_link(&self) -> String {
         self.run.to_link(self.shown_moment, Some(self.trace_digest()))
     }
@@ -363,14 +367,15 @@ impl Playback {
 
     // --- verdicts ---
 
-    /// Returns the main guarantee, and whether the lab claims it under the run's settings. The main guarantee is the lab's first
-    /// that can be checked from the history, and the one that [`Self::first_checked_guarantee_verdict`] reports on.
+    /// Returns the first of the lab's guarantees that can be checked from the history, and whether the lab promises it under the
+    /// run's settings. [`Self::first_checked_guarantee_verdict`] reports on this guarantee.
     pub fn first_checked_guarantee_claim_status(&self) -> (check::names::Guarantee, bool) {
         (self.checker.main(), self.checker.is_main_guarantee_claimed())
     }
 
-    /// Whether the verdict of a history checker serves as this lab's overall result. If not, ignore [`Self::first_checked_guarantee_verdict`] and
-    /// use [`Self::guarantee_statuses`].
+    /// Whether [`Self::first_checked_guarantee_verdict`] alone can be presented as the run's pass or fail result. It is false if
+    /// the lab's data model is transactional or has no checker. In that case, ignore that verdict and use
+    /// [`Self::guarantee_statuses`].
     pub fn is_checker_verdict_overall_result(&self) -> bool {
         self.checker.is_verdict_overall_result()
     }
@@ -380,15 +385,16 @@ impl Playback {
         self.checker.uncheckable_reason()
     }
 
-    /// The verdict on the main guarantee for the history up to the moment shown.
+    /// The consistency checker's verdict on the history up to the current playback position. It covers only the first of the
+    /// lab's guarantees that can be checked from the history, such as linearizability.
     pub fn first_checked_guarantee_verdict(&self) -> &LiveVerdict {
         self.shown_moment_cache
             .verdict
             .get_or_init(|| self.checker.main_guarantee_verdict(&self.trace, self.shown_event_count()))
     }
 
-    /// The status of each of the lab's guarantees at the moment shown. Those offered under the run's settings come
-    /// first.
+    /// The status of each of the lab's guarantees at the current playback position. Those that the lab promises under the run's
+    /// settings come first.
     pub fn guarantee_statuses(&self) -> &[GuaranteeStatus] {
         self.shown_moment_cache.guarantee_statuses.get_or_init(|| {
             crate::guarantee_status::guarantee_statuses(
@@ -401,14 +407,16 @@ impl Playback {
         })
     }
 
-    /// Returns the earliest violation up to the moment shown. Guarantees that the settings do not offer are ignored.
+    /// Returns the guarantee that was violated first, and its violation, up to the current playback position. Guarantees that the
+    /// lab does not promise under the run's settings are ignored.
     pub fn first_violated_guarantee(&self) -> Option<(&GuaranteeStatus, &GuaranteeViolation)> {
         let counts = self.guarantee_statuses().iter().filter(|promise| promise.counts_toward_run_failure());
         let broken = counts.filter_map(|promise| Some((promise, promise.broken.as_ref()?)));
         broken.min_by_key(|(_, breach)| breach.event)
     }
 
-    /// Returns every violation of an offered guarantee or an invariant up to the moment shown.
+    /// Returns each violation that fails the run, up to the current playback position, as `(guarantee or invariant, time,
+    /// event)`. Guarantees that the lab does not promise under the run's settings are left out.
     pub(crate) fn all_violations(&self) -> Vec<(SearchGoal, Time, EventId)> {
         let promises = self
             .guarantee_statuses()
@@ -437,7 +445,8 @@ impl Playback {
         crate::ineffective_commands::ineffective_commands(&self.run, &self.trace, self.shown_moment, ended)
     }
 
-    /// Describes the waiting clients if no client is getting responses at the moment shown.
+    /// Returns the outage at the current playback position, if there is one. In an outage, clients have been waiting for a
+    /// response for much longer than usual.
     pub fn current_outage(&self) -> Option<&Outage> {
         let seen = self
             .shown_moment_cache
@@ -446,8 +455,8 @@ impl Playback {
         seen.as_ref()
     }
 
-    /// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee
-    /// that the settings do not offer.
+    /// Whether a violation of the invariant with the ID `invariant` at `event` fails the run. It does, unless that ID also names
+    /// a guarantee that the lab does not promise under the settings used up to `event`.
     pub fn violation_counts_as_failure(&self, invariant: &str, event: EventId) -> bool {
         crate::guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
@@ -462,8 +471,8 @@ impl Playback {
         index.and_then(|index| dues.get(index)).copied().unwrap_or(InvariantGuaranteeStatus::NotGuaranteed)
     }
 
-    /// The counterexample to the main guarantee, if that is violated at the moment shown and [`Playback::advance_pending_work`]
-    /// has found one.
+    /// The operations that violate the guarantee that [`Self::first_checked_guarantee_verdict`] reports on. Returns `None` unless
+    /// it is violated at the current playback position and [`Playback::advance_pending_work`] has found a counterexample.
     pub fn counterexample(&self) -> Option<&Counterexample> {
         let broken = matches!(self.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. });
         let evidence = self.shown_moment_cache.counterexample.get_or_init(|| {
@@ -542,8 +551,8 @@ impl Playback {
         }
     }
 
-    /// Returns the first result of a finished counterfactual search for which `matches` returns true. Results for an older
-    /// version of the trace are ignored.
+    /// Returns the first set of causes found for a violation that satisfies `matches`. Causes are found by simulating variants of
+    /// the run (see [`Playback::advance_counterfactual_searches`]). Those found for an older version of the trace are ignored.
     pub fn find_counterfactual_causes(
         &self,
         matches: impl Fn(&CounterfactualCauses) -> bool,
@@ -576,8 +585,9 @@ impl Playback {
         self.attach_decision_notes(steps)
     }
 
-    /// Explains how `operations` came to have their results, as steps in chronological order. If `decisive` holds the result of a
-    /// counterfactual search, the explanation also uses the step and the commands that it found to cause the violation.
+    /// Explains how `operations` got their results, as steps in chronological order. `decisive` optionally holds a violation's
+    /// causes, found by simulating variants of the run. The explanation then also uses the event at which the bug did its damage,
+    /// and the commands without which the violation does not occur.
     pub fn explain_operations(
         &self,
         operations: &[OperationId],
@@ -616,15 +626,16 @@ impl Playback {
         steps
     }
 
-    /// Returns the time and event of the actor's latest fact with this name, up to the moment shown. This tells when a
-    /// field got its current value.
+    /// Returns when, and in which event, `actor` last reported a record named `fact`, up to the current playback position. The
+    /// inspector uses this to show when a field of the actor's state got its current value.
     pub fn when_actor_last_recorded_fact(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> {
         let last = EventId(self.shown_event_count().0.checked_sub(1)?);
         let mut facts = self.trace.facts_by_name_up_to(last, fact);
         facts.find(|fact| fact.actor == actor).map(|fact| (fact.at, fact.event))
     }
 
-    /// Returns the nodes' notes on why they acted, after `from` and up to `to`. This replays that part of the run.
+    /// Returns the explanations that nodes gave for their decisions, such as why a vote was denied, after position `from` and up
+    /// to `to`. They are not stored in the trace, so this replays that part of the run.
     pub fn decision_notes_between(&mut self, from: RunPosition, to: RunPosition) -> Vec<DecisionNote> {
         self.collect_decision_notes_by_replay(from, to.min(self.latest_simulated_moment))
     }
@@ -666,8 +677,8 @@ impl Playback {
         self.shown_simulation().preview(command)
     }
 
-    /// When playback reaches the moment saved in the link that it was opened from, compares the trace digest with the link's and
-    /// sets `version_mismatch_warning` if they differ.
+    /// Sets `version_mismatch_warning` if a run opened from a link replays differently from the original. The link holds a
+    /// position and a hash of the events up to it. The hash is checked once, when playback is at that position.
     fn warn_if_replay_diverged(&mut self) {
         if let Some((at, digest)) = self.expected_trace_digest.take_if(|(at, _)| *at == self.shown_moment)
             && digest != short_digest(self.trace_digest())

@@ -21,7 +21,8 @@ pub enum PlaybackProgress {
 /// The kind of significant event at which [`Playback::seek_next_significant_event`] stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SignificantEventKind {
-    /// An actor recorded a significant fact. Holds its index in [`sim::Trace::facts`].
+    /// An actor reported something that the lab marks as significant, such as becoming leader. Holds the record's index in
+    /// [`sim::Trace::facts`].
     Fact(u32),
     /// A command ran. Holds its index in [`sim::TimelineData::marks`].
     Command(u32),
@@ -115,8 +116,8 @@ impl Playback {
         self.jump_to(RunPosition::end_of(time));
     }
 
-    /// If the state on display belongs to the run as it was before an edit, finishes the pending seek now, so that the state
-    /// belongs to the edited run.
+    /// Brings the displayed state up to date after an edit, by finishing the pending seek at once. Does nothing if the displayed
+    /// state already reflects the edit.
     pub(super) fn finish_seek_after_edit(&mut self) {
         if self.shown_state_predates_edit {
             self.jump_to(self.seek_target.unwrap_or(self.shown_moment));
@@ -160,9 +161,9 @@ impl Playback {
         true
     }
 
-    /// Returns a simulation from which to replay up to `to`: the one on display if it is usable and no further from `to`, or else
-    /// a copy of the latest keyframe at or before `to`. The one on display is copied if `keep_shown_state` is true, and moved out
-    /// otherwise.
+    /// Returns the simulation state from which `to` is quickest to reach by replaying. This is the displayed state if it reflects
+    /// all edits and lies between `to` and the last snapshot (keyframe) at or before `to`, and otherwise a copy of that snapshot.
+    /// The displayed state is copied if `keep_shown_state` is true, and moved out otherwise.
     fn nearest_state_to_replay_from(&mut self, to: RunPosition, keep_shown_state: bool) -> Box<dyn Running> {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
         if !self.shown_state_predates_edit
@@ -258,8 +259,8 @@ impl Playback {
         done
     }
 
-    /// After the event budget has stopped the simulation, runs any commands that are still due at the moment reached, so that
-    /// `latest_simulation` does not hold a partly simulated moment.
+    /// Runs any commands that are still due at the position where the event limit stopped `latest_simulation`. Afterwards,
+    /// everything scheduled at that position has happened.
     fn finish_commands_at_current_instant(&mut self) {
         let bound = self.moment_after_events(self.latest_simulation.events().0);
         self.latest_simulation.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
@@ -268,10 +269,11 @@ impl Playback {
 
     // --- moments of events ---
 
-    /// Returns the earliest moment that includes the first `event_count` events.
+    /// Returns the earliest position in the run at which the first `event_count` events have happened.
     ///
-    /// This is normally the time of the last event and the number of events at that instant. If a command ran that was
-    /// scheduled at a later position than the instant had events, the result is that command's moment.
+    /// This is normally the last event's time, with the number of events other than commands at that time. A command can be
+    /// scheduled after more events than occur at its time, such as after the fifth when there are only three. If such a command
+    /// has run, the result is its scheduled position.
     pub(crate) fn moment_after_events(&self, event_count: u64) -> RunPosition {
         let records = &self.trace.events;
         let count = (event_count as usize).min(records.len());
@@ -422,8 +424,9 @@ impl Playback {
         .max()
     }
 
-    /// Moves to just after the next significant event: a fact that the lab marks as significant, a command, a completed
-    /// operation or a violation. Returns its kind, or `None` if none was found.
+    /// Moves to just after the next significant event and returns its kind, or `None` if none was found. An event is significant
+    /// if it runs a command, completes an operation, violates an invariant or reports something that the lab marks as
+    /// significant, such as a new leader.
     pub fn seek_next_significant_event(&mut self) -> Option<SignificantEventKind> {
         self.finish_seek_after_edit();
         let from = self.shown_event_count();

@@ -12,8 +12,8 @@ use sim::trace::{Trace, TraceRecorder};
 
 /// The number of evenly spaced times in a run at which the lab's metrics are computed for plotting.
 const METRIC_SAMPLES_PER_RUN: u64 = 150;
-/// How many simulated events take as long as computing the metrics over 1,000 trace records. It is used to charge each sample to
-/// the event budget.
+/// The cost of computing the metrics over 1,000 trace records, as the number of events that could be simulated in the same time.
+/// Each sample's cost counts towards the `max_events` limit of [`MeasureSampler::advance_sampling`].
 const EVENT_EQUIVALENTS_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
@@ -39,9 +39,9 @@ impl MeasureSampler {
         }
     }
 
-    /// Simulates about `max_events` more events of `run`, no further than the position `simulated_until`, and takes the samples
-    /// that fall due. Returns true if work remains. `run` must be unchanged up to the moment that the sampler has reached, but
-    /// later commands may differ.
+    /// Simulates about `max_events` more events of `run`, and computes the lab's metrics at each sample time that it reaches. It
+    /// takes no samples beyond `simulated_until`, and returns true if another call is needed to get there. Between calls, `run`
+    /// may change only in commands that the sampler has not reached yet.
     pub fn advance_sampling(&mut self, run: &Run, simulated_until: RunPosition, max_events: u64) -> bool {
         let commands = enabled_commands(&run.commands);
         if commands != self.commands {

@@ -40,11 +40,12 @@ use time_series::TimeSeries;
 /// The number of points that a rate or latency plot has within the length of one sliding window. With 10, a window of 1 s gives a
 /// point every 100 ms.
 pub const POINTS_PER_SLIDING_WINDOW: u64 = 10;
-/// The length of a run divided by the length of the sliding window for rates and percentiles, before the window is rounded up.
+/// The number of sliding windows that fit end to end in a run, which sets the window length for plots of rates and percentiles.
+/// That length is then rounded up, so fewer may fit.
 const SLIDING_WINDOWS_PER_RUN: u64 = 30;
 
-/// The window length for a run that ends at `end`: a thirtieth of the run, rounded up to 1, 2 or 5 times a power of
-/// ten.
+/// Returns the length of the sliding window over which rates and latency percentiles are plotted, for a run that ends at `end`.
+/// It is a thirtieth of the run, rounded up to 1, 2 or 5 times a power of ten.
 pub fn sliding_window_length(end: Time) -> Span {
     let nanos =
         round_up_to_nice_step(end.0.max(SLIDING_WINDOWS_PER_RUN) as f64 / SLIDING_WINDOWS_PER_RUN as f64);
@@ -115,7 +116,8 @@ impl Plot {
         Self::new(plot.id, plot.title, plot.unit, plot.doc, &lines)
     }
 
-    /// Creates a plot of the field at index `field_index` of the named fact, with one curve per actor.
+    /// Creates a plot of a number that actors report in the trace's `facts`, with one curve per actor. `name` is the kind of
+    /// record, such as `committed`, and `field_index` selects one of its fields.
     pub fn for_fact_field(name: &'static str, field_index: u8) -> Self {
         Self::for_titled_fact_field(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
     }
@@ -131,7 +133,8 @@ impl Plot {
         Self::new(&format!("fact {name} {field_index}"), &title, "", &doc, &[("", quantity)])
     }
 
-    /// Creates a plot of the lab's metric at index `measure_index`, measured from the start of the run up to each point.
+    /// Creates a plot of the lab's metric at `measure_index`, or returns `None` if there is no such metric. The plot is
+    /// cumulative: its value at time `t` is the metric computed over the run from the start to `t`.
     pub fn for_measure(lab: &dyn Lab, measure_index: usize) -> Option<Self> {
         let measure = lab.measures().get(measure_index)?;
         Some(Self {
@@ -177,8 +180,8 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
     plots
 }
 
-/// Returns every available plot: those of [`default_plots`], one per metric, and one per numeric field of a recently recorded
-/// fact.
+/// Returns every plot that the user can choose. These are the [`default_plots`], one for each of the lab's metrics, and one for
+/// each integer field of the recent records in `trace.facts`.
 pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {
     let measures = (0..lab.measures().len()).filter_map(|at| Plot::for_measure(lab, at));
     let facts = plottable_fact_fields(trace)
@@ -187,7 +190,8 @@ pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {
     default_plots(lab).into_iter().chain(measures).chain(facts).collect()
 }
 
-/// Finds a plot by ID. A fact's plot exists only once the trace contains such a fact.
+/// Returns the plot with this ID, if there is one. An ID such as `fact committed 0` names a field of a record that actors report,
+/// and is found only once `trace.facts` has such a record.
 pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     if let Some(plot) = default_plots(lab).into_iter().find(|plot| plot.id == id) {
         return Some(plot);
@@ -200,8 +204,8 @@ pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     Some(Plot::for_titled_fact_field(lab.names(), fact.name, value.parse().ok()?))
 }
 
-/// Returns `(fact name, field index)` for each integer field of the facts that actors have recorded. Only the most recent facts
-/// are scanned, because every kind of fact recurs.
+/// Returns `(record name, field index)` for each integer field of the records that actors have reported in `trace.facts`. Only
+/// the latest 4,000 records are scanned, on the assumption that every kind of record keeps recurring.
 fn plottable_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
     const MAX_FACTS_SCANNED: usize = 4_000;
     let mut found = SortedSet::new();

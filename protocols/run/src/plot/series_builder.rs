@@ -12,8 +12,8 @@ use sim::trace::{HistoryStep, Trace};
 /// Builds the time series of one plotted quantity, such as a rate or a latency percentile, incrementally as the trace grows.
 pub(super) struct QuantitySeriesBuilder {
     pub quantity: PlottedQuantity,
-    /// How many trace records have been processed: entries of `trace.history` for a rate or a latency, and of `trace.facts` for a
-    /// fact field.
+    /// The number of trace records processed so far. They are entries of `trace.history` for a rate or a latency, and of
+    /// `trace.facts` for a number that actors report.
     processed_record_count: usize,
     accumulator: SeriesAccumulator,
 }
@@ -22,8 +22,8 @@ enum SeriesAccumulator {
     Rate(RateSeries),
     Latency(LatencySeries),
     Fact(FactFieldTimeSeries),
-    /// Each node's term or view number over time. The map counts how many of each node's state periods (`bands`) have been
-    /// processed.
+    /// Each node's term or view number over time. The map holds, for each node, how many of the role and state changes in its
+    /// timeline lane have been processed.
     TermsByNode(FactFieldTimeSeries, SortedMap<ActorId, usize>),
 }
 
@@ -44,14 +44,16 @@ impl QuantitySeriesBuilder {
         Self { quantity, processed_record_count: 0, accumulator }
     }
 
-    /// Starts the series for `actor` with `value` at time zero. Does nothing unless the plotted quantity is a field of a fact.
+    /// Starts the series for `actor` with `value` at time zero. Does nothing unless the plot shows a number that actors report in
+    /// the trace's `facts`.
     pub fn set_initial_value(&mut self, actor: ActorId, value: f64) {
         if let SeriesAccumulator::Fact(facts) = &mut self.accumulator {
             facts.add_sample(actor, Time::ZERO, value);
         }
     }
 
-    /// Processes the new records of the trace, which must be complete up to `up_to`.
+    /// Extends the series with the records added to `trace` since the last call. The run must have been simulated up to the time
+    /// `up_to`, because the points until then are finalised.
     pub fn process_new_records(&mut self, trace: &Trace, up_to: Time) {
         let Self { quantity, processed_record_count, accumulator } = self;
         match accumulator {
@@ -134,7 +136,8 @@ fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: Hist
     }
 }
 
-/// Returns the completion time and the latency in milliseconds if the step is a successful response.
+/// If the history entry `step` completes a successful operation, returns the completion time and the operation's latency in
+/// milliseconds.
 fn response_latency(trace: &Trace, step: HistoryStep) -> Option<(Time, f64)> {
     let HistoryStep::Completed(id) = step else { return None };
     let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
@@ -303,7 +306,8 @@ impl LatencySeries {
     }
 }
 
-/// The time series of one numeric fact field, per actor.
+/// Builds one time series per actor from a number that actors report in `trace.facts`, such as a commit index. `fact_name` and
+/// `field_index` select the number.
 struct FactFieldTimeSeries {
     fact_name: &'static str,
     field_index: u8,

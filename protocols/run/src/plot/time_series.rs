@@ -44,7 +44,8 @@ impl TimeSeries {
         &self.points
     }
 
-    /// Returns the held or interpolated value at time `at_seconds`. Returns `None` before the first point and in a gap.
+    /// Returns the value at time `at_seconds`, or `None` before the first point or in a gap. Between points, a step function
+    /// keeps the earlier value, and any other series is interpolated linearly.
     pub fn value_at(&self, at_seconds: f64) -> Option<f64> {
         let next = self.points.partition_point(|point| point.0 <= at_seconds);
         let (before, value) = *self.points.get(next.checked_sub(1)?)?;
