@@ -32,11 +32,12 @@ use sim::time::{ParseSpanError, RunPosition, Time};
 pub const FORMAT_VERSION: u32 = 1;
 /// The maximum size of a run's text, in bytes.
 pub const MAX_RUN_TEXT_BYTES: usize = 256 * 1024;
-/// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time, even when saving
-/// the command makes it longer than it was typed.
+/// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time. That includes the
+/// spaces that saving may add to a command, as when `a|b` becomes `a | b`.
 pub const MAX_LINE_BYTES: usize = 20 * 1024;
 
-/// The maximum number of bytes of an external program's recorded output that are written on one `recording` line.
+/// The maximum number of bytes of data on one `recording` line of a run file. These lines store an external program's output, so
+/// that the run can be replayed without the program.
 const PROGRAM_OUTPUT_BYTES_PER_LINE: usize = 4_000;
 
 /// An error in the text of a run, with its line number.
@@ -52,7 +53,8 @@ pub struct ParseRunError {
 /// The kinds of error in the text of a run.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum ParseRunErrorKind {
-    /// The `potholes` header is missing. Holds the start of the first line.
+    /// The text is not a run file, because its first statement is not a header such as `potholes 1`. Holds the start of the line
+    /// that was found instead.
     #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_first_line(.0))]
     NotARun(String),
     /// The format version is not supported.
@@ -91,7 +93,8 @@ pub enum ParseRunErrorKind {
     /// The run's length is zero or exceeds the maximum.
     #[error("a run must be longer than zero and at most ten hours, not {0}")]
     Length(String),
-    /// The `shown` time is after the end of the run, or a command is scheduled after the maximum run length.
+    /// A time is too late. Either the saved playback position (the `shown` line) is after the end of the run, or a command is
+    /// scheduled after the maximum run length.
     #[error("{0} is after the end of the run")]
     AfterEnd(RunPosition),
     /// A parameter is unknown or its value is invalid.
@@ -183,15 +186,17 @@ pub fn has_run_header(text: &str) -> bool {
     matches!(split_first_word(first), ("potholes", format) if format.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Whether the text of a run has a `shown` line, which records the time that was on screen. Potholes writes that line last in
-/// every file and link, so a text without it may be truncated.
+/// Whether the text of a run has a `shown` line, which records the playback position at the time of saving. That line ends every
+/// saved file and link, so a text without it may be truncated.
 pub(crate) fn has_saved_playhead_line(text: &str) -> bool {
     text.lines().any(|line| split_first_word(line.trim()).0 == "shown")
 }
 
-/// Whether `text` may be a saved run whose end was cut off, because it lacks the final `shown` line. Handwritten runs need no
-/// such line and are exempt. They are recognised by a `lab` line that has no revision and is not the last line, since Potholes
-/// always writes the revision.
+/// Whether `text` may be a saved run whose end was cut off. Saving always ends a run with a `shown` line (the playback position),
+/// so this is true if that line is missing.
+///
+/// Handwritten runs need no `shown` line and are exempt. A run counts as handwritten if its `lab` line has no revision number
+/// (`lab raft` rather than `lab raft 2`) and is not the last line, because saving always writes the revision.
 fn may_be_truncated(text: &str) -> bool {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let lab = lines.find(|line| split_first_word(line).0 == "lab").unwrap_or_default();
@@ -199,7 +204,8 @@ fn may_be_truncated(text: &str) -> bool {
     !by_hand && !has_saved_playhead_line(text)
 }
 
-/// The warning for a run's text that lacks its final `shown` line and so may be truncated.
+/// The warning that a run's text may be truncated. It is given when the `shown` line, which ends every saved run and holds the
+/// playback position, is missing.
 const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends with a “shown” line, and this one has none. Copy it again, or \
      add “shown 0s” if you wrote it by hand";
 
@@ -377,10 +383,10 @@ fn reject_duplicate_statement(
     if is_first_occurrence { Ok(()) } else { Err(ParseRunErrorKind::Twice(keyword)) }
 }
 
-/// Parses a moment followed by a command, such as `1.5s cut n1 | n2`.
+/// Parses a time (a [`RunPosition`]) followed by a command, such as `1.5s cut n1 | n2`.
 ///
 /// # Errors
-/// Fails if the moment or the command is malformed.
+/// Fails if the time or the command is malformed.
 pub fn parse_timed_command(text: &str) -> Result<TimedCommand, ParseRunErrorKind> {
     let (moment, words) = split_first_word(text.trim());
     let moment: RunPosition = moment.parse()?;
@@ -426,16 +432,16 @@ impl Run {
         Ok(opened)
     }
 
-    /// Whether the run's text would stay within [`MAX_RUN_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. The saved text
-    /// can be longer than what was typed (`a|b` becomes `a | b`).
+    /// Whether the run's text would stay within [`MAX_RUN_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. Pass the
+    /// command's length as saved, which can exceed the typed length (`a|b` becomes `a | b`).
     pub fn has_room_for_command(&self, extra_bytes: usize) -> bool {
         // Space for the new command's moment and for the `shown` and `digest` lines.
         const BYTES_RESERVED_FOR_FINAL_LINES: usize = 200;
         self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_RUN_TEXT_BYTES
     }
 
-    /// Serialises the run in the text format, optionally with the moment on screen (`shown_moment`) and the trace hash at that
-    /// moment (`trace_digest`). The same inputs always produce the same text.
+    /// Serialises the run in the text format. `shown_moment` is the playback position to save, and `trace_digest` is the hash of
+    /// the run's trace at that position; both are optional. The same inputs always produce the same text.
     pub fn to_text(&self, shown_moment: Option<RunPosition>, trace_digest: Option<u64>) -> String {
         let about = self.lab().about();
         let mut text = format!("potholes {FORMAT_VERSION}\nlab {} {}\n", about.id, about.revision);
@@ -524,7 +530,8 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
     parser.finish(last)
 }
 
-/// Validates the `potholes VERSION` header line.
+/// Checks that `line` is the header of a run file: the word `potholes`, followed by [`FORMAT_VERSION`]. Any other version is an
+/// error.
 fn validate_header_line(line: &str) -> Result<(), ParseRunErrorKind> {
     let (name, format) = split_first_word(line);
     if name != "potholes" {

@@ -15,15 +15,17 @@ pub struct ResourceBudget {
     pub resource_name: &'static str,
     /// How many units of the resource the token bucket holds when full, before any growth.
     pub burst_capacity: u64,
-    /// How many units of the resource the token bucket regains per second of virtual time, before any growth.
+    /// How many units of the resource the token bucket regains per second of virtual time, at the start of a run. The rate rises
+    /// later if [`Self::capacity_growth_period`] is set.
     pub refill_per_second: u64,
-    /// The period of linear growth: in each period, the capacity and the refill rate increase by their initial values. Growth
-    /// stops after 20 minutes of virtual time. `None` keeps both constant.
+    /// Makes the budget grow linearly with virtual time. The capacity and the refill rate are twice their initial values after
+    /// one period, three times after two, and so on for up to 20 minutes. `None` keeps both constant.
     pub capacity_growth_period: Option<Span>,
 }
 
 impl ResourceBudget {
-    /// Scales `amount`, an initial capacity or refill rate, by the factor by which this budget has grown at time `now`.
+    /// Returns the value that `amount`, an initial capacity or refill rate, has grown to at time `now`. See
+    /// [`Self::capacity_growth_period`] for how it grows.
     fn scale_for_elapsed_time(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.capacity_growth_period else { return amount };
         let extra = u128::from(amount) * u128::from(now.0.min(MAX_BUDGET_GROWTH_DURATION.0))
@@ -38,7 +40,7 @@ impl ResourceBudget {
 pub struct BudgetBalance {
     /// The amount of the resource that can be spent now.
     pub available: u64,
-    /// The balance that would be available if the token bucket were full.
+    /// The token bucket's current capacity, which is the most that `available` can be.
     pub capacity: u64,
 }
 
@@ -56,7 +58,8 @@ struct TokenBucket {
 pub(crate) struct TokenBuckets(Vec<TokenBucket>);
 
 impl TokenBuckets {
-    /// Spends `amount`, overdrawing the budget if necessary, and returns what remains.
+    /// Spends `amount` from the budget, and returns the remaining balance. Spending never fails: if too little is available, the
+    /// bucket goes into debt, and the balance is 0 until refills have repaid it.
     pub fn spend(&mut self, budget: &ResourceBudget, amount: u64, now: Time) -> BudgetBalance {
         let second = u128::from(Span::secs(1).0);
         let index =

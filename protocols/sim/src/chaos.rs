@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// How often chaos injects faults.
+/// How often random faults are injected into a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ChaosLevel {
@@ -68,8 +68,9 @@ impl fmt::Display for ChaosLevel {
 }
 
 impl ChaosLevel {
-    /// Returns the probability that each fault class is enabled in a run, in basis points, and a percentage that scales the
-    /// class's mean interval between faults (see [`fault_class_sampling_parameters`]).
+    /// Returns how often this level injects faults, as (probability, interval scale). The probability, in basis points, is the
+    /// chance that each fault class is enabled in a run. The scale is a percentage applied to the class's mean interval between
+    /// faults (see [`fault_class_sampling_parameters`]).
     const fn fault_frequency_parameters(self) -> (u32, u64) {
         match self {
             ChaosLevel::None => (0, 100),
@@ -85,7 +86,7 @@ impl ChaosLevel {
 pub struct ChaosTargets {
     /// The numbers of nodes, spares and clients.
     pub population: ActorCounts,
-    /// The roles that selectors accept, such as `leader`.
+    /// The roles by which a fault can target a node, such as `leader` in `crash @leader`.
     pub roles: &'static [&'static str],
     /// The IDs of the Byzantine behaviours that the lab implements, such as `equivocate`.
     pub lies: &'static [&'static str],
@@ -93,11 +94,11 @@ pub struct ChaosTargets {
 
 /// The point in a run at which all faults are healed, as a percentage of the run's length.
 const HEAL_TIME_PERCENT_OF_RUN: u64 = 80;
-/// The maximum number of faults per class, which bounds the plan of a very long run.
+/// The maximum number of faults generated per class. It keeps the list of fault commands small even for a very long run.
 const MAX_FAULTS_PER_CLASS: u64 = 400;
 
-/// Returns the ID that keys this fault class's own random number stream, and the base mean interval between its faults in
-/// milliseconds.
+/// Returns (random stream ID, mean interval) for a fault class. The ID gives the class a random number stream of its own. The
+/// interval between faults is in milliseconds, before the [`ChaosLevel`] scales it.
 fn fault_class_sampling_parameters(class: &FaultClass) -> (u64, u64) {
     match class {
         FaultClass::Crash => (1, 2_500),
@@ -120,8 +121,9 @@ fn fault_class_sampling_parameters(class: &FaultClass) -> (u64, u64) {
     }
 }
 
-/// Generates the random fault commands for a run that ends at `end`, drawn from the classes in `faults`. They are sorted by time,
-/// fall on whole milliseconds and include a final `heal`, which only Byzantine faults may follow.
+/// Generates the random fault commands for a run that ends at `end`, drawn from the classes in `faults`. The commands are sorted
+/// by time and fall on whole milliseconds. A `heal` command ends the faults before the run ends; only Byzantine faults may start
+/// after it.
 pub fn plan_faults(
     seed: u64,
     level: ChaosLevel,
@@ -220,8 +222,8 @@ impl<'a> FaultGenerator<'a> {
         (-libm::log(self.rng.random_fraction()) * mean as f64) as u64
     }
 
-    /// Makes this fault class's once-per-run choices. A loss, duplication or reordering class may degrade all links from time
-    /// zero; a Byzantine or disk-wipe class picks the nodes that it will affect.
+    /// Makes the random choices that last for the whole run, before individual faults are generated. A loss, duplication or
+    /// reordering class may degrade all links from time zero. A Byzantine or disk-wipe class picks the nodes that it will affect.
     fn make_once_per_run_choices(&mut self) {
         let share = [50, 200, 500, 1_000][self.rng.random_below(4) as usize];
         let mut quality = LinkQualityOverrides::default();
@@ -371,8 +373,8 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    /// Partitions the network for a random duration. Either isolates the node with some role, or splits the nodes into two or
-    /// three groups and adds some of the clients to them.
+    /// Partitions the network for a random duration. Sometimes it isolates whichever node has a randomly chosen role, such as the
+    /// leader. Otherwise it splits the nodes into two or three groups and adds some of the clients to them.
     fn inject_partition(&mut self, at: Time) {
         let span = Some(self.random_duration());
         if !self.targets.roles.is_empty() && self.rng.chance_in_basis_points(2_500) {
@@ -487,7 +489,8 @@ impl<'a> FaultGenerator<'a> {
         self.schedule(at, Command::Clock { who, change, span });
     }
 
-    /// Breaks a disk for a while, then restarts its node, because a node aborts when its disk fails.
+    /// Applies the disk fault `change` to a random node for a random duration. Shortly after the fault ends, restarts the node,
+    /// because a node aborts when its disk fails.
     fn inject_disk_failure(&mut self, at: Time, change: DiskFaultOrRepair) {
         let (who, span) = (ActorSelector::Actor(self.random_node_id()), self.random_duration());
         self.schedule(at, Command::Disk { who: who.clone(), change, span: Some(span) });

@@ -34,7 +34,7 @@ pub struct ClientTimers<T> {
     pub give_up: T,
 }
 
-/// A client's request rate and deadline.
+/// A client's timing: how long it pauses between requests, and when it abandons one.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestPacing {
     /// The mean time between a response and the next request, or `None` if the client sends only the user's requests.
@@ -75,7 +75,7 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     /// An operation that the client can perform.
     type Request: Clone + Debug + Serialize + Send + Sync + 'static;
 
-    /// The lab's timers that the client uses for its think time, retries and deadline. The
+    /// The values of the lab's timer type that the client sets for its think time, retries and deadline. The
     /// [`default_pacing!`](crate::default_pacing) macro can define both this and [`Requests::pace`].
     const TIMERS: ClientTimers<<Self::Protocol as Protocol>::Timer>;
     /// The outcome that the history records for an abandoned request.
@@ -101,8 +101,8 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
         context: &mut Context<'_, Self::Protocol>,
     ) -> (OperationId, ActorId);
 
-    /// Sends the open request. `is_retry` is true for a retry after a timeout. Returns the timeout of this attempt, or `None`
-    /// to wait without retrying.
+    /// Sends `open`, the request in progress. `is_retry` is true for a retry after a timeout. Returns the timeout of this
+    /// attempt, or `None` to wait without retrying.
     fn send(
         &mut self,
         open: &mut OutstandingRequest<Self::Request>,
@@ -118,7 +118,8 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
         context: &mut Context<'_, Self::Protocol>,
     );
 
-    /// Handles a message. For the response to the open request, call [`Client::take_request_for_response`] and then [`Client::complete_request`].
+    /// Handles a message that the client receives. If it is the response to the request in progress, call
+    /// [`Client::take_request_for_response`] and then [`Client::complete_request`].
     fn on_message(
         client: &mut Client<Self>,
         from: ActorId,
@@ -296,13 +297,13 @@ impl<M: Requests> Client<M> {
         open
     }
 
-    /// Removes the open request, for a lab that matches responses to requests in its own way. The caller must then call
-    /// [`Client::complete_request`].
+    /// Removes and returns the request in progress, if any, for a lab that matches responses to requests in its own way. The
+    /// caller must then call [`Client::complete_request`].
     pub fn take_outstanding_request(&mut self) -> Option<OutstandingRequest<M::Request>> {
         self.outstanding_request.take()
     }
 
-    /// Sends the open request to `node` instead, without counting it as a retry.
+    /// Resends the request in progress to `node`, without counting this as a retry.
     pub fn redirect(&mut self, node: ActorId, context: &mut Context<'_, M::Protocol>) {
         if let Some(open) = &mut self.outstanding_request {
             open.node = node;

@@ -102,8 +102,8 @@ impl Clock {
         self.wall_offset_nanos = self.wall_offset_nanos.saturating_add(nanos);
     }
 
-    /// Returns the earliest true time at which the monotonic clock reaches `deadline`, or [`Time::MAX`] if it never does. If
-    /// the deadline had already passed at the last rate change, returns the time of that change.
+    /// Returns the earliest true (simulator) time at which the monotonic clock reaches `deadline`, or [`Time::MAX`] if it never
+    /// does. If the deadline had already passed when the drift was last set, returns the time at which it was set.
     #[inline]
     pub fn simulated_time_of_monotonic_deadline(&self, deadline: Time) -> Time {
         let wait = deadline.since(self.reading_at_rate_change).0;

@@ -10,7 +10,8 @@ use std::sync::{Arc, OnceLock};
 /// The maximum length of a program, in bytes.
 pub const MAX_PROGRAM_BYTES: usize = 32 * 1024;
 
-/// The first line of a placeholder text that stands in for source code when the nodes run an external executable.
+/// The comment line that marks a program as an external executable. Such a program has no source code, so its text is this line
+/// followed by a description.
 pub const EXTERNAL_PROGRAM_HEADER: &str = "//! The nodes run an external program.";
 
 /// The source of a learner's program. Clones are cheap and share the parsed form, so running many seeds parses the program only
@@ -22,7 +23,7 @@ struct ProgramTextAndOrigin {
     source: Box<str>,
     /// The name of the file that the program was loaded from, if any.
     file_name: Option<Box<str>>,
-    /// The command-line options that selected an external program.
+    /// The command-line options with which the user specified an external executable for the nodes to run.
     command_line_options: Vec<String>,
     /// The recorded output of an external program, which allows a replay without the program. The lab defines its encoding.
     recorded_output: Option<Box<str>>,
@@ -52,8 +53,9 @@ impl ProgramSource {
         Self::from_parts(text, Some(file.into()), Vec::new(), None)
     }
 
-    /// Creates the source of a program that runs as an external executable, with `text` as its description. `options` are the
-    /// command-line options that selected the executable, and `recording` is its saved output, which allows a replay without it.
+    /// Creates a stand-in for the source code of an external executable, with `text` as its description. `options` are the
+    /// command-line options with which the user specified the executable. `recording` is its saved output, which allows a replay
+    /// without it.
     pub fn external(text: &str, options: Vec<String>, recording: Option<&str>) -> Self {
         Self::from_parts(text, None, options, recording.map(Box::from))
     }
@@ -79,7 +81,8 @@ impl ProgramSource {
         self.text().starts_with(EXTERNAL_PROGRAM_HEADER)
     }
 
-    /// The command-line options that selected an external program. Empty if the program came from a file or a link.
+    /// The command-line options with which the user specified an external executable for the nodes to run. Empty if the program
+    /// was loaded from a file or a shared link instead.
     pub fn command_line_options(&self) -> &[String] {
         &self.0.command_line_options
     }

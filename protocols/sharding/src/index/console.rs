@@ -19,7 +19,8 @@ pub struct OperatorConsole {
     /// The last restart command, which may not be durable yet.
     last_command: Option<RestartCommand>,
     unsynced_writes: UnsyncedWrites,
-    /// Whether the last command has completed and its target is serving again.
+    /// Whether the most recent restart is finished: the index server has executed the command and reported that it is serving
+    /// again. Also true if there has been no restart.
     is_last_restart_done: bool,
     /// When each index server last reported that it is serving. Cleared whenever a restart command is issued, so that older
     /// reports do not count.
@@ -27,7 +28,8 @@ pub struct OperatorConsole {
 }
 
 impl OperatorConsole {
-    /// Recovers the last restart command, if any, and treats it as incomplete until its target reports otherwise.
+    /// Starts the console from its durable state. If that holds a restart command, the restart counts as unfinished until its
+    /// index server reports otherwise.
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
         context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);

@@ -10,7 +10,8 @@ pub(super) const OUT_OF_SERVICE_ROLE: Role = Role::new(RoleCategory::Candidate, 
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// The console started. `unsure` is true if it recovered a restart command that may not have completed.
+    /// The operator console, the node that orders index servers to restart, has started. `unsure` is true if it found a restart
+    /// command on its disk that may not have completed.
     #[says("{}", describe_console_start(me, *unsure))]
     #[values()]
     #[role(CONSOLE_ROLE)]

@@ -5,7 +5,8 @@ use sim::prelude::*;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 #[bytes(60)]
 pub enum Message {
-    /// A storage server asks an index server for its membership data. `number` is the lookup ID, which the response repeats.
+    /// A lookup: a storage server asks an index server for the membership data that it needs in order to serve clients. `number`
+    /// is the lookup ID, which the response repeats.
     #[says("lookup {number}")]
     #[detail("lookup request {number} asks the index for the storage server's membership data")]
     #[asks]

@@ -53,7 +53,7 @@ use settings::Settings;
 use sim::prelude::*;
 use storage::StorageServer;
 
-/// The metadata service outages lab.
+/// The lab that simulates outages of a metadata service, modelled on those of Amazon S3 in 2017 and DynamoDB in 2015.
 #[derive(Clone, Debug)]
 pub struct MetadataOutageLab;
 

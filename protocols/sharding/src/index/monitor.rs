@@ -13,7 +13,8 @@ pub struct Monitor {
     in_service_storage_servers: SmallVec<[ActorId; 16]>,
     /// The lease duration, or `None` if storage servers hold no leases.
     lease_duration: Option<Span>,
-    /// Each storage server's lease, as reconstructed from the facts that it reports. All times are on that server's own clock.
+    /// The monitor's own record of each storage server's lease, built from the lookups and renewals that the server reports. All
+    /// times are on that server's own clock.
     leases: SortedMap<ActorId, TrackedLease>,
 }
 
@@ -70,8 +71,8 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
 }
 
 impl Monitor {
-    /// Updates storage server `id`'s lease from `fact`, and reports a violation if the server served a client after the lease
-    /// expired. A lease starts when the lookup that obtained it was sent.
+    /// Tracks the lease of storage server `id` from `fact`, an event that the server has just reported. Reports a violation if
+    /// the event is serving a client after the lease expired. A lease is counted from when the lookup that obtained it was sent.
     fn check_lease(&mut self, id: ActorId, fact: &Fact, report: &mut MonitorReport) {
         let (Some(duration), now) = (self.lease_duration, report.actor_monotonic_time()) else { return };
         let lease = self.leases.entry(id).or_default();

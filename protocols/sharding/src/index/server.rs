@@ -95,7 +95,8 @@ impl IndexServer {
         context.rule("restart", || format!("reloads its index, and cannot serve lookups for {load}"));
     }
 
-    /// Persists a new restart command, and ignores duplicates.
+    /// Handles the console's restart command with the sequence number `number`. A new command is written to disk, and the restart
+    /// begins once that write is durable. Duplicate and older commands are ignored.
     fn on_restart_command(&mut self, number: u64, context: &mut Context<'_>) {
         let unsynced = self.restart_command_awaiting_fsync;
         let last = unsynced.map_or(self.last_executed_restart_number, |(_, number)| number);

@@ -95,10 +95,12 @@ impl Settings {
         self.index_server_ids().any(|index| index == actor)
     }
 
-    /// Whether the index has enough capacity for the lab to guarantee progress. A lookup must fit in its timeout, and with one
-    /// index server down the rest must be able to handle both three times the normal rate of lease renewals and the rate of
-    /// retries under backoff. With a lookup per request (`on_path`), the lookups of all clients must fit in a client's retry
-    /// timeout instead.
+    /// Whether the index servers have enough capacity for the lab to guarantee progress.
+    ///
+    /// With leases, a lookup must fit in its timeout. Also, with one index server down, the rest must be able to handle each of two
+    /// loads: three times the normal rate of lease renewals, and the rate of retries under backoff.
+    ///
+    /// With a lookup per request (`on_path`), the index must answer the lookups of all clients within a client's retry timeout.
     pub fn can_guarantee_progress(&self) -> bool {
         if self.on_path {
             // Allow for each client's current lookup and one that it has abandoned.

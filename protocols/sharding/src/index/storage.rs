@@ -31,7 +31,7 @@ struct RequestAwaitingLookup {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct StorageServer {
-    /// The lease's expiry on this server's clock, or `None` if it is out of service.
+    /// When the lease expires, on this server's clock. `None` if the server has no lease.
     lease_expires_at: Option<Time>,
     /// The ID of the latest lookup that this server sent to the index. IDs count up from 1.
     last_lookup_id: u64,
@@ -67,8 +67,8 @@ impl StorageServer {
         storage
     }
 
-    /// Whether the server considers itself in service. One that holds a lease does so until the lease's expiry timer fires; one
-    /// that does a lookup per request always does.
+    /// Whether the server believes that it may serve clients. With leases, this is true from getting a lease until its expiry
+    /// timer fires. It is always true if the server consults the index on every request instead.
     pub fn is_in_service(&self) -> bool {
         self.uses_lookup_per_request || self.lease_expires_at.is_some()
     }
@@ -145,8 +145,9 @@ impl StorageServer {
         context.set_timer(Timer::RenewLease, pause.max(Span::micros(1)));
     }
 
-    /// Handles index server `from`'s response to lookup `number`: renews the lease if that lookup is still outstanding, and
-    /// otherwise discards the response. A server that does a lookup per request serves the waiting client instead.
+    /// Handles the response of index server `from` to the lookup with ID `number`. With leases, it renews the lease if that
+    /// lookup is still outstanding, and otherwise discards the response. With a lookup per request, it serves the client that was
+    /// waiting for the lookup.
     fn on_lookup_response(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
         if self.uses_lookup_per_request {
             return self.serve_request_after_lookup(from, number, context);
@@ -177,8 +178,8 @@ impl StorageServer {
         context.set_timer(Timer::RenewLease, Span(lease.0 / 2) + jitter);
     }
 
-    /// Serves a client's request if the lease is valid, and otherwise rejects it. A server that does a lookup per request holds
-    /// the request until the index responds instead.
+    /// Handles a client's request. With leases, the server serves it if its lease is valid, and otherwise rejects it. With a
+    /// lookup per request, the server queries the index and holds the request until the index responds.
     fn on_get(&mut self, from: ActorId, request_id: u64, context: &mut Context<'_>) {
         if self.uses_lookup_per_request {
             self.defer_request_until_lookup(from, request_id, context);

@@ -5,7 +5,8 @@ use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
 
-/// The length of virtual time that the whiteboard's load chart and outage timeline show, except early in a run.
+/// The length of virtual time that the whiteboard's load chart and outage timeline show. Early in a run they show 8 s instead, so
+/// that the events do not crowd at the left edge.
 const TIMELINE_SPAN: Span = Span::secs(16);
 const HEALTHY_STYLE: ItemStyle = SeriesColour(3);
 const LOAD_SERIES_STYLE: ItemStyle = SeriesColour(0);
@@ -20,8 +21,8 @@ pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'
     Whiteboard { panels: vec![load, servers_panel(cluster), outages] }
 }
 
-/// Draws the chart of lookups sent and answered in time per second, against the capacity of the index servers. `violated` is the
-/// ID of the violated guarantee or invariant to highlight, or empty.
+/// Draws a chart of two rates per second: lookups sent, and lookups answered before their timeout. It compares them with the
+/// capacity of the index servers. `violated` is the ID of the violated guarantee or invariant to highlight, or empty.
 fn lookup_load_panel(
     settings: &Settings,
     past: &TraceSoFar<'_>,

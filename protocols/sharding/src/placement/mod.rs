@@ -52,7 +52,7 @@ impl PlacementScheme {
         Self::WORDS[self as usize]
     }
 
-    /// Returns true if shards move only to the new node when a node joins.
+    /// Whether this scheme guarantees that, when a node joins, shards move only to that node and never between existing nodes.
     pub fn minimizes_moves_on_join(self) -> bool {
         matches!(self, Self::Range | Self::Ring | Self::Rendezvous | Self::Jump)
     }
@@ -77,8 +77,8 @@ pub struct PlacementParameters {
 
 /// Assigns `shard_count` shards to `nodes` and returns each shard's owner, or an empty list if there are no nodes.
 ///
-/// `nodes` must be in join order, with the last node taking the position of one that leaves. Modulo and jump depend on that
-/// order.
+/// Modulo and jump hashing depend on the order of `nodes`. Append a node when it joins. When one leaves, move the last node into
+/// its place, as `swap_remove` does.
 pub fn assign_shards(
     scheme: PlacementScheme,
     shard_count: u32,

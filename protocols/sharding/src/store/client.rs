@@ -30,7 +30,8 @@ pub struct ClientState {
     unique_write_values: UniqueValueGenerator,
     /// Whether the current request has been sent at least once.
     has_sent_request: bool,
-    /// Whether the current request got “wrong server”, in which case a newer map triggers an immediate retry.
+    /// Whether the latest attempt at the current request was rejected with `WrongServer`. If so, the client resends the request
+    /// as soon as it receives a newer shard map.
     got_wrong_server_response: bool,
 }
 
@@ -165,7 +166,8 @@ fn on_shard_map(client: &mut Client<ClientState>, map: Arc<ShardMap>, context: &
 }
 
 impl Settings {
-    /// Picks a random key from the configured distribution, or returns `None` if background load is off.
+    /// Picks the key for a generated request from the configured distribution. Returns `None` if the settings turn generated
+    /// requests off.
     fn pick_random_key(&self, draw: &mut KeyedRng) -> Option<u16> {
         let keys = u64::from(self.keys.max(1));
         let key = match self.load {

@@ -19,9 +19,9 @@ pub struct StoredShard {
     /// The inclusive start of the shard's range of key-space positions. A position is a key with range placement, and otherwise a
     /// hash bucket.
     pub low_position: u16,
-    /// The exclusive end of the shard's range of key-space positions.
+    /// The exclusive end of the shard's range of key positions (keys or hash buckets).
     pub high_position: u16,
-    /// The epoch of the shard's last change that this server knows of.
+    /// The shard's epoch as far as this server knows. A shard gets a higher epoch each time it is moved or split.
     pub epoch: u64,
     pub status: ShardStatus,
     pub values_by_key: SortedMap<u16, Arc<str>>,
@@ -56,9 +56,10 @@ pub enum DiskRecord {
     SetShardMap(Arc<ShardMap>),
     /// Installs a received shard with all its data.
     InstallShard { shard: ShardId, contents: Arc<StoredShard> },
-    /// Stops serving a shard and starts handing it off to `new_owner`, where it will have `new_epoch`.
+    /// Stops serving a shard and starts handing it off to `new_owner`. `new_epoch` is the shard's epoch after the move.
     BeginHandoff { shard: ShardId, new_owner: ActorId, new_epoch: u64 },
-    /// Deletes a shard that now has another owner, leaving a tombstone.
+    /// Deletes the data of a shard that now has another owner. It leaves a tombstone that records `epoch`, the shard's epoch
+    /// under that owner.
     DeleteShard { shard: ShardId, epoch: u64 },
     /// Splits a shard so that `upper_shard` starts at key `split_position`, and moves both halves to `new_epoch`. Only range
     /// placement splits shards.

@@ -22,8 +22,8 @@ pub(super) const fn server_role(epoch: u64) -> Role {
     Role { rank: RoleCategory::Follower, label: "server", version: epoch }
 }
 
-/// Describes how many shards will move because a server joins (`is_join`) or leaves. `unnecessary_moves` is how many of the `moves` are
-/// between two other servers.
+/// Describes how many shards will move because a server joins (`is_join`) or leaves. `unnecessary_moves` counts those of the
+/// `moves` that do not involve the joining or leaving server.
 fn describe_shard_moves(moves: u64, unnecessary_moves: u64, is_join: bool) -> String {
     let shards = pluralize(moves, "shard");
     match (moves, unnecessary_moves) {
@@ -120,8 +120,9 @@ pub enum Fact {
     #[says("{}", describe_served_request(me, *client, text, *again))]
     #[values(client, text)]
     Serving { client: ActorId, text: Arc<str>, position: u16, again: bool },
-    /// A server rejected a client's request, labelled `text`, because it does not serve the shard in the requested epoch,
-    /// `asked`. `mine` is the server's own epoch for the shard, or 0 if it has never held it.
+    /// A server rejected a request from `client`, because it is not serving the shard at `asked`, the epoch in the request.
+    /// `mine` is the server's own epoch for the shard, or 0 if it has never held it. `text` describes the request, such as `get
+    /// k1`.
     #[says("server {me} rejects the request “{}” from client {client} because {}", add_verb_to_write_label(text), describe_wrong_server_rejection(*asked, *mine))]
     #[matters]
     NotHere { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
@@ -166,8 +167,8 @@ pub(super) fn describe_wrong_server_rejection(client_epoch: u64, server_epoch: u
     }
 }
 
-/// Adds the missing verb to the label of a write, for display: `k1=tea` becomes `put k1=tea`, and `get k1` is unchanged. The
-/// stored label stays without the verb because it is part of the trace hash.
+/// Formats a request's label for display, by adding `put` if it is a write: `k1=tea` becomes `put k1=tea`, and `get k1` is
+/// unchanged. The stored label cannot include the verb, because that would change the hash of the run's trace.
 fn add_verb_to_write_label(text: &str) -> String {
     if text.contains('=') { format!("put {text}") } else { text.to_owned() }
 }

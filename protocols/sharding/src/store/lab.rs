@@ -40,7 +40,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Declares which nodes the app shows as the metadata service and which as servers. The servers include the spares.
+/// Tells the app how to label each node: one is the metadata service, and the rest are servers. Spare servers, which can join the
+/// cluster later, are labelled as servers too.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     Roster::default()
         .with_kind("metadata service", ActorIcon::Index, &[Settings::METADATA_SERVICE])

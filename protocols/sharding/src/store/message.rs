@@ -28,8 +28,8 @@ pub enum ServerResponse {
     WriteStored,
     #[says("{}", it.as_deref().unwrap_or("nothing"))]
     Found(Option<Arc<str>>),
-    /// “Wrong server”: it does not serve the shard in the requested epoch. `epoch` is its own epoch for the shard, or 0 if it has
-    /// never held it.
+    /// The server rejects the request, because it is not serving the shard at the epoch that the client's shard map gave. `epoch`
+    /// is the server's own epoch for the shard, or 0 if the server has never held the shard.
     #[says("wrong server")]
     #[detail(
         "wrong server ({})",
@@ -44,7 +44,7 @@ pub enum ServerResponse {
 pub enum ShardCommand {
     /// Stop serving the shard and send it to `new_owner`.
     HandOver { new_owner: ActorId },
-    /// Split the shard at position `split_position`, giving the upper half the ID `upper_shard`.
+    /// Split the shard in two. Its keys from `split_position` onwards go to a new shard with the ID `upper_shard`.
     Split { split_position: u16, upper_shard: ShardId },
 }
 
@@ -92,7 +92,8 @@ pub enum Message {
     #[detail("shard map for epoch {}, with {}", it.epoch, pluralize(it.shards.len() as u64, "shard"))]
     #[bytes(60 + 16 * it.shards.len() as u32)]
     Map(Arc<ShardMap>),
-    /// The metadata service's command to a shard's owner. The shard will have `epoch` once the command completes.
+    /// The metadata service tells the owner of `shard` to hand it off or split it, as `order` specifies. `epoch` becomes the
+    /// shard's epoch once that is done.
     #[named(order.kind_name())]
     #[says("{}", order.label(*shard))]
     #[detail("{command} in epoch {epoch}", command = order.describe_in_detail(*shard))]
@@ -108,8 +109,8 @@ pub enum Message {
     #[says("ack for shard {shard}")]
     #[detail("confirms the move or split of shard {shard} in epoch {epoch}")]
     Done { shard: ShardId, epoch: u64 },
-    /// A server's load report to the metadata service: (key-space position, request count) pairs for the reporting interval that
-    /// just ended.
+    /// A server's load report to the metadata service, for the reporting interval that just ended. `counts` holds (key position,
+    /// request count) pairs, where a key position is a key or a hash bucket.
     #[says("load report")]
     #[detail("{} in the last load window", pluralize(counts.iter().map(|(_, count)| u64::from(*count)).sum(), "request"))]
     #[bytes(60 + 6 * counts.len() as u32)]

@@ -15,8 +15,8 @@ use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
 use super::{Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, Timer, plan};
 use sim::prelude::*;
 
-/// The minimum total number of requests in a load reporting interval. With fewer, the sample is too small and no shard is treated
-/// as hot.
+/// The fewest requests that all servers together must receive in a load reporting interval before any shard can count as hot. A
+/// smaller sample is too noisy.
 const MIN_REQUESTS_FOR_HOT_RANGE: u32 = 12;
 
 /// The metadata service's state.
@@ -25,10 +25,11 @@ pub struct MetadataService {
     /// The current shard map, which may not be durable yet.
     shard_map: Arc<ShardMap>,
     unsynced_writes: UnsyncedWrites,
-    /// Each server's latest load report, as (key-space position, request count) pairs. Cleared when the reports are summed at the
-    /// end of each reporting interval.
+    /// Each server's latest load report, as (key position, request count) pairs. A key position is a key or a hash bucket.
+    /// Cleared when the reports are summed at the end of each reporting interval.
     latest_load_report_by_server: SortedMap<ActorId, Arc<[(u16, u32)]>>,
-    /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
+    /// The number of requests for each key position (a key or a hash bucket) in the last load reporting interval, summed over all
+    /// servers.
     requests_by_key_position: SortedMap<u16, u32>,
     /// The number of requests that each server received in the last load reporting interval.
     request_count_by_server: SortedMap<ActorId, u32>,
@@ -56,7 +57,8 @@ impl MetadataService {
         &self.shard_map
     }
 
-    /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
+    /// The number of requests for each key position (a key or a hash bucket) in the last load reporting interval, summed over all
+    /// servers.
     pub fn requests_by_key_position(&self) -> &SortedMap<u16, u32> {
         &self.requests_by_key_position
     }
@@ -105,7 +107,7 @@ impl MetadataService {
         context.report_fact(Fact::Epoch { epoch, shards });
     }
 
-    /// Makes `map` the current shard map, and publishes it once it is durable.
+    /// Makes `map` the current shard map and writes it to disk. It is sent to all servers once the write is durable.
     fn persist_and_publish_map(&mut self, map: ShardMap, context: &mut Context<'_>) {
         self.shard_map = Arc::new(map);
         self.unsynced_writes.write_and_sync(DiskRecord::SetShardMap(Arc::clone(&self.shard_map)), context);
@@ -135,7 +137,8 @@ impl MetadataService {
         self.unsynced_writes.send_after_sync(shard.owner, command, context);
     }
 
-    /// Starts planned moves up to the concurrency limit, and resends all unconfirmed commands.
+    /// Starts planned shard moves, up to the limit on concurrent moves and splits. Then sends the owner of every shard that is
+    /// moving or splitting its command, which retries any that were lost.
     fn advance_reconfigurations(&mut self, context: &mut Context<'_>) {
         let mut map = ShardMap::clone(&self.shard_map);
         if map.begin_moves(usize::from(context.settings().moves)) > 0 {
@@ -246,7 +249,8 @@ impl MetadataService {
         self.request_count_in_range(shard.low, shard.high)
     }
 
-    /// The number of requests for the key-space positions `low_position..high_position` in the last load reporting interval.
+    /// The number of requests for the key positions (keys or hash buckets) `low_position..high_position` in the last load
+    /// reporting interval.
     fn request_count_in_range(&self, low_position: u16, high_position: u16) -> u32 {
         self.requests_by_key_position.range(low_position..high_position).map(|(_, count)| count).sum()
     }
@@ -304,8 +308,9 @@ impl MetadataService {
         }
     }
 
-    /// Picks the server that gets the upper half when `shard` is split at `split_position`: the one with the fewest requests, not
-    /// counting the requests for that half. A tie goes to the server with fewer shards, and then to the current owner.
+    /// Picks the server that gets the upper half when `shard` is split at `split_position`. It is the server with the fewest
+    /// recent requests, after subtracting that half's requests from the current owner's count. A tie goes to the server with
+    /// fewer shards, and then to the current owner.
     fn least_loaded_server(&self, map: &ShardMap, shard: &Shard, split_position: u16) -> ActorId {
         let upper = self.request_count_in_range(split_position, shard.high);
         let load = |node: ActorId| {

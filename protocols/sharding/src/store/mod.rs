@@ -72,7 +72,8 @@ pub enum Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// The metadata service resends unconfirmed commands and starts planned moves.
+    /// The metadata service starts planned shard moves, and resends the commands for moves and splits that servers have not
+    /// confirmed.
     #[named("drive")]
     AdvanceReconfigurations,
     /// A load reporting interval ends: a server sends its request counts, and the metadata service sums the counts and looks for

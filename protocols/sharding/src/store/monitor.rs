@@ -11,7 +11,7 @@ use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use smallvec::SmallVec;
 
-/// The key-space positions that a server owns, as (inclusive start, exclusive end) ranges.
+/// The key positions (keys or hash buckets) that a server owns, as (inclusive start, exclusive end) ranges.
 type OwnedRanges = SmallVec<[(u16, u16); 8]>;
 
 /// A shard that has received too large a share of the requests in consecutive reporting intervals, and so should be split.
@@ -37,8 +37,9 @@ pub struct Monitor {
     expects_minimal_moves_on_join: bool,
     /// Whether the placement scheme guarantees that a leave moves only the departing server's shards.
     expects_minimal_moves_on_leave: bool,
-    /// The limits for checking that hot shards get split, or `None` if the settings do not guarantee that. The first is how long
-    /// a shard may stay hot. The second is the longest gap between two reports of it being hot that still counts as continuous.
+    /// The time limits for checking that a hot shard gets split, as (maximum time hot, maximum gap). If two reports that the
+    /// shard is hot are more than the maximum gap apart, the time hot restarts from zero. `None` if the settings do not guarantee
+    /// a split.
     hot_range_split_check_limits: Option<(Span, Span)>,
     hot_range: Option<HotRange>,
     cluster_health: ClusterHealth,

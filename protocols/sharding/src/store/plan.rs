@@ -19,8 +19,8 @@ pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, se
     }
 }
 
-/// Plans to move one shard to `node`, taking it from the other server with the most planned shards. It picks that server's last
-/// shard in the map.
+/// Plans to move one shard to `node`. Of the other members, it picks the one with the most planned shards, and takes that
+/// server's last shard in the map.
 fn steal_one_shard_for(map: &mut ShardMap, node: ActorId) {
     let others = map.members.iter().copied().filter(|member| *member != node);
     let fullest = others.max_by_key(|&member| (map.planned_shard_count(member), std::cmp::Reverse(member)));

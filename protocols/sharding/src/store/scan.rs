@@ -25,8 +25,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
     violations
 }
 
-/// Returns a violation and its description for each key-space position in `0..position_count` that is not in exactly one shard of
-/// `map`.
+/// Returns a violation, with its description, for each key position (a key or a hash bucket) in `0..position_count` that is not
+/// in exactly one shard of `map`.
 fn find_gaps_and_overlaps(map: &ShardMap, position_count: u16) -> impl Iterator<Item = (Invariant, String)> {
     (0..position_count).filter_map(|position| {
         let shards = map.shards.iter().filter(|shard| shard.contains_key_position(position)).count();

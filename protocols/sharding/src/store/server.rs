@@ -21,7 +21,8 @@ pub struct Server {
     /// The server's shards as they will be on disk once all pending writes are durable.
     state_including_unsynced: DurableShards,
     unsynced_writes: UnsyncedWrites,
-    /// The number of requests received for each key-space position so far in the current load reporting interval.
+    /// The number of requests received for each key position (a key or a hash bucket) so far in the current load reporting
+    /// interval.
     requests_by_key_position: SortedMap<u16, u32>,
     /// The request rate in the last completed load reporting interval.
     requests_per_second: u64,
@@ -46,7 +47,7 @@ impl Server {
         server
     }
 
-    /// The server's shards as they will be on disk once all pending writes are durable.
+    /// The server's shard state, including writes that have not been synced to disk yet.
     pub fn state_including_unsynced(&self) -> &DurableShards {
         &self.state_including_unsynced
     }

@@ -128,16 +128,16 @@ pub struct Potholes {
 /// The size of the Maglev lookup table.
 const MAGLEV_SLOTS: u32 = 2_039;
 
-/// The maximum number of shards. Once there are this many, no further range is split.
+/// The maximum number of shards. Once there are this many, no shard is split.
 pub const MAX_SHARDS: usize = 64;
 
 impl Settings {
     /// The metadata service's node.
     pub const METADATA_SERVICE: ActorId = ActorId::node(1);
 
-    /// Reads the settings from `parameters`, and adjusts them so that each injected bug can actually violate a guarantee.
-    /// `no_split` needs range placement and a skewed load, and `modulo_placement` needs a scheme that guarantees minimal
-    /// movement.
+    /// Reads the settings from `parameters`, and overrides any that would keep an injected bug from violating a guarantee. The
+    /// `no_split` bug forces range placement, and turns a uniform load into a Zipf one. The `modulo_placement` bug changes the
+    /// `placement` setting from range or modulo to ring, whose guarantee of minimal movement it then breaks.
     pub fn of(parameters: &Parameters) -> Self {
         use PlacementScheme::{Modulo, Range, Ring};
         let mut settings = Self::read(parameters);
@@ -232,7 +232,8 @@ impl Settings {
         (self.latency_max + self.sync_max + self.serve * 8) * 8
     }
 
-    /// Returns true if the timeouts are long enough for a fault-free response.
+    /// Returns true if the timing settings let a request succeed without a timeout when there are no faults. For example, the
+    /// client's timeout must cover network, disk and queueing delays, and its deadline must exceed two timeouts.
     pub fn are_timeouts_sufficient(&self) -> bool {
         self.timeout >= self.max_message_exchange_time()
             && self.give_up > self.timeout * 2
@@ -247,20 +248,22 @@ impl Settings {
     }
 
     /// Returns true if the timeouts allow the lab to guarantee that clients make progress after all faults heal. They must be
-    /// long enough for a response, yet clients must give up soon enough that one dead server cannot stall them all. (A server
-    /// stays down for good if it notices its failing disk only after the faults have healed.)
+    /// long enough for a response, yet short enough that clients stuck on a dead server move on in time.
+    ///
+    /// A server can be dead even after the faults have healed: if it notices its failing disk only then, it stays down for good.
     pub fn can_guarantee_progress(&self) -> bool {
         self.are_timeouts_sufficient() && self.give_up * 2 <= self.max_recovery_time()
     }
 
-    /// Returns true if hot ranges are guaranteed to be split, which needs range placement and adequate timeouts and intervals.
+    /// Whether the lab can guarantee that a hot shard gets split. That needs range placement, [`Self::are_timeouts_sufficient`],
+    /// and a load reporting interval of at least [`Self::max_message_exchange_time`].
     pub fn can_guarantee_hot_range_splits(&self) -> bool {
         self.is_range_partitioned()
             && self.are_timeouts_sufficient()
             && self.window >= self.max_message_exchange_time()
     }
 
-    /// The time within which a range that stays hot must be split.
+    /// The longest that a shard may stay hot without being split, counted from the first report that it is hot.
     pub fn max_split_delay(&self) -> Span {
         self.window * 3 + self.drive * 2 + self.max_message_exchange_time() * 2
     }

@@ -20,7 +20,8 @@ pub enum Reconfiguration {
         to: ActorId,
         epoch: u64,
     },
-    /// The key positions from `at` onwards are becoming the new shard `upper`. Both halves will have epoch `epoch` afterwards.
+    /// The shard is being split in two: its keys from `at` onwards go to a new shard with the ID `upper`. When the split
+    /// completes, both halves get the version number `epoch`.
     Splitting {
         at: u16,
         upper: ShardId,
@@ -41,7 +42,7 @@ pub struct Shard {
     pub owner: ActorId,
     /// The server that the shard is meant to be on. It differs from `owner` until the shard has moved there.
     pub wanted: ActorId,
-    /// The move or split that is in progress, if any.
+    /// The move or split that is in progress on this shard, or [`Reconfiguration::Idle`] if there is none.
     pub task: Reconfiguration,
 }
 

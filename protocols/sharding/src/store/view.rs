@@ -127,7 +127,8 @@ fn shard_map_cell(shard: &Shard) -> TableEntry {
     TableEntry::new(text).emphasised(tone).with_version(shard.epoch).with_tooltip(detail)
 }
 
-/// A table cell for where a client would route requests for a shard. It is pale if the client's entry is current.
+/// Returns a table cell that names the owner of `shard` according to the client's cached shard map. The cell is faint if the
+/// cached owner and epoch are up to date, and highlighted otherwise.
 fn client_routing_cell(client: &Client<ClientState>, shard: &Shard) -> TableEntry {
     let map = client.memory.cached_shard_map();
     let Some(&Shard { id, owner, epoch, .. }) = map.shard_at_position(shard.low) else {

@@ -7,9 +7,11 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 
 /// The length of virtual time that a shard's ownership timeline normally shows.
 const TIMELINE_SPAN: Span = Span::secs(4);
-/// The maximum number of shard columns that fit across the whiteboard when no violation is shown.
+/// The number of columns, one per shard, that fit in the whiteboard's grid of shards. With more shards, the grid shows only those
+/// near the focused one.
 const MAX_SHARD_COLUMNS: usize = 22;
-/// The maximum number of shard columns that fit beside the ownership timeline of a violation.
+/// Replaces [`MAX_SHARD_COLUMNS`] while the whiteboard shows a violation, when the grid of shards has to leave room for the
+/// ownership timeline.
 const MAX_SHARD_COLUMNS_BESIDE_TIMELINE: usize = 13;
 
 /// The cluster state, trace and shard map from which the whiteboard's panels are drawn.
@@ -89,9 +91,9 @@ impl WhiteboardInputs<'_> {
         latest.or_else(|| self.owners_before_rebalance().iter().position(|(_, needless)| *needless))
     }
 
-    /// Returns, for each shard, its owner before the last server joined or left, and whether that change moves it needlessly
-    /// (between two servers that were members both before and after). The list is empty with range placement or if the membership
-    /// has not changed.
+    /// Returns (previous owner, moved needlessly) for each shard, comparing the placements before and after the last join or
+    /// leave. A move is needless if both servers were members before and after. The list is empty with range placement or if the
+    /// membership has not changed.
     fn owners_before_rebalance(&self) -> Vec<(ActorId, bool)> {
         let (map, settings) = (&self.map, self.cluster.settings);
         if settings.is_range_partitioned() || map.before == map.members {
@@ -102,8 +104,8 @@ impl WhiteboardInputs<'_> {
         before.into_iter().zip(&map.shards).map(|(old, new)| (old, is_needless(old, new.wanted))).collect()
     }
 
-    /// Draws a grid with one column per shard, showing its owner in the shard map, its load and each server's copy. If not all
-    /// columns fit, the grid focuses on the one at `focused_index`.
+    /// Draws a grid with one column per shard. The rows show the shard's owner in the shard map, its load and each server's copy
+    /// of it. If not all columns fit, the one at `focused_index` is kept in view.
     fn draw_shards_panel(&self, focused_index: usize) -> Panel {
         let (map, settings) = (&self.map, self.cluster.settings);
         let (mut rows, mut notes) = (Vec::new(), Vec::new());
@@ -151,8 +153,8 @@ impl WhiteboardInputs<'_> {
         panel
     }
 
-    /// Appends to `rows` a row with each shard's assigned server, preceded, with hash placement, by a row with its owner before
-    /// the last join or leave. Appends a note to `notes` if that membership change moved shards needlessly.
+    /// Appends to `rows` the grid row that shows each shard's assigned server. With hash placement, it first appends a row with
+    /// the owners before the last join or leave. Appends a note to `notes` if that membership change moved shards needlessly.
     fn add_shard_map_rows(&self, rows: &mut Vec<GridRow>, notes: &mut Vec<DiagramItem>) {
         let map = &self.map;
         let moves = self.owners_before_rebalance();
@@ -295,9 +297,9 @@ impl WhiteboardInputs<'_> {
         }
     }
 
-    /// Adds markers to the timeline `lane` for the requests that `server` served for `shard` during `period`, thinned out to
-    /// about one per 80 ms. Returns an explanatory note if one of them is the violation being shown: a request served by a server
-    /// that no longer owned the shard.
+    /// Marks on the timeline `lane` the requests that `server` served for `shard` during `period`, at most about one per 80 ms.
+    /// If the whiteboard is showing that the server served a shard it no longer owned, that request is highlighted. Returns a
+    /// sentence that explains this violation, or `None` if there is none.
     fn add_request_markers(
         &self,
         lane: &mut Lane,

@@ -14,7 +14,8 @@ pub enum CommandError {
     /// The input, of this many bytes, exceeds [`MAX_COMMAND_BYTES`].
     #[error("the command is too long: it has {0} bytes, and the limit is {MAX_COMMAND_BYTES}")]
     TooLong(usize),
-    /// The first word is neither a kernel command nor a well-formed name for a lab's command.
+    /// The first word is not one of the simulator's built-in commands, and is not a well-formed name for a lab-specific command
+    /// either.
     #[error("unknown command “{word}”{}. A lab's own commands have the form COMMAND NODE or COMMAND CLIENT", did_you_mean_suffix(.near))]
     Unknown {
         /// The unrecognised word.
@@ -22,8 +23,8 @@ pub enum CommandError {
         /// The built-in command with the closest spelling, if the word looks like a typo of one.
         near: Option<String>,
     },
-    /// The first word is not a built-in command, so it was taken for a lab-specific one, but it is not followed by the target
-    /// node or client that those require.
+    /// A lab-specific command is not followed by the node or client that it applies to. Any first word that is not a built-in
+    /// command is assumed to be lab-specific, so this may also mean a misspelt built-in command.
     #[error("{word}: expected a node or a client next, as in “{word} n1” or “{word} c1”{}", did_you_mean_suffix(.near))]
     Whom {
         /// The command's first word.
@@ -81,7 +82,7 @@ pub enum CommandError {
          that instant"
     )]
     Time(String),
-    /// The node or client does not exist in this run.
+    /// The command names a node or client that does not exist in this run.
     #[error("there is no {} {who} ({there})", if .who.is_client() { "client" } else { "node" })]
     Nobody {
         /// The unknown actor.
@@ -105,13 +106,13 @@ pub enum CommandError {
         what: &'static str,
         /// The unknown name.
         name: String,
-        /// The names that exist: `this lab has add, remove`.
+        /// A phrase for the error message that lists the valid names of this kind, such as `this lab has add, remove`.
         known: String,
         /// The existing name with the closest spelling, if `name` looks like a typo of one.
         near: Option<String>,
     },
-    /// A word in place of an actor is neither an actor ID nor an `@role`, so it was read as a site name, but there is no such
-    /// site.
+    /// The command names a site (a group of nodes in one location) that does not exist. Where an actor is expected, any word that
+    /// is neither an actor ID nor an `@role` is read as a site name.
     #[error("unknown name “{name}”{}. Use a node (n1), a client (c1), a role (@leader) or a site ({known})", did_you_mean_suffix(.near))]
     NoSite {
         /// The unknown name.
