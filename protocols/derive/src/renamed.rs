@@ -5,8 +5,8 @@ use quote::quote;
 use syn::parse::{Parse, ParseStream};
 use syn::{FnArg, GenericParam, Generics, Ident, Pat, Signature, Token, Type};
 
-/// The code generated for the body of a `renamed!` call: one deprecated alias for each `OLD => new;` line, including those in
-/// `impl` blocks.
+/// The output of the `renamed!` macro: deprecated aliases that keep the old names of renamed items working. There is one for each
+/// `old item => new name;` line of the input, including the lines in `impl` blocks.
 pub struct DeprecatedAliases(pub TokenStream);
 
 impl Parse for DeprecatedAliases {
@@ -64,7 +64,8 @@ fn parse_deprecated_alias(input: ParseStream<'_>, path_prefix: &TokenStream) -> 
     })
 }
 
-/// The old item on the left of `=>` in a `renamed!` line, with its name and any type or signature.
+/// The declaration of a renamed item under its old name, with any type or signature. It is the part before `=>` in a line of the
+/// `renamed!` macro, which generates deprecated aliases.
 enum DeprecatedItem {
     Function(Box<Signature>),
     Constant(Ident, Box<Type>),

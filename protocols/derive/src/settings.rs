@@ -77,7 +77,7 @@ impl Parse for RangeAttributeArgs {
 }
 
 /// Generates two expressions for a field of a settings struct: the definition of its `Parameter`, and the code that reads its
-/// value. Returns `None` for a derived field, which has no parameter.
+/// value. Returns `None` for a field marked `#[derived]`, which is computed from other settings and so has no parameter.
 fn generate_field_parameter_exprs(
     name: &Ident,
     field: &Field,
@@ -227,8 +227,8 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
     })
 }
 
-/// Parses the `#[breaks(..)]` attribute of a pothole's field, such as `#[breaks("Forget votes", Invariant::OneVote)]`. Returns
-/// the pothole's title, and an expression for the name of each guarantee that it breaks.
+/// Parses the `#[breaks(..)]` attribute of a field that turns on an injected bug, such as `#[breaks("Forget votes",
+/// Invariant::OneVote)]`. Returns the bug's title, and an expression for the name of each guarantee that it breaks.
 fn parse_broken_guarantees_attribute(field: &Field, name: &Ident) -> syn::Result<(LitStr, Vec<TokenStream>)> {
     let Some(attribute) = find_attribute(&field.attrs, "breaks") else {
         let wrong = "add the pothole's title and what it breaks: #[breaks(\"Forget votes\", Invariant::OneVote, \

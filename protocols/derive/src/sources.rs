@@ -8,8 +8,9 @@ use std::{env, fs, io};
 use proc_macro2::TokenStream;
 use quote::quote;
 
-/// Expands to one `LabSource` for each `card.md` below `src`. Every file goes through `include_str!`, so Cargo rebuilds the
-/// crate when one changes.
+/// Generates a `LabSource`, which embeds a lab's source files, for each lab in the calling crate. A lab is a folder below `src`
+/// that contains a `card.md` (its list of protocol rules). Every file goes through `include_str!`, so Cargo rebuilds the crate
+/// when one changes.
 pub fn expand_lab_source_files() -> io::Result<TokenStream> {
     let variable = |name| env::var(name).map_err(|error| io::Error::other(format!("{name}: {error}")));
     let (root, package) = (variable("CARGO_MANIFEST_DIR")?, variable("CARGO_PKG_NAME")?);

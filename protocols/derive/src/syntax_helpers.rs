@@ -97,7 +97,8 @@ pub fn variant_pattern_and_bindings(variant: &Variant) -> (TokenStream, Vec<Iden
     }
 }
 
-/// A variant's ID: the argument of `#[named(..)]`, or else its name in kebab case.
+/// Returns an expression for the string that identifies an enum variant. It is the argument of the variant's `#[named(..)]`
+/// attribute, or else its name in kebab case, such as `"give-up"`.
 pub fn variant_id_tokens(variant: &Variant) -> TokenStream {
     attribute_args(&variant.attrs, "named").unwrap_or_else(|| {
         let name = to_kebab_case(&variant.ident);

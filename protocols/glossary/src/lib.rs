@@ -20,7 +20,7 @@ pub use terms::REAL_WORLD_SYSTEM_TERMS;
 
 /// One entry of the glossary.
 ///
-/// Its lists are stored as strings with separators, which keeps the tables short and the web page small.
+/// Each list, such as the synonyms, is stored as one delimited string, to keep the source short and the web app small.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Term {
     name: &'static str,

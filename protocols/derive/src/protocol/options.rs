@@ -60,7 +60,8 @@ const MISC_OPTIONS_WITHOUT_DEFAULT: &[&str] = &[
     "withholds",
 ];
 
-/// The options of a `#[sim::protocol(..)]` attribute by name, including those that `standard_layout` implies.
+/// The parsed options of a `#[sim::protocol(..)]` attribute, as a map from name to value. The shorthand `standard_layout` is
+/// expanded into the options that it stands for.
 pub struct ProtocolOptions(BTreeMap<String, TokenStream>);
 
 impl ProtocolOptions {

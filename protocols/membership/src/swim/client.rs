@@ -4,13 +4,14 @@ use super::{Context, Fact, Message, Settings, Swim, Timer};
 use sim::client::{parse_node, random_actor_among};
 use sim::prelude::*;
 
-/// A job, optionally addressed to a specific member.
+/// A client's request to run a job, which stands for application work and takes one disk write. It may be addressed to a specific
+/// member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct JobRequest {
     pub target_member: Option<ActorId>,
 }
 
-/// A client's state: the members that the last response listed as alive.
+/// The state of a client that sends requests to the members. It remembers which members the last response listed as alive.
 #[derive(Clone, Debug, Serialize)]
 pub struct JobClient {
     pub live_members: Arc<[ActorId]>,
@@ -21,7 +22,8 @@ impl JobClient {
         Self { live_members: settings.member_ids().collect() }
     }
 
-    /// Picks a random live member other than `except`. If there is none, picks from all members.
+    /// Picks a random member, other than `except`, from those that this client believes to be alive. If there is none, picks from
+    /// all members.
     fn pick_live_member(&self, except: Option<ActorId>, context: &mut Context<'_>) -> ActorId {
         let others: Vec<_> = self.live_members.iter().copied().filter(|id| Some(*id) != except).collect();
         // An isolated member lists only itself. It may have crashed since, and the others may be back.

@@ -4,9 +4,9 @@ use super::member::DeferredAction::{self, *};
 use super::{Context, DiskRecord, Fact, Member, Message};
 
 impl Member {
-    /// Performs `action` after a disk write has become durable, or at once if it need not wait. Finishing a job and adopting an
-    /// incarnation number always wait. Replies and heartbeats wait only with the `check_disk` setting, or while a new incarnation
-    /// number is still being persisted.
+    /// Performs `action` after a disk write has become durable, or at once if it need not wait. Answering a client and adopting
+    /// an incarnation number always wait. Messages to other members wait only with the `check_disk` setting or while a new
+    /// incarnation number is being persisted, and never with the injected bug `ack_without_work`.
     pub(super) fn defer_until_synced(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         let settings = context.settings();
         let waits = (settings.check_disk || self.pending_incarnation.is_some())

@@ -6,15 +6,16 @@ pub(super) fn role_at_incarnation(incarnation: u64) -> Role {
     Role::new(RoleCategory::Follower, "member", incarnation)
 }
 
-/// An event at a member or client. `number` is an incarnation number or, for a job, the client's request number.
+/// An event that a member or client records in the run's trace. `number` is an incarnation number, except in events about a
+/// client's request, where it is the request's ID.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} starts with incarnation {number}")]
     #[role(role_at_incarnation(*number))]
     #[minor]
     Begins { number: u64 },
-    /// This member starts a protocol period. `alive` counts the members that it does not consider dead, including itself, and
-    /// `phi` is the highest suspicion level φ among them.
+    /// This member starts a protocol period. `alive` counts the members that it does not consider dead, including itself. `phi`
+    /// is the highest suspicion level that the φ accrual failure detector gives any of them.
     #[says("{me} starts a protocol period and considers {} alive", sim::kit::pluralize(*alive, "member"))]
     #[minor]
     Looks { alive: u64, phi: u64 },

@@ -41,9 +41,9 @@ impl Member {
         updates.iter().for_each(|updates| self.apply_update(*updates, context));
     }
 
-    /// Merges another member's full membership list into this member's. After a partition, that list wrongly marks many members
-    /// as dead. A member that is not considered dead here is therefore only marked as suspected, which gives it time to refute
-    /// the report.
+    /// Merges another member's full membership list into this member's. If that list marks a member as dead and this one does
+    /// not, the member is only suspected, which gives it time to refute the report. The reason is that after a partition, each
+    /// side wrongly lists the other as dead.
     pub(super) fn merge_membership_list(&mut self, news: &[MembershipUpdate], context: &mut Context<'_>) {
         for update in news {
             let is_alive = self.membership.get(&update.about).is_some_and(|belief| belief.word != Dead);

@@ -4,11 +4,12 @@ use super::{FailureDetector, Settings};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 
-/// The number of recent intervals between heartbeats that φ is computed from.
+/// How many recent intervals between heartbeats are kept for computing φ, the accrual failure detector's suspicion level.
 const MAX_INTERVAL_SAMPLES: usize = 32;
 
-/// For φ from 1 to 12, the point that a normal distribution exceeds with probability 10^−φ, in thousandths of a standard
-/// deviation above the mean.
+/// The z-score, times 1,000, at which the accrual detector's suspicion level φ reaches each value from 1 to 12. A normal
+/// distribution exceeds that z-score with probability 10^−φ. For example, φ is 1 once a heartbeat is 1.282 standard deviations
+/// later than expected.
 const Z_SCORE_THOUSANDTHS_BY_PHI: [u64; 12] =
     [1_282, 2_326, 3_090, 3_719, 4_265, 4_753, 5_199, 5_612, 5_998, 6_361, 6_706, 7_034];
 

@@ -31,22 +31,22 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     Roster::default().with_kind("member", ActorIcon::Server, &node_ids(1, settings.nodes))
 }
 
-/// The faults that all of this lab's guarantees tolerate, from which random fault injection chooses. A ping that is answered from
-/// memory says nothing about the disk, so plain SWIM does not tolerate disk faults.
+/// Returns the faults under which all of this lab's guarantees hold. Random fault injection chooses from these. Disk faults are
+/// excluded for plain SWIM, because it answers pings from memory and so cannot notice a broken disk.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let skips_disks = settings.detector == FailureDetector::Swim && !promises_disk_checked_acks(settings);
     if skips_disks { ToleratedFaults::standard().without_disk_faults() } else { ToleratedFaults::standard() }
 }
 
-/// Whether these settings promise that a member acknowledges a ping only if its disk works. The `ack_without_work` pothole makes
-/// that promise and then breaks it.
+/// Whether the lab guarantees that a member acknowledges a ping only if its disk works. This is true with `check_disk`. It is
+/// also true with the injected bug `ack_without_work`, so that the bug has a guarantee to violate.
 fn promises_disk_checked_acks(settings: &Settings) -> bool {
     settings.check_disk || settings.potholes.ack_without_work
 }
 
-/// The guarantees that the lab claims under these settings. It never claims that only crashed members are declared dead. The
-/// heartbeat detectors also claim no bound on detection time, and no guarantee that a heartbeat's sender works, because a delayed
-/// heartbeat can make a crashed member look alive.
+/// Returns the guarantees that the lab promises under these settings. No detector promises that only crashed members are declared
+/// dead. The heartbeat detectors also promise neither a bound on detection time nor that a member which seems alive is serving
+/// requests, because a delayed heartbeat can make a crashed member look alive.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let standard = &ToleratedFaults::standard();

@@ -31,13 +31,14 @@ pub(super) enum DeferredAction {
     ReplyToReconnect { to: ActorId },
     /// Send this period's heartbeat to the other members.
     SendHeartbeats,
-    /// Respond to a client whose job's result is now durable.
+    /// Respond to a client's request, now that the disk write for it is durable.
     FinishJob { client: ActorId, request_number: u64 },
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Member {
-    /// The member's durable incarnation number, which others may see.
+    /// The incarnation number that this member uses in its messages. A higher number takes its place only once that number is
+    /// durable.
     pub(super) incarnation: u64,
     /// A higher incarnation number that is not yet durable.
     pub(super) pending_incarnation: Option<u64>,
@@ -50,7 +51,8 @@ pub struct Member {
     /// The member, considered dead, to which this member last sent a reconnection attempt. The next attempt goes to the following
     /// dead member in ID order.
     pub(super) last_reconnect_target: Option<ActorId>,
-    /// The gossip queue: for each member with a recent update, how many more times it will be sent.
+    /// The gossip queue. It maps each member whose status recently changed to the number of outgoing messages that will still
+    /// carry that status.
     pub(super) gossip_sends_left_by_member: SortedMap<ActorId, u32>,
     /// The number of protocol periods that have ended while this member was running.
     pub(super) completed_periods: u64,

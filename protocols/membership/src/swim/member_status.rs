@@ -42,13 +42,14 @@ pub enum MembershipUpdateEffect {
 /// One entry of a membership list: what a member believes about another member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MembershipEntry {
-    /// Whether the listed member is believed to be alive, suspected or dead.
+    /// Whether this entry's member is believed to be alive, suspected or dead.
     pub word: MemberStatus,
     /// The member's latest known incarnation number.
     pub number: u64,
-    /// The originator of the latest accepted update.
+    /// The member that first made the latest accepted claim about this entry's member, as opposed to one that only relayed it by
+    /// gossip.
     reported_by: ActorId,
-    /// The highest incarnation at which the member was ever reported dead.
+    /// The highest incarnation number at which this entry's member was reported dead, or `None` if it never was.
     pub died: Option<u64>,
     /// The members known to suspect this entry's member at its current incarnation.
     suspected_by: SortedSet<ActorId>,
@@ -84,7 +85,8 @@ impl MembershipEntry {
         MembershipUpdateEffect::Ignored
     }
 
-    /// Accepts an “alive” message whatever its incarnation number. Only the pothole `old_news_revives` does this.
+    /// Marks this entry's member as alive, even if `update` has an outdated incarnation number. This is used only by the injected
+    /// bug `old_news_revives`.
     pub(super) fn mark_alive_ignoring_incarnation(&mut self, update: MembershipUpdate) {
         (self.word, self.number, self.reported_by) = (MemberStatus::Alive, update.number, update.by);
     }
@@ -94,13 +96,13 @@ impl MembershipEntry {
         MembershipUpdate { about: member, word: self.word, number: self.number, by: self.reported_by }
     }
 
-    /// Returns the number of the protocol period in which the current suspicion began, and the number of members known to suspect
-    /// the listed member.
+    /// Returns a pair: the protocol period in which this entry's member became suspected, and how many members are known to
+    /// suspect it.
     pub(super) fn suspicion_start_and_count(&self) -> (u64, u64) {
         (self.changed_in_protocol_period, self.suspected_by.len() as u64)
     }
 
-    /// Whether the listed member is suspected, and its suspicion timeout has expired by protocol period `period_number`.
+    /// Whether this entry's member is suspected, and its suspicion timeout has expired by protocol period `period_number`.
     pub fn has_suspicion_expired(&self, period_number: u64, settings: &Settings) -> bool {
         let others = self.suspected_by.len().saturating_sub(1);
         self.word == MemberStatus::Suspect

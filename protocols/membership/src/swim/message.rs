@@ -47,12 +47,14 @@ pub enum Message {
     #[detail("heartbeat with incarnation {number}")]
     #[routine]
     Beat { number: u64 },
-    /// A client's job, with its request number.
+    /// A client's request that the member run a job, which stands for application work and takes one disk write. `number` is the
+    /// request's ID.
     #[says("job")]
     #[detail("request {number} asks the member to run a job")]
     #[asks]
     Work { number: u64 },
-    /// A job's result, with the members that the sender considers alive, from which the client picks next time.
+    /// The response to the client request with the ID `number`. `alive` lists the members that the sender considers alive, and
+    /// the client sends its next request to one of them.
     #[says("done")]
     #[detail("request {number} is done; the sender considers {} alive", sim::kit::join_as_prose_list(alive.iter()))]
     Done { number: u64, alive: Arc<[ActorId]> },

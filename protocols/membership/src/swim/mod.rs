@@ -63,7 +63,7 @@ use message::Message;
 use settings::{FailureDetector, Settings};
 use sim::prelude::*;
 
-/// The protocol of this lab: members that detect each other's failures.
+/// The failure detection and membership lab. Its members detect each other's crashes with SWIM or with heartbeats.
 #[derive(Clone, Debug)]
 pub struct Swim;
 
@@ -79,7 +79,7 @@ pub enum Actor {
 pub struct Durable {
     /// The member's latest incarnation number.
     pub number: u64,
-    /// The number of jobs completed.
+    /// The number of client requests (jobs) that this member has completed.
     pub done: u64,
 }
 
@@ -87,7 +87,7 @@ pub struct Durable {
 pub enum DiskRecord {
     /// Stores a new incarnation number.
     Number(u64),
-    /// Records that one client job has finished, by incrementing [`Durable::done`].
+    /// Records that the member has served one client request, by incrementing [`Durable::done`].
     Work,
     /// A write without content, which only tests that the disk works.
     Mark,

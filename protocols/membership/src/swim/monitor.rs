@@ -6,14 +6,15 @@ use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use std::fmt::Arguments;
 
-/// One member's belief about another, reconstructed from its facts.
+/// What one member (the observer) believes about another (the peer). The monitor reconstructs this from the events that the
+/// observer reports.
 #[derive(Clone, Copy, Debug, Default)]
 struct TrackedPeerStatus {
     is_considered_dead: bool,
     /// The highest incarnation at which the observing member has known the peer to be dead, or 0 if it never has.
     max_dead_incarnation: u64,
-    /// The number of protocol periods that the observing member has started since the peer last crashed or restarted, or since it
-    /// last accepted an update about the peer.
+    /// How many protocol periods the observing member has started since the last news about the peer. The count restarts when the
+    /// peer crashes or restarts, and when the observer changes its belief about the peer.
     periods_since_peer_status_change: u64,
 }
 
@@ -24,13 +25,15 @@ struct MonitoredMember {
     /// When this member's current protocol period began: first on its own monotonic clock, then in simulation time.
     period_start_on_both_clocks: Option<(Time, Time)>,
     peer_statuses: SortedMap<ActorId, TrackedPeerStatus>,
-    /// The client jobs that this member has accepted but not finished. Maps the client and request number to the job's arrival
+    /// The client requests that this member has accepted but not finished. Maps `(client, request ID)` to the request's arrival
     /// time.
     unfinished_client_jobs: SortedMap<(ActorId, u64), Time>,
-    /// When a disk error first made this member drop client jobs. Reset to `None` whenever a fault is injected.
+    /// When a disk error first made this member lose unfinished client requests. Any injected fault resets it to `None`, because
+    /// the disk may have recovered in the meantime.
     dropping_client_jobs_since: Option<Time>,
-    /// A member whose ping this member acknowledged although the ping was sent after `dropping_client_jobs_since`. Another dropped job
-    /// then proves that the ack hid a failing disk.
+    /// The member, if any, whose ping this member acknowledged although its disk was already failing (see
+    /// `dropping_client_jobs_since`). If a disk error then loses another client request, the monitor reports that the ack hid a
+    /// failing disk.
     pinger_acked_despite_disk_error: Option<ActorId>,
 }
 
@@ -145,7 +148,9 @@ impl Monitor {
         }
     }
 
-    /// At the start of `observer`'s protocol period, checks that it has detected old crashes and corrected old false positives.
+    /// Checks `observer`'s beliefs at the start of its protocol period. It must have detected any crash within
+    /// `max_detection_periods`. Once all faults have been healed for `max_convergence_time`, it must not consider a running
+    /// member dead.
     fn on_period_start(&mut self, at: Time, observer: ActorId, report: &mut MonitorReport) {
         let healed_at = self.health.healthy_since();
         let has_settled = healed_at.is_some_and(|since| at > since + self.settings.max_convergence_time());
@@ -189,7 +194,8 @@ impl Monitor {
         });
     }
 
-    /// Checks that `target`, which has acknowledged a ping by member `id`, has no earlier job that is stuck.
+    /// Reports a violation if `target` acknowledged member `id`'s ping while an earlier client request was stuck there. A request
+    /// counts as stuck once it has waited for more than twice the ping timeout.
     fn check_no_stuck_client_jobs(
         &mut self,
         at: Time,

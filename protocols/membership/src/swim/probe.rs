@@ -62,8 +62,8 @@ impl Member {
         context.set_timer(Timer::PingTimeout, wait);
     }
 
-    /// Sends the membership list to the next dead member in round-robin order. This happens after each round of probes, and in
-    /// every period if no live member is left to probe.
+    /// Tries to reconnect to a member that is considered dead, by sending it the membership list. Dead members take turns in ID
+    /// order. This happens after each round of probes, and in every period if no live member is left to probe.
     fn contact_next_dead_member(&mut self, context: &mut Context<'_>) {
         let dead = self.membership.keys().copied().filter(|target| self.considers_dead(*target));
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
@@ -73,7 +73,8 @@ impl Member {
         context.send(next, Message::Call { news: self.membership_list(context.me()) });
     }
 
-    /// The highest φ among the members that are not considered dead.
+    /// Returns the accrual detector's highest suspicion level φ among the members that are not considered dead, or 0 if there are
+    /// none.
     fn highest_live_member_phi(&self) -> u64 {
         let living = self.heartbeat_histories.iter().filter(|(target, _)| !self.considers_dead(**target));
         living.map(|(_, heard)| heard.phi).max().unwrap_or(0)

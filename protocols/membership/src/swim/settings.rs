@@ -16,7 +16,7 @@ pub enum FailureDetector {
     PhiAccrual,
 }
 
-/// The settings of a run.
+/// The settings of the failure detection lab, such as the cluster size, the detector, its timeouts and the injected bugs.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of members in the cluster.
@@ -108,7 +108,8 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// Reads the settings, and selects the SWIM detector if an enabled pothole exists only in SWIM.
+    /// Reads the settings from `parameters`. If an injected bug that applies only to SWIM is turned on, the detector is set to
+    /// SWIM, whichever one was chosen.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let Potholes { restart_at_one, old_news_revives, ack_without_work, .. } = settings.potholes;
@@ -127,8 +128,8 @@ impl Settings {
         self.patience.min(Span(self.period.0 / 2))
     }
 
-    /// How late a timer may fire, which is a quarter of a protocol period. If it fires later, the member assumes that it was
-    /// itself paused or overloaded, and must not treat the silence of others as a failure.
+    /// Returns how late a timer must fire for a member to conclude that it was itself paused or overloaded. This is a quarter of
+    /// a protocol period. After such a delay, the member must not treat the silence of others as a failure.
     pub fn local_pause_threshold(&self) -> Span {
         Span(self.period.0 / 4)
     }
@@ -148,8 +149,9 @@ impl Settings {
         self.suspicion - (self.suspicion - min) * SUSPICION_REDUCTION_BPS[confirmations.min(3)] / 10_000
     }
 
-    /// The maximum number of periods that a running member needs to detect a crash. The crashed member may be probed last in
-    /// the next round, and the suspicion must then expire.
+    /// Returns the maximum number of protocol periods that a running member needs to detect a crash. It allows two passes over
+    /// the membership list, because the crashed member may be probed first in one and last in the next. It then adds the
+    /// suspicion timeout and two more periods.
     pub fn max_detection_periods(&self) -> u64 {
         2 * u64::from(self.nodes) + self.suspicion + 2
     }

@@ -8,8 +8,8 @@ use super::member_status::{MembershipEntry, MembershipUpdateEffect};
 use super::{Context, Fact, Member, MembershipUpdate, Settings};
 use sim::prelude::*;
 
-/// The maximum number of protocol periods that a member catches up on after a pause, treating each as a failed probe. Only the
-/// `judge_after_pause` pothole does this.
+/// The maximum number of missed protocol periods that a member counts as failed probes when it resumes from a pause. A member
+/// does this only with the injected bug `judge_after_pause`.
 const MAX_PERIODS_REPLAYED_AFTER_PAUSE: u64 = 1_000;
 
 impl Member {
@@ -46,7 +46,7 @@ impl Member {
         self.start_period(self.current_probe.map(|attempt| attempt.target), context);
     }
 
-    /// Records why `member` is about to be declared dead.
+    /// Reports to the simulator which protocol rule is about to declare `member` dead, with a sentence that tells the user why.
     fn explain_why_declared_dead(&self, member: ActorId, context: &mut Context<'_>) {
         let Some(belief) = self.membership.get(&member) else { return };
         let Some(heard) = self.heartbeat_histories.get(&member) else { return };

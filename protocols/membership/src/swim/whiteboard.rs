@@ -6,7 +6,7 @@ use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineActorState;
 
-/// The number of recent protocol periods shown in the whiteboard's timeline of suspicions and declared deaths.
+/// How many recent protocol periods the diagram of suspicions and declared deaths covers.
 const TIMELINE_LENGTH_IN_PERIODS: u64 = 40;
 const MAX_LANE_MARKERS: usize = 24;
 /// The colour of a member that is believed to be alive.
@@ -26,7 +26,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     Whiteboard { panels: vec![beliefs, history] }
 }
 
-/// Whether the whiteboard is currently illustrating a violation of `invariant`.
+/// Whether the lab's diagram is showing a violation of `invariant`. It shows the run's first violation for a short time after it
+/// happens.
 fn is_illustrating_violation_of(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
@@ -87,7 +88,7 @@ fn lane_index(member: ActorId) -> usize {
     usize::from(member.number()).wrapping_sub(1)
 }
 
-/// The messages of the last protocol period, as in figure 1 of the paper.
+/// Builds a space-time diagram of the probes or heartbeats in the last protocol period, like figure 1 of the SWIM paper.
 fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     let period = past.timeline_window(cluster.settings.period);
     let mut lanes = member_lanes(cluster.settings, past, period);
@@ -167,8 +168,8 @@ fn suspicion_timeline_with_note(
     (lanes, note)
 }
 
-/// Adds a "network" lane that shows when the network was partitioned, taken from the member that was cut off for the longest
-/// time. There is no room to show partitions in every member's lane.
+/// Adds a "network" row to the timeline that shows when the network was partitioned. There is no room to show this for every
+/// member, so the row shows the partitions of the member that was cut off the longest.
 fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes {
     let mut blocked = Swimlanes::new((lanes.start_time, lanes.end_time));
     blocked.lanes.extend(lanes.lanes.iter().map(|lane| Lane::new(lane.heading.clone())));
@@ -184,7 +185,8 @@ fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes
     lanes
 }
 
-/// The members that `member` declared dead at the moment of the violation.
+/// Returns the members that `member` declared dead at the instant that the diagram focuses on. That is the time of the run's
+/// first violation if it was recent, and otherwise the present.
 fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<ActorId> {
     let verdict = |(_, actor, fact): (Time, ActorId, &Fact)| match fact {
         Fact::Buries { about, .. } if actor == member => Some(*about),
@@ -195,8 +197,8 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
     dead
 }
 
-/// Adds a bar to a member's lane for each time that its jobs were stuck on its disk. Returns a note for the user if a stall
-/// violated an invariant because the member kept acknowledging pings (a gray failure).
+/// Adds a bar to a member's timeline row for each period in which client requests were stuck waiting for its disk. Returns a note
+/// for the user if the member kept acknowledging pings during such a stall (a gray failure) and so violated an invariant.
 fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut Swimlanes) -> Option<String> {
     let facts = past.facts::<Fact>((lanes.start_time, lanes.end_time));
     // Each stall's member and start, and its end unless it continues.

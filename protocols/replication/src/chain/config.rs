@@ -11,7 +11,8 @@ pub struct ChainConfig {
     pub number: u64,
     /// The replicas, from head to tail, or the primary followed by its standbys.
     pub members: Arc<[ActorId]>,
-    /// A member that has just rejoined and has not yet told the manager that it has caught up.
+    /// The server in `members`, if any, that was just added back after being removed and may still lack committed writes. The
+    /// manager clears this once the server reports that it has caught up.
     pub fresh: Option<ActorId>,
 }
 
@@ -78,8 +79,8 @@ pub enum ReplicaRole {
 }
 
 impl ReplicaRole {
-    /// Returns the role's name for display, such as `head`. It equals [`ReplicaRole::id`], except that `only copy` is shown as
-    /// `only replica`.
+    /// Returns the role's name for display, such as `head`. This is the same as [`ReplicaRole::id`] for every role but
+    /// `OnlyReplica`, which has the ID `only copy` and is displayed as `only replica`.
     pub(super) fn display_name(self) -> &'static str {
         if self == ReplicaRole::OnlyReplica { "only replica" } else { self.id() }
     }

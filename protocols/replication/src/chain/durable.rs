@@ -10,7 +10,8 @@ pub enum DiskRecord {
     Config { config: ChainConfig, whole: bool },
     /// Appends writes to the log.
     Take(Arc<[LogEntry]>),
-    /// Records that the log is a prefix of the upstream server's log.
+    /// Records that this server's log is a prefix of the log of the server that sends it writes. This also marks the server as
+    /// caught up.
     Fits,
     /// Replaces the log with a snapshot from the upstream server.
     Copy(Arc<WriteLog>),
@@ -25,7 +26,8 @@ pub struct Durable {
     pub history: WriteLog,
     /// True if, in this configuration, the log is known to be a prefix of the upstream server's log.
     pub fits: bool,
-    /// True if the server has every committed write. It is false for a rejoining server until its log matches.
+    /// True if the server has every committed write. For a rejoining server, it is false until its log is confirmed as a prefix
+    /// of the upstream server's log or is replaced by a snapshot.
     pub whole: bool,
 }
 

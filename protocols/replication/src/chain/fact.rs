@@ -61,8 +61,8 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received `answer` from `node` in response to the request described by `text`. `wrote` identifies the acknowledged
-    /// write; for a read, its position is 0.
+    /// A client received a response from `node`. `text` describes the request, and `answer` is the result. `wrote` is the ID of
+    /// the acknowledged write, or has log position 0 (no write) if the request was a read.
     #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config)]
     #[matters]

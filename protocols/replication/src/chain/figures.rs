@@ -62,12 +62,14 @@ sim::figures! {
     }
 }
 
-/// Returns an experiment on this lab with no background load, fsync latency or processing time.
+/// Returns the base setup for this file's simulated measurements: a cluster with no background load, fsync latency or processing
+/// time.
 fn idle_cluster_experiment() -> Experiment {
     Experiment::new(&super::LAB).set("load=off sync_min=0s sync_max=0s work=0s")
 }
 
-/// Measures the latency of one write and one read, in ms, for the chain length that `chain_length_index` selects.
+/// Measures the latency of one write and one read in a chain of 2, 3 or 10 replicas, for `chain_length_index` 0, 1 or 2. Returns
+/// a point for the write and one for the read, with the chain length as x and milliseconds as y.
 fn measure_read_write_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     let replica_count = [2, 3, 10][chain_length_index.min(2) as usize];
     let costs = "latency_min=1ms latency_max=1ms update=50ms difference=20ms query=5ms";
@@ -79,9 +81,9 @@ fn measure_read_write_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     latencies.filter_map(|(curve, it)| Some((curve, f64::from(replica_count), it?.milliseconds()))).collect()
 }
 
-/// Measures read throughput with twelve clients that each send reads back to back to one replica. `point_index` selects the
-/// number of replicas and whether all of them or only the tail serve reads. Returns one point, in reads per second, multiplied by
-/// 1,000 to match the paper's faster servers.
+/// Measures read throughput with twelve clients, each of which sends reads back to back to one replica. `point_index` 0 to 2 uses
+/// 3, 5 or 7 replicas that all serve reads, and 3 to 5 does the same with reads only at the tail. Returns one point in reads per
+/// second, multiplied by 1,000 to match the faster servers in the CRAQ paper.
 fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
     let (replica_count, curve) = ([3, 5, 7][point_index as usize % 3], point_index as usize / 3);
     let seconds = 2;

@@ -39,8 +39,9 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Returns the faults that the lab tolerates and that chaos injects: the standard set, with clock drift up to `drift_limit`. The
-/// chain replication and CRAQ papers assume less: only fail-stop failures that are detected.
+/// Returns the faults under which the lab's guarantees must hold, and from which random fault injection chooses. They are the
+/// crash, network, clock and disk faults of `ToleratedFaults::standard`, with clock drift up to `drift_limit`. The chain
+/// replication and CRAQ papers tolerate only fail-stop failures that are detected.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit * 1_000)
 }

@@ -15,12 +15,12 @@ const MAX_TRACKED_WRITES: usize = 4_096;
 pub struct LostWriteDetector {
     /// The configuration number of each acknowledged write, by log position.
     config_number_by_acked_position: SortedMap<u64, u64>,
-    /// For each configuration, the leader that ordered its first write, and that write's ID. Writes from older configurations at
-    /// or after that log position count as overwritten.
+    /// The first write of each configuration, as `(leader that appended it, write ID)`. It is used to detect overwritten writes:
+    /// a write from an older configuration is lost if its log position is the same or higher.
     first_write_per_config: Vec<(ActorId, WriteId)>,
     newest_config_number: u64,
-    /// The leader of the newest configuration. `None` before the first leader, and after that leader restarts in an older
-    /// configuration, which means that no other node saw it lead.
+    /// The leader of the newest configuration, or `None` before there has been one. It also becomes `None` if that leader
+    /// restarts in an older configuration. In that case, no other node ever saw it lead.
     newest_leader: Option<LeaderLogSummary>,
 }
 
@@ -59,8 +59,9 @@ impl LostWriteDetector {
         false
     }
 
-    /// Records that the leader `node` appended write `id` to its log. Returns how many acknowledged writes are lost as a result:
-    /// those at the same or a later position. Returns 0 for a write from an outdated configuration.
+    /// Records that the leader `node` appended the write `id` to its log, and returns how many acknowledged writes this loses.
+    /// Any acknowledged write at position `id.place` or later is lost, because the leader's log evidently lacked it. A write from
+    /// an outdated configuration is ignored and returns 0.
     pub fn record_ordered_write(&mut self, node: ActorId, id: WriteId) -> u64 {
         if id.config < self.newest_config_number {
             return 0;
@@ -77,9 +78,9 @@ impl LostWriteDetector {
         self.config_number_by_acked_position.split_off(&id.place).len() as u64
     }
 
-    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Forgets any later
-    /// writes that it had ordered, because no other node saw them. If `is_leader` is true in the newest configuration, returns how many
-    /// acknowledged writes its log lacks, and otherwise 0.
+    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Returns how many
+    /// acknowledged writes that log lacks if the server leads the newest configuration, and otherwise 0. Any writes that it had
+    /// appended as leader beyond `last` are forgotten, because no other node saw them.
     pub fn record_role_change(&mut self, id: ActorId, is_leader: bool, config: u64, last: WriteId) -> u64 {
         self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);

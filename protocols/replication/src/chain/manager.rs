@@ -82,8 +82,8 @@ impl ConfigManager {
         }
     }
 
-    /// Performs a manual failover, or reports why it cannot. The old primary remains as a standby, so with `wait=all` the new
-    /// primary commits nothing until the old one has stepped down.
+    /// Makes `node` the primary in a manual failover, or reports why it cannot. The old primary becomes a standby. If writes wait
+    /// for all standbys (`wait=all`), the new primary therefore commits nothing until the old one has stepped down.
     fn on_promote_command(&mut self, node: ActorId, context: &mut Context<'_>) {
         let Some(old_leader) = self.config.head_or_primary() else { return };
         let reason = if context.settings().copies == Topology::Chain {
@@ -111,8 +111,8 @@ impl ConfigManager {
         self.unsynced_writes.send_after_sync(node, message, context);
     }
 
-    /// Returns true if `node`'s failure timeout has expired. Without any heartbeat it counts from the manager's start, because
-    /// the server may have been heard before a restart.
+    /// Returns true if the manager has had no heartbeat from `node` for longer than the failure timeout. If none has arrived
+    /// since the manager started, the timeout counts from that start, because one may have arrived just before a restart.
     fn has_timed_out(&self, node: ActorId, context: &Context<'_>) -> bool {
         let heard = self.last_heartbeat_by_server.get(&node).map_or(self.started_at, |told| told.received_at);
         context.monotonic_time().since(heard) > context.settings().dead_after

@@ -27,7 +27,7 @@ pub enum ClientResponse {
     Done { id: WriteId },
     #[says("{}", it.as_deref().unwrap_or("nothing"))]
     Found(Option<Arc<str>>),
-    /// This server cannot handle the request. It redirects the client if it knows of a server that may.
+    /// This server cannot handle the request. Holds the server that the client should try instead, or `None` if it knows of none.
     #[says("{}", it.map_or_else(|| "unavailable".to_owned(), |node| format!("try {node}")))]
     Elsewhere(Option<ActorId>),
 }
@@ -62,8 +62,8 @@ pub enum Message {
     #[bytes(2_000)]
     Copy { config: u64, history: Arc<WriteLog>, committed: u64 },
 
-    /// A version query: a replica whose newest value of a key may be uncommitted asks the tail or primary for the commit
-    /// position. `ticket` is the query's ID, which the response echoes.
+    /// Asks the tail or primary for its commit position (a "version query" in CRAQ). A replica sends this when it must read a key
+    /// whose newest value may be uncommitted. `ticket` is the query's ID, which the response echoes.
     #[says("version query")]
     #[detail("asks which writes are committed")]
     #[asks]

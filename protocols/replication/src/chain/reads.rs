@@ -6,7 +6,7 @@ use super::{ClientResponse, Context, Fact, Message, Server};
 use crate::caller::Caller;
 use sim::prelude::*;
 
-/// A read that is waiting for the response to a version query.
+/// A read that is waiting for the tail or primary to report its commit position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct PendingRead {
     client: ActorId,
@@ -100,8 +100,8 @@ impl Server {
         }
     }
 
-    /// Asks the tail or primary for its commit position, if this is another server and has reads waiting for the answer. Also
-    /// used to retransmit that query.
+    /// Asks the tail or primary for its commit position, or retransmits that query. Does nothing if no reads are waiting for the
+    /// answer, or if this server is itself the tail or primary.
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
         let Some(committer) = self.config().tail_or_primary(context.settings().copies) else { return };
         if committer != context.me() && !self.pending_reads.is_empty() {
@@ -110,8 +110,9 @@ impl Server {
         }
     }
 
-    /// Replies to the reads that were waiting for the version query with ID `query_id` or an earlier one, with the values as of
-    /// `committed`. If this server's own commit position is higher, it uses that instead, which is equally valid.
+    /// Answers the pending reads once the tail or primary has reported its commit position, `committed`. It covers the reads that
+    /// wait for the query `query_id` or an earlier one. They get the values as of `committed` or this server's own commit
+    /// position, whichever is higher, since both are committed.
     pub(super) fn complete_pending_reads(
         &mut self,
         query_id: u64,

@@ -42,7 +42,8 @@ pub struct Server {
     /// When the read lease expires, on the server's clock. The manager does not remove the server before then.
     pub(super) lease_expires_at: Time,
     pub(super) pending_reads: Vec<PendingRead>,
-    /// The ID of the latest version query, which asks the tail or primary for the commit position on behalf of pending reads.
+    /// The ID of this server's latest query for the commit position (a "version query" in CRAQ). The server sends these queries
+    /// to the tail or primary in order to answer pending reads.
     pub(super) last_version_query_id: u64,
 }
 
@@ -206,8 +207,9 @@ impl Server {
         self.is_caught_up() && self.config().tail_or_primary(context.settings().copies) == Some(context.me())
     }
 
-    /// Returns true if this server's commit position is authoritative: it is the up-to-date tail or primary, and has committed
-    /// every write that an earlier leader may have acknowledged.
+    /// Returns true if no acknowledged write can lie beyond this server's commit position. The server must be the tail or primary
+    /// and have caught up. It must also have committed everything that was in its log when it took on that role, because its
+    /// predecessor may have acknowledged those writes.
     pub(super) fn has_authoritative_commit_position(&self, context: &Context<'_>) -> bool {
         self.is_ready_tail_or_primary(context) && self.commit_position >= self.log_end_at_role_change
     }

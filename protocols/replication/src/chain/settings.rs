@@ -154,7 +154,7 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// Returns the servers' IDs. The manager's ID follows them.
+    /// Returns the IDs of the servers, from `n1` upwards. The manager is not included; it has the next ID.
     pub fn server_ids(&self) -> impl Iterator<Item = ActorId> + Clone + use<> {
         (1..=self.nodes).map(ActorId::node)
     }
@@ -177,8 +177,9 @@ impl Settings {
         self.copies == Topology::PrimaryBackup && self.wait == StandbyAckPolicy::AnyStandby && self.nodes == 1
     }
 
-    /// Returns the duration of a read lease on the server's clock, counted from the heartbeat's send time. It expires before the
-    /// manager's failure timeout even if the server's clock is as slow, and the manager's as fast, as allowed.
+    /// Returns how long a read lease lasts on the server's clock, counted from when the server sent its heartbeat. It is shorter
+    /// than the manager's failure timeout. The margin ensures that the lease expires first, even if both clocks drift by
+    /// `drift_limit` in opposite directions.
     pub fn read_lease_duration(&self) -> Span {
         drift_safe_lease_duration(self.dead_after, self.drift_limit)
     }
@@ -195,8 +196,9 @@ impl Settings {
         (self.latency_max + self.sync_max + self.max_server_processing_time()) * hops + self.beat
     }
 
-    /// Returns true if progress can be claimed: heartbeats renew leases in time so that no healthy server is removed, servers
-    /// keep up with the load, and clients wait long enough for a response.
+    /// Returns true if these settings let the lab guarantee that requests complete once faults have healed. Heartbeats must renew
+    /// leases in time, so that no healthy server is removed. Servers must also keep up with the load, and clients must wait long
+    /// enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
         let round = self.latency_max * 2 + self.sync_max * 3 + self.max_server_processing_time() * 4;
         let asked = u64::from(self.clients + self.nodes) * 4;

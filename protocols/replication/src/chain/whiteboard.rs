@@ -7,7 +7,7 @@ use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_lea
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// The maximum number of recent writes shown on each replica's card on the whiteboard.
+/// The maximum number of recent writes that the lab's diagram lists for each replica.
 const MAX_WRITES_SHOWN_PER_REPLICA: usize = 3;
 
 /// The ID and request text of an acknowledged write that the head or primary lacks, or `None` if there is no such write.

@@ -19,7 +19,8 @@ pub(crate) const MAX_RETAINED_LOG_ENTRIES: usize = 200;
 pub struct WriteId {
     /// The write's log position, counted from 1. Position 0 stands for no write.
     pub place: u64,
-    /// The number of the configuration (in the regions lab, the epoch) in which the write was ordered.
+    /// The number of the configuration in which the leader gave the write its log position. The `regions` lab, which shares this
+    /// type, stores its epoch here.
     pub config: u64,
 }
 
@@ -45,7 +46,8 @@ pub struct WriteLog {
     entries: VecDeque<LogEntry>,
     /// For deduplication: the ID and log position of each client's latest request.
     last_request_position_by_client: SortedMap<ActorId, (u64, u64)>,
-    /// The first write of each configuration that has writes, oldest first.
+    /// The ID of the first write made in each configuration, oldest first. It is used to look up which configuration a log
+    /// position was written in, even after compaction.
     first_write_per_config: Vec<WriteId>,
 }
 

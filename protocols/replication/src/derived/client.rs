@@ -89,8 +89,8 @@ pub struct ClientState {
     row_awaiting_version_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
     newest_seen_versions: SortedMap<DocumentId, u64>,
-    /// The document that the latest successful request asked for, then the document that its response came from.
-    /// Invariants compare the two to detect a wrong answer. `None` before the first success.
+    /// The pair `(requested document, returned document)` for the latest successful request, or `None` before the first.
+    /// Invariants compare the two to detect a response that came from the wrong document.
     pub told: Option<(DocumentId, DocumentId)>,
 }
 

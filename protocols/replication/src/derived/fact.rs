@@ -33,7 +33,7 @@ impl ServiceKind {
         Self::ALL.into_iter().find(|kind| node_id_of(*kind) == node)
     }
 
-    /// Returns the one-word role name that commands and facts use: `store`, `cache`, `index` or `assistant`.
+    /// Returns the service's one-word name, as used in user commands and in the trace: `store`, `cache`, `index` or `assistant`.
     pub fn role_name(self) -> &'static str {
         match self {
             ServiceKind::PrimaryStore => "store",
@@ -49,7 +49,8 @@ impl ServiceKind {
     }
 }
 
-/// An event that a node or client records in the run's trace, for the invariant checks, the measures and the timeline.
+/// An event that a node or client records in the run's trace. The invariant checks, the run's statistics and the timeline are
+/// based on these events.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{}", describe_node_start(me, *kind))]
@@ -116,9 +117,9 @@ pub enum Fact {
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
     #[values(document, why.to_string())]
     Fetches { document: DocumentId, why: StoreReadReason },
-    /// A client received `answer` from `node`, in response to the request whose short label is `text`, such as `get menu`.
-    /// `document` is the document that the client asked for, and `source` is the document whose content it got. They differ only
-    /// if the AI assistant quoted the wrong document.
+    /// A client received a response from `node`. `text` is the request's short label, such as `get menu`, and `answer` is the
+    /// result. `document` is the document that the client asked for and `source` the one that it got, which differ only if the AI
+    /// assistant quoted the wrong document.
     #[says(
         "{me} receives {} from {node} in response to “{}”",
         quote_client_result(answer),
@@ -131,7 +132,7 @@ pub enum Fact {
     #[matters]
     GaveUp { text: Arc<str> },
     /// The AI assistant ignored an `upgrade` command, because it is still upgrading its embedding model. The field is the reason
-    /// shown to the user. Nothing changed, so this fact does not affect the trace hash.
+    /// shown to the user. Nothing changed, so this event is left out of the hash that fingerprints the run's trace.
     #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]
@@ -139,8 +140,8 @@ pub enum Fact {
     OverlappingUpgradeIgnored(#[serde(skip)] Arc<str>),
 }
 
-/// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text
-/// must not change, because conditions in lessons and scripts can match it in the trace.
+/// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text is
+/// recorded in the trace. It must not change, because lessons and scripts can test for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum StoreReadReason {
     /// The document was not cached, so the cache gave the client a lease to fetch it and fill the entry.

@@ -32,10 +32,9 @@ sim::figures! {
     }
 }
 
-/// Counts the queries that reach the store when one client misses the cache and others then request the same document, 3 ms
-/// apart. Scenarios 0 to 4 run without cache leases and 5 to 9 with them, each group stepping through
-/// `READER_COUNTS_DURING_FETCH`. Returns a single figure point: the curve's index, the number of other readers and the number of
-/// queries.
+/// Measures a thundering herd: one client misses the cache, and others request the same document 3 ms apart. `scenario_index` 0
+/// to 4 picks the number of other readers from `READER_COUNTS_DURING_FETCH` with cache leases off, and 5 to 9 does the same with
+/// them on. Returns one point, `(curve index, other readers, queries that reached the store)`.
 fn count_herd_store_queries(scenario_index: u32) -> Vec<CurvePoint> {
     let curve = scenario_index as usize / READER_COUNTS_DURING_FETCH.len() % CURVE_NAMES.len();
     let others = READER_COUNTS_DURING_FETCH[scenario_index as usize % READER_COUNTS_DURING_FETCH.len()];

@@ -11,11 +11,11 @@ use sim::prelude::*;
 pub struct ChangeLogFollower {
     /// The copy has applied every change up to this log position.
     applied_change_log_position: u64,
-    /// The send time of the latest answered poll, on the copy's clock. The copy has every write acknowledged before then. `None`
-    /// until the first response.
+    /// When this node sent the latest poll that the store has answered, on this node's clock. The node has every write that was
+    /// acknowledged before then. `None` until the store first answers.
     last_answered_poll_sent_at: Option<Time>,
-    /// When the copy last started, on its own clock. If the copy rejects a read before the store has answered any poll, the trace
-    /// shows it as out of sync since this time.
+    /// When this node last started, on its own clock. Until the store answers a poll, the staleness reported with a rejected read
+    /// is counted from this time.
     started_at: Time,
 }
 

@@ -43,13 +43,15 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Returns the faults under which the lab's guarantees must hold, and which random fault injection may use: the simulator's
-/// standard set, plus upgrades of the assistant's embedding model.
+/// Returns the faults under which the lab's guarantees must hold, and from which random fault injection chooses. They are the
+/// crash, network, clock and disk faults of `ToleratedFaults::standard`. The `upgrade` command, which changes the assistant's
+/// embedding model, is injected like a fault too.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Verb("upgrade {node}")])
 }
 
-/// Returns the guarantees claimed under `settings`. With `freshness=any`, no staleness bound is claimed.
+/// Returns the guarantees that the lab promises under `settings`. If reads may be arbitrarily stale (`freshness=any`), these
+/// include neither bounded staleness nor convergence.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);

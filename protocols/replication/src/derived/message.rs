@@ -26,7 +26,8 @@ pub enum Message {
     #[asks]
     Read { number: u64, document: DocumentId },
 
-    /// A client reads a document from a derived copy.
+    /// A client's request to read `document` from a derived copy (cache, search index or assistant). `number` is the request's
+    /// ID.
     #[says("look up {}", document.title())]
     #[detail("request {number}: look up document {document}")]
     #[asks]

@@ -2,8 +2,8 @@
 
 use sim::names::Name;
 
-/// The titles that the UI shows, and the aliases that users may type, for the IDs of this lab's settings, facts, messages and so
-/// on.
+/// The user-facing names of this lab's settings, injected bugs, messages and other items. Each entry maps an internal ID, such as
+/// `max_age`, to the title that the UI shows. It may add an alias that users can type instead, such as `max_staleness`.
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("customers", "Tenants").with_alias("tenants"),

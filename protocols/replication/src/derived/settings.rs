@@ -119,8 +119,8 @@ impl Settings {
         u8::try_from(index).unwrap_or_default()
     }
 
-    /// Returns the longest real time for which a copy may serve stale data: `max_age` plus 25 % and 1 ms. A copy
-    /// measures `max_age` on its own clock, which may count only four seconds while five pass.
+    /// Returns the longest real time for which a derived copy may serve stale data: `max_age` plus 25 % and 1 ms. The margin
+    /// allows for clock drift, because a copy measures `max_age` on its own clock, which may run 20 % slow.
     pub fn real_time_staleness_bound(&self) -> Span {
         Span(self.max_age.0 / 4 * 5) + Span::millis(1)
     }

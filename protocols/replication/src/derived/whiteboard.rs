@@ -6,14 +6,14 @@ use super::{Actor, DocumentId, Fact, node_id_of};
 use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// How far back in simulated time the whiteboard's timeline of one document reaches.
+/// How much simulated time the diagram of one document's history covers.
 const TIMELINE_SPAN: Span = Span::secs(4);
-/// The maximum number of documents listed on one node's card on the whiteboard.
+/// The maximum number of documents that the lab's diagram lists for each node.
 const MAX_DOCUMENTS_PER_CARD: usize = 4;
 /// The maximum number of client reads marked on the timeline. A read that violates a guarantee is shown in addition.
 const MAX_SHOWN_READS: usize = 3;
 
-/// A read that a client completed, reconstructed from the trace so that the whiteboard can draw it.
+/// A read that a client completed, reconstructed from the trace so that the lab's diagram can show it.
 #[derive(Clone, Copy)]
 struct CompletedRead<'a> {
     received_at: Time,
@@ -61,8 +61,8 @@ fn extract_read((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<C
     })
 }
 
-/// Returns the read among `reads` that demonstrates the violation on display, or `None` if there is no violation or no
-/// such read.
+/// Returns the read among `reads` that demonstrates the run's first violation. Returns `None` if there is no such read, or no
+/// violation recent enough for the diagram to show.
 fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[CompletedRead<'a>]) -> Option<CompletedRead<'a>> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
@@ -79,9 +79,8 @@ fn heading_for_service(kind: ServiceKind) -> String {
     format!("{} {}", kind.display_name(), node_id_of(kind))
 }
 
-/// Draws one card per node, listing a few of the node's documents and highlighting the stale ones. The list always includes
-/// `focus`, the document whose history is drawn alongside. If a read violated a guarantee, it is `violating_read`, and the value
-/// that it returned is marked.
+/// Draws a box for each node that lists a few of its documents and highlights the stale ones. Every list includes `focus`, the
+/// document whose history is drawn alongside. If `violating_read` is given, the value that it returned is marked.
 fn draw_node_cards(
     cluster: &ClusterState<'_>,
     focus: DocumentId,
@@ -232,9 +231,8 @@ fn add_reads_lane(
     lanes.lanes.push(readers);
 }
 
-/// Returns the write that made `value` stale: the entry after its last occurrence in the store's `history`, ignoring entries
-/// later than `time`. If no entry replaced `value`, it is assumed to predate the history, so the first entry is returned. Returns
-/// `None` if there is no entry up to `time`.
+/// Returns the write in the store's `history` that replaced `value`, ignoring writes later than `time`. If none did, `value` is
+/// assumed to be older than the history, and the first write is returned. Returns `None` if there is no write up to `time`.
 fn find_superseding_write<'a>(
     history: &'a [DocumentChange],
     value: &str,
@@ -246,8 +244,8 @@ fn find_superseding_write<'a>(
     earlier.get(last_held.map_or(0, |index| index + 1))
 }
 
-/// Returns the whiteboard's note on why `read` is wrong: it returned a different document, an old text paired with a
-/// newer version number, or a value that the store had already replaced.
+/// Returns a sentence for the lab's diagram that explains why `read` is wrong. The read returned the wrong document, an old text
+/// paired with a newer version number, or a value that the store had already replaced.
 fn describe_violating_read(read: &CompletedRead<'_>, store_history: &[DocumentChange]) -> String {
     let CompletedRead { received_at, client, served_by, requested_document, returned_document, content } =
         *read;

@@ -6,25 +6,25 @@ use AnomalyLocation::{AtListItem, ExtraRow};
 use sim::prelude::*;
 use sim::whiteboard::TraceSoFar;
 
-/// How many of the latest changes are compared with the documents.
+/// How many of the latest changes are checked for anomalies, such as an edit that a device has applied but does not show.
 const MAX_CHANGES_SCANNED_FOR_ANOMALIES: usize = 200;
 
-/// Where an anomaly is shown in a device's document.
+/// Where an anomaly, such as a lost edit, is drawn in the diagram of a device's document.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum AnomalyLocation {
-    /// The anomaly is shown in place of the list item with this ID.
+    /// In the diagram of the device's document, the anomaly replaces the list item with this ID.
     AtListItem(ChangeId),
     /// The anomaly is shown on a line of its own, instead of replacing a list item.
     ExtraRow,
 }
 
-/// An error in one device's document, such as a lost edit or a deleted item that reappeared, for the whiteboard to highlight.
+/// An error in one device's document, such as a lost edit or a deleted item that reappeared. The lab's diagram highlights it.
 pub(super) struct Anomaly {
     pub device: ActorId,
     pub location: AnomalyLocation,
     /// The change that was lost, undone or misplaced.
     pub change_id: ChangeId,
-    /// The text that marks the anomaly in the device's document on the whiteboard, such as `milk (lost)`.
+    /// The text that marks the anomaly in the diagram of the device's document, such as `milk (lost)`.
     pub label: String,
     /// A sentence that tells the user what went wrong.
     pub explanation: String,
@@ -36,7 +36,8 @@ impl Anomaly {
     }
 }
 
-/// Returns the anomalies at the displayed time, starting with any that make up the violation itself.
+/// Returns the errors in the devices' documents at the displayed time, starting with any that make up the run's first violation.
+/// Returns an empty list if there has been no violation.
 pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -> Vec<Anomaly> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let (changes, mut found) = (recent_changes(past), Vec::new());

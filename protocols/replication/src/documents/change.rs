@@ -80,27 +80,30 @@ fn device_index(device: ActorId) -> usize {
     usize::from(device.number()).wrapping_sub(1)
 }
 
-/// Whether an item is a left or a right child of its parent in the list's tree.
+/// Whether a list item is a left or a right child of its parent. The list CRDT stores its items in a tree, whose in-order
+/// traversal is the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum ChildSide {
     Left,
     Right,
 }
 
-/// An item's position in the tree: a child of another item or, if `parent` is `None`, a right child of the root.
+/// An item's position in the tree that stores the list CRDT, given as its parent item and side. If `parent` is `None`, the item
+/// is a right child of the root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct TreePosition {
     pub parent: Option<ChangeId>,
     pub side: ChildSide,
-    /// True if siblings are ordered newest first, as in RGA. Otherwise they are ordered by device.
+    /// True if items with the same parent are ordered newest first, as in the RGA list CRDT. Otherwise they are ordered by their
+    /// author's device ID, as in Fugue.
     pub newest_first: bool,
 }
 
-/// An operation on the document.
+/// An operation on the shared CRDT document, which holds a list, last-write-wins registers, a set of tags and a counter.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Edit {
-    /// Inserts `text` into the list at the tree position `spot`. `goes_on` is true if the new item is adjacent to the one that
-    /// its author had just inserted.
+    /// Inserts `text` into the list, at position `spot` in the tree that stores it. `goes_on` is true if the new item is next to
+    /// the one that its author had just inserted. That flag is used to detect when a merge interleaves two users' insertions.
     Insert { text: Arc<str>, spot: TreePosition, goes_on: bool },
     /// Deletes the list item with the ID `item` and the given `text`, leaving a tombstone.
     Delete { item: ChangeId, text: Arc<str> },
@@ -115,7 +118,7 @@ pub enum Edit {
 }
 
 impl Edit {
-    /// Returns a short label for the edit, such as `add milk`, for the canvas and for explanations.
+    /// Returns a short label for the edit, such as `add milk`, for use in diagrams and in explanations to the user.
     pub(super) fn label(&self) -> String {
         match self {
             Edit::Insert { text, .. } => format!("add {text}"),
@@ -139,7 +142,8 @@ impl Edit {
         }
     }
 
-    /// Returns the text that represents this edit in the trace, such as `adds milk`. Goals can match on this wording.
+    /// Returns the text that represents this edit in the trace, such as `adds milk`. Conditions in lessons and scripts can depend
+    /// on this exact wording.
     pub fn to_trace_text(&self) -> String {
         match self {
             Edit::Insert { text, .. } => format!("adds {text}"),
