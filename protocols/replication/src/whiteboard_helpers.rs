@@ -5,24 +5,27 @@ use sim::prelude::*;
 use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 
-/// How far back in simulated time a whiteboard searches for a lost write or a stale read.
+/// How far back in simulated time a lab's diagram looks for a lost write or a stale read to highlight.
 const ANOMALY_SEARCH_DURATION: Span = Span::secs(20);
 /// The maximum number of recent client operations that a whiteboard draws and checks for anomalies. Older ones are dropped.
 const MAX_WHITEBOARD_OPERATIONS: usize = 120;
 
-/// Returns the start and end of the time range that a whiteboard searches for anomalies. It starts [`ANOMALY_SEARCH_DURATION`] before a
-/// recent violation, or before the present if there is none, and ends at the present.
+/// Returns the start and end of the time range in which a lab's diagram looks for lost writes and stale reads. It ends at the
+/// moment being displayed. It starts [`ANOMALY_SEARCH_DURATION`] before the violation that the diagram shows or, if it shows
+/// none, that long before the end.
 pub(crate) fn anomaly_search_period(past: &TraceSoFar<'_>) -> (Time, Time) {
     (Time(past.focus_time().0.saturating_sub(ANOMALY_SEARCH_DURATION.0)), past.now())
 }
 
-/// Returns true if the whiteboard is showing a recent violation and it is of the guarantee `guarantee_id`.
+/// Returns true if the run's first violation is of the guarantee `guarantee_id` and is recent enough for the lab's diagram to
+/// show it.
 pub(crate) fn is_showing_violation_of(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == guarantee_id)
 }
 
-/// Returns a sentence that explains the recent violation that the whiteboard is showing, or `None` if there is none. It lists the
-/// last few operations of the counterexample if there is one, and otherwise quotes the monitor's description.
+/// Returns a sentence that explains the run's first violation, or `None` unless it happened recently enough for the lab's diagram
+/// to show it. The sentence lists the last three operations of the counterexample if there is one, and otherwise quotes the
+/// monitor's description.
 pub(crate) fn describe_shown_violation(past: &TraceSoFar<'_>) -> Option<String> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
@@ -36,8 +39,8 @@ pub(crate) fn describe_shown_violation(past: &TraceSoFar<'_>) -> Option<String> 
     Some(capitalized(&format!("{}.", reported.sentence)))
 }
 
-/// Draws a lane with a node's crashes and pauses, and the periods in which it was a leader. `term_name` is the lab's word for a
-/// leader's term, such as “epoch”.
+/// Builds one row of a timeline diagram, showing when `node` was crashed, paused or a leader during `period`. `term_name` is the
+/// lab's word for a leader's term, such as “epoch”.
 pub(crate) fn draw_leadership_lane(
     past: &TraceSoFar<'_>,
     heading: &str,
@@ -59,8 +62,8 @@ pub(crate) fn draw_leadership_lane(
     lane
 }
 
-/// The data for a whiteboard's timeline of recent client operations on a key-value store, including which of them to flag as lost
-/// writes or stale reads.
+/// A timeline diagram of recent client operations on a key-value store, before it is drawn. It also records which operations to
+/// flag as lost writes or stale reads.
 pub(crate) struct RequestTimeline {
     pub operations: Vec<OperationRecord>,
     /// The start and end of the timeline's time axis.
@@ -73,7 +76,8 @@ pub(crate) struct RequestTimeline {
 
 impl RequestTimeline {
     /// Collects the clients' recent operations from `past` and chooses the time range to draw. If `has_background_load` is true,
-    /// operations are dense, so the range is two seconds. Otherwise it is widened to include the last six operations.
+    /// clients send requests constantly, so the range is only two seconds. Otherwise it extends back far enough to include the
+    /// last six operations.
     pub fn new(past: &TraceSoFar<'_>, has_background_load: bool) -> Self {
         let seconds =
             if has_background_load { 2 } else { past.now().0.div_ceil(Span::secs(1).0).clamp(1, 3) };
@@ -188,9 +192,9 @@ fn operation_label(operation: &OperationRecord) -> String {
     }
 }
 
-/// Returns the write that `read` should have seen but missed, or `None` if the read is not stale. That is the last write to its
-/// key acknowledged more than `allowed_staleness` before it began, provided that every value that it returned is older than that
-/// write.
+/// Returns the write that `read` should have seen but missed, or `None` if the read is not stale. It considers the last write to
+/// the same key that was acknowledged more than `allowed_staleness` before the read began. The read is stale if everything that
+/// it returned is older than that write.
 fn find_missed_write<'a>(
     operations: &'a [OperationRecord],
     read: &OperationRecord,

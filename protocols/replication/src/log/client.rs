@@ -72,7 +72,7 @@ struct OpenTransaction {
     acked_offsets: Vec<(u16, u64)>,
 }
 
-/// A client's state as a producer and as a reader.
+/// The state of a client, which produces records and also polls partitions directly, outside the consumer group.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
     /// The last known leader of each partition.
@@ -111,7 +111,8 @@ impl PartitionRequest {
         }
     }
 
-    /// Returns the partition for the transaction's record at index `record_index`.
+    /// Returns the partition that the transaction's record at `record_index` goes to. Records are spread round-robin, starting at
+    /// this request's partition.
     fn partition_for_record(&self, record_index: usize, partition_count: u16) -> u16 {
         let turn = u16::try_from(record_index).unwrap_or(0);
         (self.partition - 1 + turn) % partition_count + 1
@@ -258,7 +259,7 @@ fn on_error_response(
     context.set_timer(Timer::ClientRetry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
 }
 
-/// Returns what a producer learns from the acknowledgement of a record.
+/// Builds the [`ObservedRecord`] for a produce acknowledgement, which says that the record was stored at `offset` of `partition`.
 fn acked_record(partition: u16, offset: u64, producer_and_request: (ActorId, u64)) -> ObservedRecord {
     let poll_start_offset = offset;
     ObservedRecord { partition, poll_start_offset, offset, producer_and_request, is_produce_ack: true }

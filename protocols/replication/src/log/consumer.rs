@@ -23,7 +23,8 @@ pub struct ConsumerPartitionProgress {
 #[derive(Clone, Debug, Serialize)]
 struct PendingRequest {
     request_id: u64,
-    /// The partition whose leader receives the request.
+    /// The partition whose leader the request is sent to: the polled partition for a poll, and [`COORDINATOR_PARTITION`] for any
+    /// other request.
     destination_partition: u16,
     request: BrokerRequest,
     /// True if the broker redirected the request to another broker.
@@ -112,7 +113,9 @@ impl Consumer {
         self.known_leader_by_partition.insert(partition, next);
     }
 
-    /// Sends a heartbeat to the coordinator. Heartbeats have no request ID, so any response counts for all of them.
+    /// Sends a heartbeat to the coordinator, unless the consumer is still joining the group, and schedules the next one.
+    /// Heartbeats have no request ID, so a successful response to any of them resets the count of unanswered ones. If that count
+    /// grows too high, the consumer tries another broker.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let Span(heartbeat) = context.settings().heartbeat;
         context.set_timer(Timer::Heartbeat, Span(heartbeat));
@@ -216,8 +219,9 @@ impl Consumer {
         }
     }
 
-    /// Starts giving up this consumer's partitions after its generation of the group has ended, and rejoins the group once none
-    /// is left. Records in progress are first finished and committed, if the coordinator still accepts the commit.
+    /// Starts releasing this consumer's partitions for a rebalance, after which it rejoins the group. Idle partitions are
+    /// released at once. A record in progress is first finished, and its offset is committed if the coordinator still accepts
+    /// that.
     fn prepare_to_rejoin(&mut self, context: &mut Context<'_>) {
         self.must_rejoin_group = true;
         let idle = self.tasks.iter().filter(|(_, task)| task.record.is_none());

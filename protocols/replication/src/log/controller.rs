@@ -75,8 +75,9 @@ impl Controller {
         self.publish_metadata_with_elected_leaders(metadata, context);
     }
 
-    /// Handles a broker's heartbeat. A restarted broker has lost its leader state, so it is fenced first, which makes the next
-    /// leader start a new epoch.
+    /// Handles a broker's heartbeat, which renews its session or registers it again. A broker that has restarted has lost its
+    /// leader state, so it is first stripped of its leaderships (fenced). That way, whichever broker leads those partitions next
+    /// starts a new epoch.
     fn on_heartbeat(&mut self, from: ActorId, incarnation: u32, version: u64, context: &mut Context<'_>) {
         let Some(known) = self.metadata.brokers.get(&from).copied() else { return };
         if incarnation < known.life {

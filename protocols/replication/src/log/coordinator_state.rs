@@ -2,10 +2,12 @@
 
 use sim::prelude::*;
 
-/// The partition number of the coordinator's internal log.
+/// The partition number of the internal log that stores consumer group and transaction state. The broker that leads this
+/// partition is the coordinator.
 pub const COORDINATOR_PARTITION: u16 = 0;
 
-/// The coordinator's replicated state. Each record in its log is a complete snapshot of it.
+/// The replicated state of the group and transaction coordinator. Each record in the coordinator's log holds one complete
+/// snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CoordinatorSnapshot {
     pub group: ConsumerGroup,
@@ -23,7 +25,7 @@ pub struct VolatileCoordinatorState {
     pub marking: TransactionMarkerProgress,
 }
 
-/// The consumer group's replicated state.
+/// The consumer group's generation, members and committed offsets, as stored in the coordinator's replicated log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ConsumerGroup {
     /// The group's generation number, which each completed rebalance increments. It is 0 before the first one.
@@ -65,8 +67,8 @@ pub struct Transaction {
 pub struct TransactionMarkerProgress {
     /// For each producer with a decided transaction, the partitions that have confirmed its marker.
     pub(super) confirmed_partitions: SortedMap<ActorId, SortedSet<u16>>,
-    /// For transaction timeouts: the request that began each producer's latest transaction, and when this coordinator first saw
-    /// it.
+    /// For each producer, the ID of the request that began its latest transaction, and when this coordinator first saw that
+    /// transaction. The transaction's timeout counts from that time.
     pub(super) transaction_timeout_starts: SortedMap<ActorId, (u64, Time)>,
 }
 

@@ -6,11 +6,12 @@ use sim::prelude::*;
 pub(super) const CONTROLLER_ROLE: Role = Role::new(RoleCategory::Learner, "controller", 0);
 pub(super) const CONSUMER_ROLE: Role = Role::new(RoleCategory::Learner, "consumer", 0);
 
-/// What a response tells a client about a record.
+/// A record's identity and its place in the log, as a client learned them from a produce acknowledgement or a poll result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ObservedRecord {
     pub partition: u16,
-    /// For a poll, the offset from which it searched for a visible record. Otherwise it equals `offset`.
+    /// The offset that the poll asked for. It is below `offset` if the broker skipped entries that consumers do not see, such as
+    /// aborted records. For a produce acknowledgement, it equals `offset`.
     pub poll_start_offset: u64,
     pub offset: u64,
     /// The producer of the record, and the ID of the request that sent it.
@@ -127,7 +128,8 @@ pub enum Fact {
     )]
     #[matters]
     Joined { generation: u64, share: Arc<str> },
-    /// A consumer finished processing a record. `from` is the offset from which it had polled.
+    /// A consumer finished processing the record `value` at `offset`. `from` is the offset at which the poll that found the
+    /// record began, which may be lower than `offset`.
     #[says("{me} finishes processing {value}, at offset {offset} of partition p{partition}")]
     #[values(value, partition, offset)]
     Done { value: Arc<str>, partition: u16, offset: u64, from: u64 },
@@ -170,13 +172,13 @@ fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<
     }
 }
 
-/// Rewrites a consumer's partition assignment, as formatted by [`super::message::format_assignment`], into a list for users to
-/// read. The original text cannot change, because it is part of the trace hash.
+/// Converts a consumer's partition assignment from the text of [`super::message::format_assignment`] to a prose list for users.
+/// That text is recorded in the trace, so rewording it directly would change the trace hashes of saved runs.
 fn describe_assignment(assignment: &str) -> String {
     join_as_prose_list(assignment.split(", ").map(modernize_legacy_label))
 }
 
-/// Stands in for the response to a record that is sent with `acks=0`.
+/// The response text that is recorded in the trace for a send with `acks=0`, which never gets a real response.
 pub(super) const ACKS_ZERO_RESPONSE: &str = "sent";
 
 pub(super) fn join_node_ids<'a>(nodes: impl IntoIterator<Item = &'a ActorId>) -> String {

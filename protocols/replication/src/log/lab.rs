@@ -48,8 +48,8 @@ fn base_tolerated_faults() -> ToleratedFaults {
         .with(&[FaultClass::Verb("elect {node}"), FaultClass::Verb("cut @leader for 1s")])
 }
 
-/// Returns the faults under which the safety guarantees must hold. If brokers fsync only at checkpoints, this excludes crashes
-/// and disk faults, which stop a broker and lose its page cache. One such fault can lose records if that broker is the last
+/// Returns the faults under which the safety guarantees must hold. If brokers fsync only at checkpoints, crashes and failing or
+/// full disks are not among them. Each of those stops a broker and loses its page cache, which can lose records if it is the last
 /// in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
@@ -110,8 +110,9 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     notes.into_notes()
 }
 
-/// Returns the guarantees claimed under `settings`. With acks=1 or acks=0, acknowledged records may be lost, and retries may
-/// create duplicates because producers use no sequence numbers.
+/// Returns the guarantees that must hold under `settings`. Durability, linearizability and the absence of duplicates require
+/// acks=all. With acks=1 or acks=0, acknowledged records may be lost, and retries may create duplicates because producers use no
+/// sequence numbers.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let tolerated = fault_model(settings);

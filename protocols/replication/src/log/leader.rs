@@ -170,8 +170,8 @@ impl Broker {
     // --- replication progress ---
 
     /// Handles a follower's fetch: records its progress or, if the logs have diverged, tells it where to truncate. They have
-    /// diverged if the epoch of the follower's last record is missing from the leader's log or ends earlier there (rule 2;
-    /// section 3.2 of Vanlightly's description of Kafka replication).
+    /// diverged if the epoch of the follower's last record is missing from the leader's log, or ends at a lower offset there.
+    /// This is the lab's `truncate` rule; see section 3.2 of Vanlightly's description of Kafka replication.
     pub(super) fn on_fetch(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Fetch { partition, number, life, end, last, watermark, .. } = message else { return };
         let (records, epoch) = (self.partition_log(partition), self.leader_epoch(partition));
@@ -200,8 +200,8 @@ impl Broker {
     }
 
     /// Advances the high watermark to the lowest log end offset among the current and proposed in-sync replicas, then responds to
-    /// the waiting clients and fetches. This is rule 3, the “maximal ISR” in section 6.5.2 of Vanlightly's description of Kafka
-    /// replication.
+    /// the waiting clients and fetches. This is the lab's `watermark` rule. Section 6.5.2 of Vanlightly's description of Kafka
+    /// replication calls this set of replicas the “maximal ISR”.
     ///
     /// The watermark may pass a write because the ISR shrank. If fewer than `min_insync` replicas are left, the write is not
     /// acknowledged (Kafka's `NOT_ENOUGH_REPLICAS_AFTER_APPEND`).
@@ -276,8 +276,8 @@ impl Broker {
     // --- ISR changes ---
 
     /// Proposes adding `follower` to the in-sync replicas (ISR) if it has reached the high watermark. It must also have reached
-    /// the start of this epoch, because a new leader's watermark lags (rule 4; section 6.5.3 of Vanlightly's description of Kafka
-    /// replication).
+    /// the start of this epoch, because a new leader's watermark lags. This is the lab's `isr` rule; see section 6.5.3 of
+    /// Vanlightly's description of Kafka replication.
     fn maybe_expand_isr(&mut self, follower: ActorId, partition: u16, context: &mut Context<'_>) {
         let Some(metadata) = self.partition_metadata(partition) else { return };
         if metadata.in_sync.contains(&follower) || !self.metadata.is_live(follower) {

@@ -24,14 +24,13 @@ pub struct DeferredRequest {
     pub client: ActorId,
     /// The ID of the client's request.
     pub number: u64,
-    /// The log offset that the response depends on. For a long poll, it is the first offset to read. For other requests, the
-    /// records below it must be stored first, as [`DeferredResponseCondition`] describes.
+    /// The log offset that the request is waiting on. A long poll waits for a readable record at or after it. Any other request
+    /// waits until the records below it are stored; see [`DeferredResponseCondition`].
     pub upto: u64,
     pub wants: DeferredResponseCondition,
 }
 
-/// What a request whose response the leader has deferred is waiting for: a record's acknowledgement, a record to read, or the
-/// commit that lets a prepared response be sent.
+/// What must happen before the leader responds to a [`DeferredRequest`].
 #[derive(Clone, Debug, Serialize)]
 pub enum DeferredResponseCondition {
     /// A producer waits for the acknowledgement of its record, whose offset is one below [`DeferredRequest::upto`]. With acks=all
@@ -55,7 +54,8 @@ pub struct LeaderState {
     pub proposed: Option<Arc<SortedMap<ActorId, u32>>>,
     /// The requests whose responses are deferred.
     pub waiting: Vec<DeferredRequest>,
-    /// For each producer whose transaction is open at the high watermark, the offset of its first record.
+    /// The offset of the first record of each open transaction, by producer. Only the log below the high watermark counts, so a
+    /// transaction stays open until its marker is committed.
     pub(super) open_transaction_offsets: SortedMap<ActorId, u64>,
     /// The offset up to which the log has been scanned for open transactions.
     pub(super) open_transaction_scan_offset: u64,

@@ -7,7 +7,7 @@ use super::Fact;
 use sim::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// One broker's replica of a partition, as reconstructed from facts.
+/// The state of one broker's replica of a partition, as reconstructed from the events in the run's trace.
 #[derive(Clone, Copy, Default)]
 struct ReconstructedReplica {
     /// The epoch in which the broker currently leads or follows.
@@ -20,8 +20,8 @@ struct ReconstructedReplica {
 #[derive(Default)]
 struct ReconstructedPartition {
     replicas: SortedMap<ActorId, ReconstructedReplica>,
-    /// For each leader epoch, the log that its leader started with, as `(earlier_epoch, length)`: the first `length` records of
-    /// the log of `earlier_epoch`'s leader.
+    /// Maps each leader epoch to the log that its leader had when elected. A value `(earlier_epoch, length)` means the first
+    /// `length` records in the log of the leader of `earlier_epoch`.
     inherited_log_prefix_by_epoch: SortedMap<u64, (u64, u64)>,
     /// The epoch, offset and value of every record that a leader appended.
     appended_records: Vec<(u64, u64, Value)>,

@@ -13,7 +13,8 @@ use sim::prelude::*;
 pub enum BrokerRequest {
     #[says("send {value}")]
     Send { value: Arc<str>, sequence: Option<ProducerSequence>, acks: Acks },
-    /// Reads the first visible record from `offset`. If `waits` is set, this is a long poll that waits for one.
+    /// Reads the first record at or after `offset` that consumers may see, skipping transaction markers and aborted records. If
+    /// `waits` is set, this is a long poll, which waits for such a record.
     #[says("poll {offset}")]
     #[routine(*waits)]
     Poll { offset: u64, waits: bool },
@@ -43,7 +44,7 @@ pub enum BrokerResponse {
     /// A poll found the record `value` at `offset`. `by` identifies it by its producer and the ID of the request that sent it.
     #[says("{value}")]
     Found { offset: u64, value: Arc<str>, by: (ActorId, u64) },
-    /// No record is visible, although one may exist that the leader does not yet know to be committed.
+    /// A poll found no record that consumers may read yet. A record may exist that the leader does not yet know to be committed.
     #[says("nothing yet")]
     #[named("nothing")]
     NoVisibleRecord,
@@ -57,7 +58,8 @@ pub enum BrokerResponse {
     #[says("out of order")]
     #[named("out-of-order")]
     OutOfOrderSequence,
-    /// A consumer's assignment: its partitions, and the offset at which to resume each.
+    /// The response to JoinGroup: the consumer is now a member of the group's `generation`. `share` lists its assigned
+    /// partitions, each with the offset at which to resume.
     #[says("{}", format_assignment(share))]
     Joined { generation: u64, share: Arc<[(u16, u64)]> },
     /// A heartbeat or long poll succeeded, with nothing new to report.
@@ -103,8 +105,8 @@ impl BrokerRequest {
 }
 
 impl BrokerResponse {
-    /// Returns the text shown for this response on the canvas. It is separate from `label`, whose wording cannot change because
-    /// facts include it in the trace hash.
+    /// Returns the text that the cluster diagram shows for this response. It is separate from `label`, which is recorded in the
+    /// trace, so that rewording it does not change the trace hashes of saved runs.
     fn short_label(&self) -> String {
         match self {
             Self::Joined { share, .. } if !share.is_empty() => {
@@ -166,8 +168,9 @@ pub enum Message {
     #[detail("response to request {}: {}", strip_incarnation_bits(*number), answer.describe())]
     #[routine(answer.routine())]
     Reply { number: u64, answer: BrokerResponse },
-    /// A follower has durably stored the records below `end` and requests more. `last` is the epoch of its last record, which the
-    /// leader uses to detect divergence. `watermark` is its high watermark and `life` its incarnation.
+    /// A follower requests the records from offset `end`, and thereby confirms that all earlier ones are on its disk. `last` is
+    /// the epoch of its last record, which the leader uses to detect divergence. It also sends the leader `epoch` that it knows,
+    /// the fetch's ID (`number`), its incarnation (`life`) and its high `watermark`.
     #[says("Fetch {end}")]
     #[detail(
         "fetch {} in epoch {epoch}, for partition p{partition} from offset {end}{}",

@@ -92,9 +92,12 @@ impl ClusterMetadata {
         brokers.filter_map(|id| Some((*id, self.brokers.get(id)?.life))).collect()
     }
 
-    /// Handles a leader's proposal of a new ISR. The proposal gives each member's incarnation, because a broker that has
-    /// restarted since may have lost records (KIP-903). Returns true if the partition's version was incremented. That also
-    /// happens when the new ISR is declined, because a duplicate of the proposal may still be in flight.
+    /// Applies a leader's proposal of new in-sync replicas (ISR), and returns true if the partition's version was incremented. It
+    /// returns false and changes nothing if `leader` or `version` is out of date.
+    ///
+    /// `in_sync` gives each member's incarnation, because a broker that has since restarted may have lost records (KIP-903). The
+    /// proposal is declined if a member has restarted or is fenced, or if it omits the leader. The version is incremented even
+    /// then, so that a duplicate of the proposal that is still in flight cannot succeed.
     pub fn apply_isr_proposal(
         &mut self,
         leader: ActorId,

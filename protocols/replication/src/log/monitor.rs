@@ -20,7 +20,7 @@ type RequestKey = (ActorId, u64);
 
 #[derive(Clone, Debug, Default)]
 struct PartitionHistory {
-    /// The newest leader, its epoch, and its log as of its latest append.
+    /// The leader with the highest epoch so far, that epoch, and the leader's log as of its election or latest append.
     newest_leader: Option<(ActorId, u64, PartitionLog)>,
     /// The offset of every record that was acknowledged to a client, with the producer and request ID that identify the record.
     acked_records: ChunkedVec<(u64, RequestKey)>,
@@ -38,7 +38,8 @@ struct PartitionHistory {
     is_offset_visible: ChunkedVec<bool>,
     /// The records of each producer's open transaction in this partition, with their offsets.
     open_transaction_records: SortedMap<ActorId, Vec<(RequestKey, u64)>>,
-    /// For each producer, the ID of the request that began its latest transaction to have ended in this partition.
+    /// Each producer's last transaction whose commit or abort marker is committed in this partition. A transaction is identified
+    /// by the ID of the request that began it.
     last_ended_transaction_by_producer: SortedMap<ActorId, u64>,
     processing_checker: ConsumerProcessingChecker,
 }
@@ -241,8 +242,9 @@ impl PartitionHistory {
         });
     }
 
-    /// Checks linearizability when a client learns which record is at an offset. `sent_at` is the record's send time, if no client
-    /// had learned of it before.
+    /// Reports a linearizability violation if the record and offset in a response to `client` contradict earlier responses or
+    /// real-time order, or if a poll skipped a record. `sent_at` is when the producer sent the record. It is `None` if an earlier
+    /// response has already revealed this record's offset.
     fn check_observed_record_linearizable(
         &mut self,
         at: Time,
@@ -281,7 +283,9 @@ impl PartitionHistory {
         }
     }
 
-    /// Checks a broker's log below its high watermark, `watermark`, against the committed records, and adds the newly committed ones.
+    /// Reports a violation if `broker` has committed a different record than an earlier broker did at the same offset. It
+    /// compares the part of `log` below `watermark`, the broker's high watermark. Records that no broker had committed before are
+    /// added to `committed_records`.
     fn check_committed_prefix(
         &mut self,
         partition: u16,

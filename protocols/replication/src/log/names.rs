@@ -222,8 +222,9 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("longest", "worst case"),
 ];
 
-/// Translates a label from an earlier release, which stays unchanged because it is part of the trace hash, into the wording that
-/// users now see. A single word is returned as it is, because it may be a record's value.
+/// Converts a label in the trace to the wording that users now see. The trace keeps the wording of an earlier release, because
+/// changing it would change the trace hashes of saved runs. A single word is returned unchanged, because it may be a record's
+/// value.
 pub(super) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
     if text.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(text) } else { text.into() }
 }

@@ -71,9 +71,9 @@ impl ConsumerProcessingChecker {
         }
     }
 
-    /// Handles a consumer that has crashed or rejoined the group and so abandons its record in progress. Reports a violation if
-    /// the group has resumed past an unprocessed record. `resume_offset` is where the consumer resumes in `partition`, or `None`
-    /// if it is not assigned that partition.
+    /// Checks for skipped records when `consumer` crashes or rejoins the group, which abandons any record that it was processing.
+    /// Reports a violation if the group has resumed past an unprocessed record. `resume_offset` is where the consumer resumes in
+    /// `partition`, or `None` if it is not assigned that partition.
     pub fn on_consumer_restarted(
         &mut self,
         consumer: ActorId,

@@ -25,7 +25,8 @@ pub struct ProducerSequence {
 pub struct Record {
     /// The epoch of the leader that appended the record.
     pub epoch: u64,
-    /// The sender and its request ID, which the monitor uses to identify the record.
+    /// The ID of the actor that sent the record, and the ID of its request. The invariant checks use this pair to identify the
+    /// record.
     pub by: (ActorId, u64),
     /// The producer's epoch and sequence number, which the leader uses to detect duplicates. `None` if the producer is not
     /// idempotent, or if a broker wrote the record.
@@ -72,7 +73,8 @@ pub enum SequenceCheckResult {
     InOrder,
     /// A duplicate of the record at this offset.
     Known(u64),
-    /// An earlier record is missing, the producer epoch is stale, or the transaction has ended.
+    /// The record must be rejected. Its sequence number is not the expected one, its producer epoch is stale, or its transaction
+    /// has already ended.
     OutOfOrder,
 }
 
@@ -160,8 +162,9 @@ impl PartitionLog {
         self.0.iter().rev().find(concerns)
     }
 
-    /// Returns the first record in `from..last_stable_offset` that a consumer may read, with its offset. That is a value outside
-    /// any transaction or in a committed one, even if the commit marker lies beyond `last_stable_offset`.
+    /// Returns the first record in `from..last_stable_offset` that a consumer may read, with its offset. A consumer may read a
+    /// produced value that is non-transactional or whose transaction has committed. The commit marker itself may lie beyond
+    /// `last_stable_offset`.
     pub fn first_readable_record(&self, from: u64, last_stable_offset: u64) -> Option<(u64, &Record)> {
         let is_committed = |offset: u64, producer: ActorId| {
             let mut later = self.range(offset, self.end_offset()).map(|record| &record.content);

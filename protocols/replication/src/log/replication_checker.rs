@@ -36,7 +36,7 @@ pub(super) enum WriteKind {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplicatedBeforeAckChecker {
     storing_brokers_by_write: SortedMap<(ActorId, WriteKind), BrokersStoringWrite>,
-    /// How many brokers must store each client's pending request.
+    /// For each client, how many brokers must have stored its pending write before the write may be acknowledged.
     required_replicas_by_client: SortedMap<ActorId, u16>,
 }
 
@@ -46,8 +46,8 @@ impl ReplicatedBeforeAckChecker {
         self.required_replicas_by_client.insert(client, required_replicas);
     }
 
-    /// Lowers the number of replicas required for each pending request to at most `min_insync`, the setting's new value. A
-    /// request that was pending during the change may be acknowledged under either the old value or the new one.
+    /// Caps the replica count that each pending request needs at `min_insync`, after that setting has changed. The leader may
+    /// have applied either the old or the new value to such a request, so the checker requires only the lower one.
     pub fn lower_required_replicas(&mut self, min_insync: u16) {
         self.required_replicas_by_client.values_mut().for_each(|count| *count = min_insync.min(*count));
     }
@@ -63,7 +63,8 @@ impl ReplicatedBeforeAckChecker {
         }
     }
 
-    /// Records that `broker` has stored the commit decisions in its replica of the coordinator's log.
+    /// Records that `broker` has stored the decision to commit each transaction that `log` shows as committed. `log` is the
+    /// broker's replica of the coordinator's log, and only its latest snapshot is read.
     pub fn on_commit_decisions_stored(&mut self, broker: ActorId, log: &PartitionLog) {
         let state = CoordinatorSnapshot::latest_before_offset(log, log.end_offset());
         for (producer, it) in state.transactions.iter().filter(|(_, it)| it.end == Some(true)) {

@@ -3,7 +3,8 @@
 use super::{Actor, Invariant, KafkaLogLab};
 use sim::protocol::Cluster;
 
-/// Returns the current violations of log matching: two live brokers with different records below both their high watermarks.
+/// Checks that the running brokers agree on their committed records. Returns a violation and its description for each pair of
+/// brokers whose logs of a partition differ at an offset that both consider committed.
 pub(super) fn find_violations(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<(Invariant, String)> {
     let brokers: Vec<_> = cluster.running(Actor::broker).collect();
     let mut violations = Vec::new();

@@ -116,7 +116,7 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// The bugs that can be injected.
+/// The bugs that can be injected into the Kafka lab. Each field is true if its bug is switched on.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// When it starts following a new leader, a broker truncates its log to its own high watermark, which may be out of
@@ -267,9 +267,9 @@ impl Settings {
         self.latency_max + self.sync_max + self.work * 20
     }
 
-    /// Returns true if the timeouts are long enough for the lab to guarantee progress: no healthy broker is fenced or dropped
-    /// from the in-sync replicas, and clients wait long enough for a response. With acks=all, a response takes up to six message
-    /// hops, plus the time to find the leader.
+    /// Returns true if the timeouts are long enough for every request to complete once faults have healed. A healthy broker must
+    /// never lose its session or be dropped from the in-sync replicas. Clients must also wait long enough to find the leader and
+    /// get a response, which takes up to six message hops with acks=all.
     pub fn can_guarantee_progress(&self) -> bool {
         let busy = self.work * (8 * u64::from(self.brokers + self.clients + 1));
         self.session >= self.heartbeat * 2 + self.max_message_hop_time() * 2

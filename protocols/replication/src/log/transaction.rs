@@ -20,8 +20,8 @@ impl Transaction {
         Self { begin_request_id, epoch, next_producer_epoch: epoch, end: None, marked: false }
     }
 
-    /// Returns a copy of this transaction that is marked as aborted. An abort by the coordinator always gives the producer's next
-    /// transaction a new producer epoch.
+    /// Returns this transaction marked as aborted by the coordinator. This also increments the epoch that the producer must use
+    /// for its next transaction.
     fn into_aborted(self) -> Self {
         Self { next_producer_epoch: self.epoch + 1, end: Some(false), ..self }
     }

@@ -63,7 +63,7 @@ fn describe_cluster_metadata(metadata: &ClusterMetadata, view: &mut ActorView) {
     view.add_field_if_some("coordinator", "coordinator", coordinator, "elected");
 }
 
-/// Formats a per-partition value, prefixed with the partition's name if there are several.
+/// Formats `value` with its partition's name in front, as in `p2: 5`. The prefix is omitted if the topic has only one partition.
 fn with_partition_prefix(partition: u16, metadata: &ClusterMetadata, value: impl Display) -> String {
     let is_only_partition = metadata.topic_partitions().count() == 1;
     if is_only_partition { value.to_string() } else { format!("p{partition}: {value}") }

@@ -14,11 +14,12 @@ use sim::prelude::*;
 pub const EU_ONLY_KEY: &str = "eu/anna";
 /// The percentage of a European client's requests that go to the EU-only row.
 const EU_ONLY_ROW_REQUEST_PERCENT: u64 = 30;
-/// After a timeout, a client switches to another gateway (the node that it sends requests to). It switches back to the nearest
-/// one on its nth new request after the latest timeout, where n is this number.
+/// How many new requests it takes for a client to return to its nearest gateway (the node that it sends requests to). A timeout
+/// moves the client to another gateway and restarts the count. The request that completes the count already goes to the nearest
+/// one.
 const REQUESTS_UNTIL_GATEWAY_RESET: u8 = 8;
-/// The value at which a client's index into its list of nodes to try wraps to 0. The list has all 7 nodes, or only the
-/// 3 in Europe for an EU-only row, so wrapping at 7 × 3 lets retries cycle through either without skipping one.
+/// The modulus of a client's gateway index, which selects the node that it sends requests to. A client chooses among 7 nodes, or
+/// the 3 in Europe for an EU-only row. 21 is a multiple of both, so wrapping around never skips a node.
 const GATEWAY_ROTATION_PERIOD: u8 = 21;
 
 type SentRequest = OutstandingRequest<ClientRequest>;

@@ -26,7 +26,8 @@ pub enum RangeDiskRecord {
     LogMatchesLeader,
     /// Replaces the log with a snapshot from another replica.
     Copy(Arc<WriteLog>),
-    /// Compacts the log: drops the committed entries up to this position and keeps only their result.
+    /// Compacts the log: applies the committed entries up to this position to a key-value snapshot and drops them. The most
+    /// recent entries stay in the log.
     Fold(u64),
 }
 
@@ -35,7 +36,8 @@ pub enum RangeDiskRecord {
 pub struct RangeDurableState {
     /// The highest epoch that the replica has accepted. It rejects leaders of earlier epochs.
     pub promised: u64,
-    /// The latest epoch in which this log was a prefix of the leader's log (the last normal view, in Viewstamped Replication).
+    /// The latest epoch in which this replica's log was known to match the start of that epoch's leader's log. Elections compare
+    /// it to find the most recent log. Viewstamped Replication calls it the last normal view.
     pub fits: u64,
     pub history: WriteLog,
 }

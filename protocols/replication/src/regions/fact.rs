@@ -28,8 +28,8 @@ impl ReplicaRole {
         }
     }
 
-    /// Returns the role that the UI shows for a replica of `range`, tagged with its `epoch` (leadership term). Each range has its
-    /// own leader, but the UI marks only one, so this returns `None` for the EU-only range.
+    /// Returns the role that the UI shows for a replica of `range`, tagged with its `epoch` (leadership term). Returns `None` for
+    /// the EU-only range. That range has a leader of its own, but the UI shows the roles of only one range.
     pub fn display_role(self, range: RangeId, epoch: u64) -> Option<Role> {
         let rank = match self {
             ReplicaRole::Leader => RoleCategory::Leader,
@@ -97,9 +97,9 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received `answer` from `node` for the request labelled `text`. The ID of an acknowledged write is in
-    /// `eu_only_write` if its row must stay in Europe, and in `wrote` otherwise; an unused ID is all zeros. There are two fields
-    /// because those two kinds of row have separate logs, whose IDs overlap.
+    /// A client received the response `answer` from `node` to its request `text`. If it acknowledges a write, the write's ID is
+    /// in `eu_only_write` for an EU-only row and in `wrote` for any other row, because the two kinds have separate logs with
+    /// overlapping IDs. An unused ID is all zeros.
     #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&super::names::reword_response_label(answer)))]
     #[values(text, answer, node, wrote.place, wrote.config, eu_only_write.place, eu_only_write.config)]
     #[matters]
@@ -108,8 +108,8 @@ pub enum Fact {
         answer: Arc<str>,
         node: ActorId,
         wrote: WriteId,
-        /// The ID of the acknowledged write in the separate log of the EU-only rows, or all zeros if the response acknowledged no
-        /// such write. It is left out of the trace hash, which already covers the reply that carried it.
+        /// The ID of the acknowledged write if it was to an EU-only row, and otherwise all zeros. It is not serialised, so it
+        /// does not affect the hash that identifies a run's trace. That hash already covers the reply that carried the ID.
         #[serde(skip)]
         eu_only_write: WriteId,
     },
@@ -118,8 +118,8 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// Returns whichever of the two write IDs in a [`Fact::Answered`] is set, together with the range whose log it refers to. At most
-/// one is set. If the response acknowledged no write, the returned ID is all zeros.
+/// Returns the range and ID of the write that a [`Fact::Answered`] acknowledges, given its `wrote` and `eu_only_write` fields. At
+/// most one of them is nonzero. If both are zero, no write was acknowledged and the returned ID is zero too.
 pub(super) fn pick_nonzero_write_id(any_region: WriteId, eu_only: WriteId) -> (RangeId, WriteId) {
     if any_region.place > 0 { (RangeId::AnyRegion, any_region) } else { (RangeId::EuOnly, eu_only) }
 }

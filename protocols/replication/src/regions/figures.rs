@@ -23,8 +23,9 @@ sim::figures! {
     }
 }
 
-/// Simulates one write and returns its latency in ms as a figure point, or nothing if it did not finish. Scenarios 0 to 2 use
-/// three voters in one region and 3 to 5 use five across regions, each with the client in the east, the west, then Europe.
+/// Simulates one write and returns its latency in milliseconds as a single chart point, or no point if it did not finish.
+/// `scenario_index / 3` selects the voters: 0 for three in one region, and 1 for five across regions. `scenario_index % 3`
+/// selects the client's region: east, west or Europe.
 fn measure_write_latency_point(scenario_index: u32) -> Vec<CurvePoint> {
     let (curve, region) = (scenario_index as usize / 3, scenario_index % 3);
     let trace = Experiment::new(&super::LAB)

@@ -41,8 +41,8 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit * 1_000)
 }
 
-/// Returns the guarantees claimed under `settings`. With asynchronous standbys, a region failure loses acknowledged writes, so
-/// neither durability nor a staleness bound is claimed.
+/// Returns the guarantees that must hold under `settings`. With [`VoterPlacement::AsyncStandby`], writes are acknowledged before
+/// they are replicated, so a region failure can lose them. Durability, linearizability and bounded staleness are then left out.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, &tolerated);
@@ -78,8 +78,8 @@ pub(super) fn region_topology(settings: &Settings) -> Sites {
     sites
 }
 
-/// Labels every node as a replica, with a database icon. Nodes are not grouped by region here, because the canvas
-/// already labels each region as a site.
+/// Gives every node the label "replica" and a database icon in the cluster diagram. Nodes are not grouped by region here, because
+/// the diagram already takes the regions from [`region_topology`].
 pub(super) fn actor_roles(_: &Settings) -> Roster {
     Roster::default().with_kind("replica", ActorIcon::Database, &node_ids(1, NODE_COUNT))
 }

@@ -8,8 +8,9 @@ use crate::chain::write_log::{LogEntry, WriteId};
 use PendingClientReply::{ReadResult, WriteAck};
 use sim::prelude::*;
 
-/// The maximum number of [`ClosedTimestampCandidate`]s that wait at once to become old enough to send. A higher number lets the
-/// closed timestamp advance in smaller steps, which makes follower reads fresher but uses more memory.
+/// The maximum number of [`ClosedTimestampCandidate`]s that a leader creates during one `close_after` period, the time that each
+/// waits before it is sent. A higher number lets the closed timestamp advance in smaller steps, which makes follower reads
+/// fresher but uses more memory.
 const MAX_CLOSED_TIMESTAMP_CANDIDATES: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
@@ -37,15 +38,16 @@ enum PendingClientReply {
     ReadResult { key: Arc<str> },
 }
 
-/// A future closed timestamp: the leader's promise to a follower that the log up to `commit_position` has every write
-/// acknowledged before a given time. The leader holds each candidate back for the delay in the `close_after` setting, then sends
-/// it to the followers.
+/// A closed timestamp that the leader has prepared for its followers. It promises that the log up to `commit_position` has every
+/// write acknowledged before the time in `closed_time_by_follower`. The leader starts sending it `close_after` (a setting) after
+/// `taken_at`.
 #[derive(Clone, Debug, Serialize)]
 struct ClosedTimestampCandidate {
     taken_at: Time,
     commit_position: u64,
-    /// The time to put in each follower's closed timestamp: when that follower sent its latest acknowledgement before `taken_at`.
-    /// Each time comes from the follower's own clock, so the follower can compute its staleness without synchronised clocks.
+    /// The closed timestamp for each follower: the send time of the last acknowledgement that the leader had from it when this
+    /// candidate was created. Each time is on that follower's own clock, so it can compute its staleness without synchronised
+    /// clocks.
     closed_time_by_follower: Vec<(ActorId, Time)>,
 }
 
@@ -84,16 +86,16 @@ impl Replica {
         answered.get(settings.majority_size(self.range) - 2).map(|at| *at + settings.lease_duration())
     }
 
-    /// Returns true if this replica leads and may reply to clients: it has committed every entry from earlier leaders,
-    /// and its lease is valid. The `promote_unfenced` pothole skips the lease check.
+    /// Returns true if this replica leads and may reply to clients: it has committed every entry from earlier leaders, and its
+    /// lease is valid. The injected bug `promote_unfenced` skips the lease check.
     pub fn can_serve_requests(&self, context: &Context<'_>) -> bool {
         self.leader_state.as_ref().is_some_and(|leading| self.commit_position >= leading.log_end_when_elected)
             && (context.settings().potholes.promote_unfenced
                 || self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() < until))
     }
 
-    /// Returns true if this replica leads and its lease has run out. Returns false before its first lease, and always
-    /// with the `promote_unfenced` pothole, which ignores leases.
+    /// Returns true if this replica leads and its lease has run out. Returns false if it has not had a lease yet. Always returns
+    /// false with the injected bug `promote_unfenced`, which ignores leases.
     pub fn has_lease_expired(&self, context: &Context<'_>) -> bool {
         self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() >= until)
             && !context.settings().potholes.promote_unfenced
@@ -317,9 +319,9 @@ impl Replica {
         self.commit_and_reply_to_clients(context);
     }
 
-    /// Records the commit position as a future closed timestamp, if the leader may serve requests and has not recorded one too
-    /// recently. A candidate becomes ready to send after the delay in the `close_after` setting. Followers need only the newest
-    /// ready candidate, so older ones are dropped.
+    /// Adds a [`ClosedTimestampCandidate`] for the current commit position, and drops obsolete ones. It adds one only if the
+    /// leader may serve requests, and at most [`MAX_CLOSED_TIMESTAMP_CANDIDATES`] per `close_after` period. A candidate is ready
+    /// to send once it is `close_after` old, and only the newest ready one is kept.
     fn update_closed_timestamp_candidates(&mut self, context: &mut Context<'_>) {
         let (now, lag) = (context.monotonic_time(), context.settings().close_after);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);

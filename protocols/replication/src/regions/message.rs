@@ -33,8 +33,8 @@ pub struct RequestOrigin {
 /// `since`, on that replica's clock. It tells the replica how stale a read from its own data can be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ClosedTimestamp {
-    /// The log position at which the replica may serve reads. The log up to here has every write acknowledged before the closed
-    /// timestamp.
+    /// The log position as of which follower reads are served. The entries up to it include every write acknowledged before
+    /// `since`.
     pub place: u64,
     /// The closed timestamp itself, on the receiving replica's clock. The replica may lack writes acknowledged since this time,
     /// but none from before it.
@@ -52,9 +52,9 @@ pub enum Message {
     #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::reword_response_label(&answer.label()))]
     Reply { asker: RequestOrigin, answer: ClientResponse, node: ActorId },
 
-    /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no
-    /// entries, it is a heartbeat. `committed` is the leader's commit position, `sent` is the send time on its clock,
-    /// and `closed` says up to which position the follower may serve reads.
+    /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no entries,
+    /// it is a heartbeat. `committed` is the leader's commit position, `sent` is the send time on its clock, and `closed` is the
+    /// closed timestamp for follower reads, if one is ready.
     #[says("{}", summarize_written_values(updates))]
     #[detail("carries {} for the {} rows after log position {}; the commit position is {committed}", crate::chain::message::describe_updates(updates), rows.display_name(), after.place)]
     #[asks]
@@ -68,7 +68,8 @@ pub enum Message {
         sent: Time,
         closed: Option<ClosedTimestamp>,
     },
-    /// A snapshot of the whole history, for a follower that has diverged or lags far behind.
+    /// The leader sends `history`, a snapshot of its whole log of the range `rows`, to a follower that has diverged or lags far
+    /// behind. `committed` is the leader's commit position, and `sent` is the send time on its clock.
     #[says("snapshot at {}", history.last_write_id().place)]
     #[detail("a full copy of the {} rows, up to log position {}", rows.display_name(), history.last_write_id().place)]
     #[asks]
@@ -108,8 +109,8 @@ pub enum Message {
     #[detail("the pre-vote for the {} range is {granted_or_refused}", rows.display_name(), granted_or_refused = if *free { "granted" } else { "refused, because the current leader may still hold its lease" })]
     #[routine]
     Polled { rows: RangeId, epoch: u64, asked: Time, free: bool },
-    /// A request for a vote to lead the range `rows` in `epoch`. `released` is 0, unless a leader is handing over: then
-    /// it is that leader's epoch, which tells the voter not to wait for its lease to expire.
+    /// A candidate requests a vote to lead the range `rows` in `epoch`. In a leadership transfer, `released` is the outgoing
+    /// leader's epoch, so the voter need not wait for that leader's lease to expire. In an ordinary election it is 0.
     #[says("vote request")]
     #[detail("requests a vote to lead the {} range in epoch {epoch}", rows.display_name())]
     #[asks]

@@ -126,9 +126,9 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("survives a region", "survives a region failure"),
 ];
 
-/// Returns a response's label as users see it: `too old`, which is part of the trace hash and cannot change, becomes `too stale`.
-/// A successful read is labelled with the value that it returned, which must not be reworded. Values are single words, so a label
-/// without a space is returned unchanged.
+/// Converts a response's label in the trace to the wording that users see, such as `too old` to `too stale`. The labels in the
+/// trace cannot change, because that would change the trace hashes of saved runs. A label without a space is returned unchanged,
+/// because it may be the value that a read returned.
 pub(super) fn reword_response_label(label: &str) -> Cow<'_, str> {
     if label.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(label) } else { label.into() }
 }

@@ -438,9 +438,11 @@ impl Replica {
         }
     }
 
-    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `leader_sent_at` echoes the send time
-    /// of the leader's message, to renew its lease. `needs_entries` asks for the entries that follow. `got_new_data` means that
-    /// the message brought new entries or a snapshot, so the UI does not treat the response as routine.
+    /// Sends `leader` an acknowledgement that says where this replica's log ends, once earlier disk writes are durable.
+    ///
+    /// `leader_sent_at` is the send time of the leader's message, which the leader needs to renew its lease. `needs_entries` asks
+    /// the leader for the entries that follow. `got_new_data` is true if the message brought new entries or a snapshot; the UI
+    /// then does not treat the acknowledgement as routine traffic.
     fn send_ack(
         &self,
         leader: ActorId,

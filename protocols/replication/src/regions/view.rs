@@ -34,7 +34,8 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
     }
 }
 
-/// Returns true if `replica` does not vote and stores no writes. The node's view and the placement table hide it.
+/// Returns true if `replica` is a non-voter with an empty log. The UI leaves such a replica out of the replica table and, for the
+/// EU-only range, out of the node's badge.
 fn is_non_voter_without_writes(replica: &Replica) -> bool {
     replica.current_role() == ReplicaRole::NonVoter && replica.log_end() == 0
 }
@@ -94,8 +95,8 @@ pub(super) fn newest_leader<'a>(
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
-/// Returns how stale `replica` can be: the time, on node `id`'s clock, since the moment up to which it is known to have
-/// every write. Returns `None` if the node is down or no such moment is known yet.
+/// Returns an upper bound on how stale `replica` is: the age of its closed timestamp, on node `id`'s clock. The replica has every
+/// write acknowledged before that timestamp. Returns `None` if the node is down or has no closed timestamp yet.
 pub(super) fn replica_staleness(cluster: &ClusterState<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
     Some(cluster.clock_readings(id)?.0.since(replica.closed_timestamp()?.since))
 }

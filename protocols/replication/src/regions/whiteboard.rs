@@ -8,7 +8,7 @@ use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_lea
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// The replica that the whiteboard highlights, because it lacks an acknowledged write or served a stale read.
+/// A replica that lacks an acknowledged write or served a stale read. The diagram of the regions highlights it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct ViolatingReplica {
     node: ActorId,
@@ -42,8 +42,9 @@ fn short_region_name(region: Region) -> &'static str {
     if region == Region::Europe { "Europe" } else { region.short_id() }
 }
 
-/// Finds a recently acknowledged write that its range's current leader lacks, and marks and captions it on the timeline of
-/// requests. Returns that leader's replica, or `None` if there is no such write.
+/// Finds a recently acknowledged write that is missing from the log of its range's current leader. Flags it as lost in
+/// `timeline_to_mark` and sets that timeline's caption to an explanation. Returns the leader's replica, or `None` if there is no
+/// such write.
 fn blame_leader_for_lost_write(
     cluster: &ClusterState<'_>,
     past: &TraceSoFar<'_>,
@@ -67,9 +68,9 @@ fn blame_leader_for_lost_write(
     })
 }
 
-/// Draws one card per region, listing its replicas and highlighting `violating_replica`. The region that leads the rows without a
-/// residency rule goes in the middle. Arrows from it show replication to the other two regions, labelled with the one-way
-/// latency.
+/// Draws one card per region, listing its replicas and highlighting `violating_replica`. The middle card is the region of the
+/// leader of [`RangeId::AnyRegion`], or the east region if there is no leader. Arrows from it show replication to the other two
+/// regions, labelled with the one-way latency.
 fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<ViolatingReplica>) -> Panel {
     let settings = cluster.settings;
     let order = match newest_leader(cluster, RangeId::AnyRegion).map(|(id, _)| Region::of_actor(id)) {
@@ -104,8 +105,8 @@ fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<Viol
 }
 
 /// Adds a line to a region's `card` with the role and latest write of node `id`'s replica of `range`, highlighted if
-/// `caused_violation`. A follower that the region's clients read from first also gets a line with its staleness. A node outside
-/// Europe gets a warning line if it stores the key of an EU-only row.
+/// `caused_violation`. If the node serves follower reads and is the first choice of the region's clients, another line shows its
+/// staleness. A node outside Europe gets a warning line if it stores the key of an EU-only row.
 fn add_replica_to_region_card(
     card: &mut GraphCard,
     cluster: &ClusterState<'_>,

@@ -13,7 +13,8 @@ use smallvec::SmallVec;
 /// The reason for a call, which determines where its result goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum CallPurpose {
-    /// A client makes the call for one of its devices. The result completes this operation in the run's history.
+    /// A client makes the call for one of the many end-user devices that it simulates. The result completes this operation in the
+    /// run's history.
     Wish(OperationId),
     /// The call is made on behalf of this incoming request, whose sender gets the result.
     Job(ReceivedRequest),
@@ -92,12 +93,13 @@ impl OutboundCallManager {
         self.next_call_id - self.first_call_id_since_restart
     }
 
-    /// The key and attempt count of the oldest call in progress.
+    /// Returns the item that the oldest call in progress requests, and how many attempts that call has made. Returns `None` if no
+    /// call is in progress.
     pub fn oldest_call_key_with_attempts(&self) -> Option<(ItemKey, u32)> {
         self.open_calls.values().next().map(|call| (call.key, call.attempt_count))
     }
 
-    /// The keys of the calls in progress.
+    /// Returns the item that each call in progress requests.
     pub fn open_call_keys(&self) -> impl Iterator<Item = ItemKey> {
         self.open_calls.values().map(|call| call.key)
     }
@@ -145,8 +147,9 @@ impl OutboundCallManager {
         None
     }
 
-    /// Sends an attempt to the first callee whose guard admits it, rotating the starting callee for each call and attempt.
-    /// Returns false if nothing was sent.
+    /// Sends the call's next attempt to the first callee whose circuit breaker or throttle allows it, and returns false if
+    /// nothing was sent. Callees are tried round-robin, from a different one for each call and attempt. A callee that is already
+    /// handling an attempt of this call is skipped.
     fn try_send_attempt(&mut self, call_id: u64, context: &mut Context<'_>) -> bool {
         let Some(call) = self.open_calls.get_mut(&call_id) else { return false };
         let (first, count) = context.settings().first_callee_number_with_count(context.me());
@@ -243,7 +246,8 @@ impl OutboundCallManager {
         self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)
     }
 
-    /// Sends the retry whose backoff has elapsed. Returns the call's result if the retry is blocked and that ends the call.
+    /// Sends a call's retry now that its backoff has elapsed. If circuit breakers or throttles block every callee and no earlier
+    /// attempt is in flight, the call fails and its result is returned. Otherwise returns `None`.
     pub fn on_backoff_elapsed(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         self.open_calls.get_mut(&call_id)?.is_backing_off = false;
         if self.try_send_attempt(call_id, context) {
@@ -325,7 +329,8 @@ impl OutboundCallManager {
         true
     }
 
-    /// Fails the call with its last error, unless an attempt is still in flight or a retry is pending.
+    /// Ends the call with its last error and returns the result, if it has no attempt in flight and no retry scheduled. Otherwise
+    /// returns `None`.
     fn fail_if_no_attempts_remain(&mut self, id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.get(&id)?;
         let is_exhausted = call.attempts_in_flight.is_empty() && !call.is_backing_off;
@@ -346,9 +351,9 @@ impl OutboundCallManager {
         Some(FinishedCall { cause: call.purpose, key: call.key, answer, took })
     }
 
-    /// Records an attempt's success or failure in the circuit breaker or throttle for the callee `to`, and reports a fact if the
-    /// breaker opens or closes. `generation` is the breaker's generation when the attempt was sent, or `None` if the attempt had
-    /// already timed out.
+    /// Records an attempt's success or failure in the circuit breaker or throttle for the callee `to`. If the breaker opens or
+    /// closes, it adds a [`Fact::Breaker`] to the trace. `generation` is the breaker's count of state changes when the attempt
+    /// was sent, or `None` if the attempt had already timed out.
     fn record_outcome_in_overload_guard(
         &mut self,
         to: ActorId,

@@ -28,8 +28,9 @@ pub(super) struct Anomaly {
 }
 
 impl WhiteboardScene<'_> {
-    /// Finds the skipped, duplicated, lost or reprocessed record behind the violation that the whiteboard is showing. If the
-    /// violation is too old to be shown, finds any recent lost or reprocessed record.
+    /// Finds the skipped, duplicated, lost or reprocessed record that explains the run's first violation, so that the diagram can
+    /// highlight it. Once the diagram has moved on from that violation, finds any recently lost or reprocessed record instead.
+    /// Returns `None` if there has been no violation.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
         let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.focus_time();
         let is = |invariant: Invariant| is_showing_violation_of(self.trace_so_far, invariant.name());
@@ -67,8 +68,8 @@ impl WhiteboardScene<'_> {
         found
     }
 
-    /// Finds the first recent record whose offset a consumer committed before processing it, and that nobody processed
-    /// afterwards.
+    /// Finds a record that the consumer group skipped: a consumer committed an offset past it, and no consumer processed it
+    /// afterwards. Returns the earliest one in `recent_facts`, and always `None` without the injected bug `commit_before_work`.
     fn find_skipped_record(&self) -> Option<Anomaly> {
         if !self.cluster.settings.potholes.commit_before_work {
             return None;

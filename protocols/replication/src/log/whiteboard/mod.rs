@@ -19,14 +19,15 @@ use std::ops::Range;
 /// How many offsets of a partition are drawn.
 const SHOWN_OFFSET_COUNT: u64 = 12;
 
-/// The inputs that every part of the whiteboard shares.
+/// The data from which the lab's whiteboard is drawn. The whiteboard is the explanatory diagram of the partitions' logs and of
+/// recent leader changes or rebalances.
 struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, KafkaLogLab>,
     trace_so_far: &'a TraceSoFar<'a>,
     metadata: ClusterMetadata,
     coordinator_state: Arc<CoordinatorSnapshot>,
-    /// The facts that actors reported recently, oldest first, each with its time and reporter. Routine facts about requests,
-    /// replication and watermarks are left out.
+    /// The events that actors recently reported to the trace, oldest first, each with its time and the reporting actor. Routine
+    /// events about requests, replication and watermarks are left out.
     recent_facts: Vec<(Time, ActorId, &'a Fact)>,
     anomaly: Option<Anomaly>,
 }
@@ -70,7 +71,8 @@ impl WhiteboardScene<'_> {
         self.metadata.partitions.get(&partition)?.leader
     }
 
-    /// Returns the kind of anomaly that concerns this offset, if there is one.
+    /// Returns the kind of the highlighted anomaly if it involves the record at `offset` of `partition`. For a duplicated record,
+    /// both of its offsets match.
     fn anomaly_at(&self, partition: u16, offset: u64) -> Option<AnomalyKind> {
         let anomaly = self.anomaly.as_ref().filter(|it| it.partition == partition)?;
         (anomaly.offset == offset || anomaly.kind == DuplicateOfOffset(offset)).then_some(anomaly.kind)
@@ -109,7 +111,8 @@ impl WhiteboardScene<'_> {
         Panel::new(&format!("Log of partition p{partition}"), Diagram::Grid(grid)).with_note(&key, Faint)
     }
 
-    /// Builds the row of records that were acknowledged to their producers.
+    /// Builds the "acked to producer" row of the grid that shows `partition`'s log, with one column per offset. It has a cell for
+    /// each recently acknowledged record, highlighted if the record was lost.
     fn acked_records_row(&self, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let mut row = empty_row(DiagramItem::new("acked to producer", Faint), shown_offsets);
         for (_, client, fact) in &self.recent_facts {
@@ -154,7 +157,8 @@ impl WhiteboardScene<'_> {
         GridRow { cells: shown_offsets.clone().map(cell).collect(), ..GridRow::new(head) }
     }
 
-    /// Builds the row of records that a consumer has processed, with its position.
+    /// Builds consumer `id`'s row of the grid that shows `partition`'s log, with one column per offset. It marks the records that
+    /// the consumer has recently processed or is processing, and points to the next offset that it will process.
     fn consumer_row(&self, id: ActorId, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let (status, style) = match self.cluster.actor_state(id) {
             None => (", down", Down),
