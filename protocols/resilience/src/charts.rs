@@ -14,8 +14,8 @@ pub type TimedFacts<'a, F> = [(Time, ActorId, &'a F)];
 /// The points of a line on a chart, as (time in seconds, value) pairs.
 pub type CurvePoints = Vec<(f64, f64)>;
 
-/// The time range that a whiteboard's charts cover, which ends at the moment being displayed, together with the trace from which
-/// they are drawn.
+/// The time range that a lab's charts cover, with the trace that supplies their data. The range ends at the moment being
+/// displayed.
 pub struct ChartTimeWindow<'a> {
     pub trace_so_far: TraceSoFar<'a>,
     /// The start of the time window, in simulated time.
@@ -27,14 +27,17 @@ impl<'a> ChartTimeWindow<'a> {
         Self { trace_so_far: *past, starts_at: Time(past.now().0.saturating_sub(length.0)) }
     }
 
-    /// Splits this window into one-second (start, end) ranges. A trace query returns a limited number of results, so a busy run
-    /// must be queried piece by piece. The ranges begin one second before the window, because a rate looks back that far.
+    /// Splits this window into one-second `(start, end)` ranges, so that a busy run can be read piece by piece despite the limit
+    /// on a trace query's results. The ranges also cover the second before the window, because each point of a rate curve counts
+    /// the preceding second.
     pub fn one_second_periods(&self) -> Vec<(Time, Time)> {
         let first = (self.starts_at.0 / NANOS_PER_SECOND).saturating_sub(1);
         let period = |second| (Time(second * NANOS_PER_SECOND), Time((second + 1) * NANOS_PER_SECOND - 1));
         (first..=self.trace_so_far.now().0 / NANOS_PER_SECOND).map(period).collect()
     }
 
+    /// Returns the events of type `F` that actors reported in this window and shortly before it (see
+    /// [`Self::one_second_periods`]), as `(time, reporting actor, event)`.
     pub fn facts<F: sim::protocol::Fact>(&self) -> Vec<(Time, ActorId, &'a F)> {
         self.one_second_periods().into_iter().flat_map(|second| self.trace_so_far.facts(second)).collect()
     }
@@ -67,8 +70,9 @@ impl<'a> ChartTimeWindow<'a> {
         self.sample_times().map(|end| (end.seconds(), count(end) as f64)).collect()
     }
 
-    /// Returns the curve of a value that changes in steps, such as a connection count. `changes` lists each time and new value,
-    /// oldest first, and `current_value` is the current value. Of changes that are close together, only the peak and the last are kept.
+    /// Returns the curve of a value that changes in steps, such as a connection count. `changes` lists `(time, new value)` pairs,
+    /// oldest first, and the curve ends at `current_value` at the moment being displayed. Of changes that are close together,
+    /// only the peak and the last are kept.
     pub fn gauge_curve(&self, changes: &[(Time, u32)], current_value: u32) -> CurvePoints {
         let early = changes.partition_point(|(at, _)| *at < self.starts_at);
         let first = changes.get(early.saturating_sub(1)).map_or(current_value, |(_, value)| *value);

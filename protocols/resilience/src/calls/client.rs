@@ -22,7 +22,7 @@ impl RecentCallOutcomes {
         self.outcome_count = (self.outcome_count + 1).min(OUTCOME_WINDOW_LEN);
     }
 
-    /// Returns the number of recent calls that completed in time, and the number of calls in the window.
+    /// Returns `(calls that completed in time, all calls)`, counted over at most the last `OUTCOME_WINDOW_LEN` finished calls.
     pub fn success_and_total_counts(&self) -> (u32, u32) {
         (self.recent_success_bitmap.count_ones(), self.outcome_count)
     }
@@ -37,7 +37,8 @@ pub struct Client {
 }
 
 impl Client {
-    /// Creates the client and, if load is on, schedules each device's first call at a random time.
+    /// Creates the client. If the background workload (the `load` setting) is on, schedules the first call of each end-user
+    /// device that it simulates at a random time.
     pub fn start(context: &mut Context<'_>) -> Self {
         schedule_background_calls(context.settings().period, context);
         let outbound_calls = OutboundCallManager::new(RecoveryInfo::default());
@@ -80,7 +81,8 @@ impl Client {
         }
     }
 
-    /// Reschedules every device's next call after the front end has restarted and dropped the connection.
+    /// Reschedules the next call of each end-user device that the client simulates, after the front end has restarted and dropped
+    /// their connections.
     fn reschedule_calls_after_reconnect(&mut self, context: &mut Context<'_>) {
         if !context.settings().load {
             return;
@@ -112,7 +114,8 @@ impl Client {
         self.on_call_finished(done, context);
     }
 
-    /// Makes a device's periodic call for a random key, and schedules its next call.
+    /// Makes a call for a random key on behalf of the simulated end-user device with index `device`, and schedules that device's
+    /// next call.
     fn make_periodic_call(&mut self, device: u16, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
         let wait = context.settings().apply_jitter(context.settings().period, &mut draw);
@@ -122,7 +125,7 @@ impl Client {
         self.start_call(ItemKey(u16::try_from(key).unwrap_or_default()), context);
     }
 
-    /// Starts a call for `key` and records it as an operation.
+    /// Starts a call that reads the item `key`, and records its invocation in the run's history of client operations.
     pub fn start_call(&mut self, key: ItemKey, context: &mut Context<'_>) {
         let operation = context.invoke_operation("get", &key.to_string(), [], format!("get {key}"));
         let deadline = context.settings().deadline;
@@ -131,7 +134,7 @@ impl Client {
         self.on_call_finished(done, context);
     }
 
-    /// Handles the `surge` command: multiplies the devices' request rate by `factor` for `duration`.
+    /// Handles the `surge` command, which multiplies this client's rate of background calls by `factor` for `duration`.
     pub fn on_surge(&mut self, factor: u32, duration: Span, context: &mut Context<'_>) {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
@@ -153,8 +156,8 @@ impl Client {
     }
 }
 
-/// Schedules the next call of each of the client's devices at a random time within `period` from now. Does nothing if the
-/// background workload (the `load` setting) is off.
+/// Schedules the next call of each end-user device that the client simulates, at a random time within `period` from now. Does
+/// nothing if the background workload (the `load` setting) is off.
 fn schedule_background_calls(period: Span, context: &mut Context<'_>) {
     if context.settings().load {
         let mut draw = context.new_rng();

@@ -6,11 +6,11 @@ use sim::prelude::*;
 /// A node's layer in the call chain, which runs from the front end through a service to the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Tier {
-    /// Holds no data and forwards each request to a service.
+    /// The first tier, a single node that holds no data and forwards each request to a service.
     FrontEnd,
-    /// Answers from its cache, and reads from the store on a miss.
+    /// The middle tier, whose nodes answer from their caches and read from the store on a miss.
     Service,
-    /// Holds all the data permanently, but is slow to read.
+    /// The last tier, a single node that holds all the data permanently but is slow to read.
     Store,
 }
 
@@ -72,7 +72,7 @@ pub enum Fact {
     #[says("one of {me}'s devices gets a response after {} ms", span_in_millis(*took))]
     #[values(span_in_millis(*took))]
     Answered { took: Span },
-    /// A device's call failed. `answer` is its final error.
+    /// A client gave up on a call after `took`. `answer` is the call's final error.
     #[says("one of {me}'s devices gives up after {} ms{}", span_in_millis(*took), match answer {
         ResponseStatus::DeadlineExceeded => String::new(),
         refused => format!(" with the error “{}”", refused.label()),

@@ -102,8 +102,8 @@ sim::figures! {
 
 // --- metastable failures ---
 
-/// The request rates, per second, on the x-axis of the metastable failure figure. They match the scale of the paper by Bronson et
-/// al.; the simulated runs use a tenth of each.
+/// The loads on the x-axis of the metastable failure figure, in requests per second. They use the scale of the paper by Bronson
+/// et al. Each simulated run uses a tenth of the load shown.
 const OFFERED_LOADS_PER_SECOND: [u32; 5] = [100, 140, 160, 200, 280];
 /// The number of client devices that together generate the load in the metastable failure figure.
 const SIMULATED_DEVICE_COUNT: u64 = 100;
@@ -161,11 +161,11 @@ fn attempts_per_call_points(loss_rate_index: u32) -> Vec<CurvePoint> {
 // --- the tail at scale ---
 
 const FAN_OUT_DEGREES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
-/// The fewest requests that are simulated for each point of the tail latency figure. Each request fans out to a number of
-/// servers.
+/// The minimum number of requests simulated for each point of the tail latency figure. A request counts once, however many
+/// servers it fans out to.
 const MIN_REQUESTS_PER_POINT: u64 = 4_000;
-/// The fewest calls to individual servers that are simulated for each point of the tail latency figure. A small fan-out thus gets
-/// more requests, which it needs because few of them are slow.
+/// The minimum number of calls to individual servers simulated for each point of the tail latency figure. This gives points with
+/// a small fan-out more requests. They need more, because few of their requests are slow.
 const MIN_SERVER_CALLS_PER_POINT: u64 = 400_000;
 
 fn tail_latency_points(fan_out_index: u32) -> Vec<CurvePoint> {

@@ -30,7 +30,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::operator("flush", "flush n2", "Empties the service's cache."),
 ];
 
-/// The fault classes that the lab tolerates and that chaos mode injects.
+/// Returns the kinds of fault that the lab claims to tolerate, which are also the ones injected at random. They are the standard
+/// set without disk faults, plus load surges and cache flushes.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     let commands = [FaultClass::Verb("surge c1 16x 2s"), FaultClass::Verb("flush {node}")];
     ToleratedFaults::standard().without_disk_faults().with(&commands)

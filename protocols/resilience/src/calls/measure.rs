@@ -52,8 +52,8 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
     latencies
 }
 
-/// Returns the mean number of request messages per client call, including retries. Only messages whose sender satisfies
-/// `is_sender_in_layer` count.
+/// Returns the mean number of requests, including retries, that one layer of the system sends per client call.
+/// `is_sender_in_layer` selects the actors in that layer, such as the clients.
 fn mean_requests_per_client_call(trace: &Trace, is_sender_in_layer: fn(ActorId) -> bool) -> f64 {
     let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && is_sender_in_layer(arrow.from));
     requests.count() as f64 / trace.story.operations.len() as f64

@@ -67,7 +67,7 @@ pub struct OverloadLab;
 pub enum Actor {
     /// The front end, a service or the store.
     Node(Box<Node>),
-    /// A client that simulates many devices.
+    /// A client, which generates the calls of many simulated end-user devices.
     Client(Box<Client>),
 }
 

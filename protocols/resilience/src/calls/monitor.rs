@@ -27,7 +27,7 @@ pub struct Monitor {
     health: ClusterHealth,
     /// The time of the last disturbance that was not a fault: a surge starting or ending, or a cache being emptied.
     last_surge_or_flush_at: Time,
-    /// The clients that are currently in a surge.
+    /// The clients whose request rate is currently raised by a `surge` command.
     surging_clients: SortedSet<ActorId>,
     /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
     /// goodput invariant is checked on these.

@@ -41,8 +41,9 @@ pub struct Node {
     request_processor: RequestProcessor,
     outbound_calls: OutboundCallManager,
     cache: Cache,
-    /// The highest limit on concurrent store reads (the bulkhead) that has applied since the node started. The invariant is
-    /// checked against this, because the setting can be lowered while reads are still in flight.
+    /// The highest limit on concurrent store reads (the bulkhead) that has applied since the node started. The
+    /// `BulkheadRespected` invariant uses this instead of the current setting, which can be lowered while reads are still in
+    /// flight.
     bulkhead_limit: u32,
 }
 
@@ -168,7 +169,8 @@ impl Node {
         context.report_fact(Fact::CacheEmptied);
     }
 
-    /// Starts on the next queued request if idle, and reports changes in queue length and busy state.
+    /// Starts processing the next queued request, unless the node is already processing one. Then records any change in its
+    /// backlog in the trace and, for a service, any change between busy and idle.
     fn serve_next_request(&mut self, context: &mut Context<'_>) {
         let policy = self.tier.request_processing_config(context.settings());
         self.request_processor.serve_next_if_idle(&policy, context);

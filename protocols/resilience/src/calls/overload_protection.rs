@@ -8,8 +8,8 @@
 use super::{INITIAL_RETRIES_IN_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 
-/// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRIES_IN_BUDGET`]
-/// retries if that is more.
+/// The retry budget's capacity, as a number of calls. Each call earns a fraction of a retry, and the budget saves up at most what
+/// this many calls earn. The capacity is never less than [`INITIAL_RETRIES_IN_BUDGET`] retries.
 const MAX_CALLS_OF_RETRY_CREDIT: u64 = 20;
 
 /// A token bucket that limits retries and hedged requests to a percentage of calls.
@@ -100,7 +100,8 @@ const BREAKER_MIN_OUTCOMES: u32 = 8;
 /// The adaptive throttle starts to block attempts when the number of requests exceeds this multiple of the number accepted. This
 /// is K in chapter 21 of “Site Reliability Engineering”.
 const THROTTLE_MAX_REQUESTS_PER_ACCEPT: u64 = 2;
-/// The throttle halves its counters whenever the request count exceeds this, so that old outcomes decay.
+/// The request count above which the adaptive throttle halves its counts of requests made and requests accepted. Halving makes
+/// old outcomes matter less.
 const THROTTLE_REQUESTS_BEFORE_HALVING: u64 = 40;
 
 /// The circuit breaker or adaptive throttle for one callee.
@@ -138,8 +139,9 @@ impl CalleeOverloadGuard {
         u32::try_from(over * 10_000 / (requests + 1)).unwrap_or(10_000)
     }
 
-    /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns the breaker generation to pass to
-    /// [`CalleeOverloadGuard::record_outcome`], or `None` if the attempt is blocked.
+    /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns `None` if it is blocked. Otherwise
+    /// returns the circuit breaker's generation (a count of its state changes), which the caller must pass to
+    /// [`CalleeOverloadGuard::record_outcome`].
     pub fn try_admit(&mut self, now: Time, settings: &Settings, rng: &mut KeyedRng) -> Option<u32> {
         let is_admitted = match settings.effective_overload_guard() {
             OverloadGuardKind::Unguarded => true,
@@ -171,9 +173,9 @@ impl CalleeOverloadGuard {
         (bitmap & ((1 << BREAKER_WINDOW_LEN) - 1), (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN))
     }
 
-    /// Returns a phrase for the user that says why the circuit breaker for `target` opened or closed. Call it on the guard as it
-    /// was before the attempt's outcome was recorded, with the `admitted_generation` and success flag that were passed to
-    /// [`CalleeOverloadGuard::record_outcome`].
+    /// Returns a phrase for the user that says why the circuit breaker for `target` opened or closed. `self` must be in its state
+    /// from before the call to [`CalleeOverloadGuard::record_outcome`] that caused the change. Pass the same generation and
+    /// success flag as in that call.
     pub(super) fn explain_breaker_change(
         &self,
         target: ActorId,
@@ -199,8 +201,9 @@ impl CalleeOverloadGuard {
         (self.recent_failure_bitmap, self.recent_outcome_count) = (0, 0);
     }
 
-    /// Records an attempt's outcome and returns its effect on the breaker. `generation` comes from [`CalleeOverloadGuard::try_admit`], and is
-    /// `None` for a late response to an attempt that was already counted as failed.
+    /// Records whether an attempt succeeded, and returns whether that opened or closed the circuit breaker. `generation` is the
+    /// value that [`CalleeOverloadGuard::try_admit`] returned for the attempt, which lets the breaker ignore attempts sent before
+    /// its last change of state. It is `None` for a late response to an attempt that was already counted as failed.
     pub fn record_outcome(
         &mut self,
         generation: Option<u32>,

@@ -11,7 +11,7 @@ use sim::prelude::*;
 #[display("{from}'s request for {key}")]
 pub struct ReceivedRequest {
     pub from: ActorId,
-    /// The caller's ID for the call.
+    /// The ID that the sender gave to the call that this request is an attempt of. All attempts of a call share it.
     pub call: u64,
     /// The number of this attempt within the call, starting at 1.
     pub attempt: u32,
@@ -39,7 +39,7 @@ impl ReceivedRequest {
 pub struct RequestProcessingConfig {
     /// The processing time per request.
     pub work: Span,
-    /// The processing time that it costs the node to reject one request as overloaded.
+    /// The processing time that the node spends on rejecting one request when it is overloaded.
     pub refusal: Span,
     /// The most requests that the node holds before it sheds load. This counts the queued requests, the one being processed and
     /// those that are waiting on downstream calls.
@@ -58,7 +58,8 @@ pub const WORK_SLICE_DURATION: Span = Span::millis(20);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct RequestProcessor {
     queue: VecDeque<ReceivedRequest>,
-    /// The request being processed, and the work remaining on it after the current slice.
+    /// The request being processed, and the processing time that it will still need after the current time slice (see
+    /// [`WORK_SLICE_DURATION`]).
     current_request_with_work_left: Option<(ReceivedRequest, Span)>,
     /// How long the request that is being served had waited in the queue.
     queueing_delay: Span,
@@ -159,8 +160,8 @@ impl RequestProcessor {
         context.set_timer(Timer::WorkSliceDone, Span::ZERO);
     }
 
-    /// Continues with the current request after one time slice of work on it. Returns the request if it needs no more work, and
-    /// otherwise starts the next slice and returns `None`.
+    /// Handles the end of a time slice, which is up to [`WORK_SLICE_DURATION`] of processing on the current request. Returns the
+    /// request if it is finished. Otherwise starts its next slice and returns `None`.
     pub fn on_work_slice_done(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> {
         let (job, left) = self.current_request_with_work_left.take()?;
         if left > Span::ZERO {

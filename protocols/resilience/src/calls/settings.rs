@@ -157,7 +157,7 @@ pub struct Potholes {
     pub stragglers_close: bool,
 }
 
-/// The front end, which is the only node that devices call.
+/// The node ID of the front end, which is the only node that clients call.
 pub const FRONT_END_NODE: ActorId = ActorId::node(1);
 /// The deadline that a node assumes for a request that carries none.
 pub const DEFAULT_DEADLINE: Span = Span::secs(10);
@@ -191,8 +191,8 @@ impl Settings {
         (first..first + count).map(ActorId::node)
     }
 
-    /// Returns the maximum number of attempts, including the first, that `caller` makes per call. It is 1 for a node if only
-    /// devices retry.
+    /// Returns the maximum number of attempts, including the first, that `caller` makes per call. If the settings let only
+    /// clients retry, it is 1 for every node.
     pub fn max_attempts_for(&self, caller: ActorId) -> u32 {
         if self.retrying == RetryingLayers::DevicesOnly && caller.is_node() { 1 } else { self.attempts }
     }
@@ -208,7 +208,7 @@ impl Settings {
     }
 
     /// Returns the overload protection that callers actually use: the `guard` setting, or none if the `retry_without_budget` bug
-    /// is injected. Because that is a bug and not a configuration choice, the guarantees of the chosen `guard` are still checked.
+    /// is injected. The lab's guarantees still follow the `guard` setting, so that the bug shows up as a violation.
     pub fn effective_overload_guard(&self) -> OverloadGuardKind {
         if self.potholes.retry_without_budget { OverloadGuardKind::Unguarded } else { self.guard }
     }
@@ -225,7 +225,8 @@ impl Settings {
         if self.potholes.no_jitter { ceiling } else { Span(rng.random_range(0..=ceiling.0)) }
     }
 
-    /// The delay before a device reconnects, spread uniformly over one request interval.
+    /// Returns how long one of a client's simulated end-user devices waits before it reconnects. The delay is uniformly random
+    /// between zero and the mean time between a device's calls. The `no_jitter` bug makes it a fixed backoff instead.
     pub fn reconnect_delay(&self, rng: &mut KeyedRng) -> Span {
         if self.potholes.no_jitter { self.backoff } else { Span(rng.random_range(0..=self.period.0)) }
     }
@@ -236,11 +237,15 @@ impl Settings {
         devices * 1_000_000_000_000 / self.period.0.max(1)
     }
 
-    /// Returns true if the system has enough capacity for its fault-free load. Goodput is guaranteed only in that case.
+    /// Whether the system has enough capacity for its load when there are no faults. The lab guarantees goodput (calls that
+    /// succeed in time) only in that case.
     ///
-    /// Utilisation must be at most two thirds for services, a third for the front end, and half for the store (from cache
-    /// expiry). A cache fill must fit in its timeout, and the deadline must cover a short queue and a store read. Circuit
-    /// breakers are also required: without them a few runs recover too slowly, as does a throttle at such low request rates.
+    /// Utilisation must be at most two thirds for the services and a third for the front end. The reads caused by expiring cache
+    /// entries may keep the store at most half busy. A read that fills a cache must fit in its timeout, and a call's deadline
+    /// must cover a short queue and a store read.
+    ///
+    /// Circuit breakers are also required. Without them, a few runs recover too slowly. An adaptive throttle is no substitute,
+    /// because it too recovers slowly at such low request rates.
     pub fn can_handle_normal_load(&self) -> bool {
         let busy = |work: Span, asked: u64| work.0 / 1_000 * asked / 1_000_000; // thousandths
         let services = u64::from(self.services);
@@ -264,11 +269,11 @@ impl Settings {
             && self.backoff <= self.timeout
     }
 
-    /// The time within which goodput must recover after all faults heal.
+    /// The time within which goodput (the rate of calls that succeed in time) must recover after all faults heal.
     ///
-    /// It allows two open periods for the nodes' breakers, in case a trial call failed just before the heal, and a third for the
-    /// devices' breakers, whose calls the front end rejected until then. It adds the time to refill the caches and to retry a
-    /// timed-out attempt.
+    /// It allows for circuit breakers to stay open three times in a row. The nodes' breakers may need two periods, if a trial
+    /// call failed just before the faults healed. The clients' breakers may need a third, because the front end rejected their
+    /// calls until then. The time to refill the caches and to retry a timed-out attempt is added.
     pub fn goodput_recovery_time(&self) -> Span {
         let fill = self.store_work * u64::from(self.keys) * u64::from(self.services);
         self.open_for * 3 + fill + self.front_timeout
@@ -276,10 +281,12 @@ impl Settings {
 
     /// The time within which every client must get a response after all faults heal.
     ///
-    /// This is [`Settings::goodput_recovery_time`] plus the wait for one of the client's devices to call, because the client's
-    /// circuit breaker may have sent its trial call just before the services recovered and then needs another. That wait is at
-    /// most 1.5 times one device's request interval. With many devices, it exceeds eight times the mean gap between the
-    /// client's calls only with a probability of 1 in 3,000, so the smaller of these two bounds is used.
+    /// This is [`Settings::goodput_recovery_time`] plus the wait for the client's next call. That call is needed because the
+    /// client's circuit breaker may have sent its trial call just before the services recovered.
+    ///
+    /// A client's calls come from many simulated end-user devices, and the wait is the smaller of two bounds. One is 1.5 times
+    /// the mean interval between one device's calls, which is never exceeded. The other is eight times the mean gap between all
+    /// the client's calls, which with many devices is exceeded with a probability of only 1 in 3,000.
     pub fn max_response_time_after_healing(&self) -> Span {
         let gap = Span(self.period.0 * 8 / u64::from(self.devices.max(1)));
         self.goodput_recovery_time() + gap.min(Span(self.period.0 / 2 * 3))

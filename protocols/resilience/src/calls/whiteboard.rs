@@ -149,8 +149,8 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         .with_note(legend, ItemStyle::Faint)
 }
 
-/// Returns a caption about the peak number of store reads that one service had in flight. Returns `None` unless the cache
-/// stampede bug is injected and that peak exceeded the limit on concurrent reads.
+/// Returns a chart caption that describes a cache stampede, giving the most store reads that one service had in flight at once.
+/// Returns `None` unless the `cold_cache_open` bug is injected and that peak exceeded the limit on concurrent reads.
 fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Option<String> {
     let bursts = facts.iter().filter_map(|&(at, service, fact)| match *fact {
         Fact::Fetches { on_way, .. } if on_way > settings.fetches => Some((on_way, at.seconds(), service)),

@@ -5,8 +5,8 @@ use super::{Fact, Settings};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 
-/// The autoscaler keeps the highest instance count that this many recent samples asked for, so that a brief dip in load
-/// does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.
+/// The number of recent load samples that the autoscaler remembers. It uses the highest instance count that any of them called
+/// for, so that a brief dip in load does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.
 const SCALE_DOWN_WINDOW_SAMPLES: usize = 20;
 
 /// The number of requests that are running or waiting for an instance, and when that number was recorded.
@@ -28,17 +28,20 @@ pub struct Autoscaler {
     current_concurrency: ConcurrencyGauge,
     /// The CPU time that functions have used since the last sample.
     cpu_time_since_sample: Span,
-    /// The number of instances that each recent load measurement called for, oldest first. The platform runs the
-    /// maximum, so that a brief dip in load stops no instance.
+    /// The number of instances that each recent load measurement called for, oldest first. The platform runs as many instances as
+    /// the largest entry, so that a brief dip in load stops none.
     recent_desired_counts: VecDeque<u32>,
-    /// The mean number of concurrent requests at each recent sample, in hundredths, oldest first.
+    /// The mean number of concurrent requests at each recent sample, oldest first. Each is multiplied by 100, so 250 means 2.5
+    /// requests.
     recent_concurrency_hundredths: VecDeque<u64>,
 }
 
-/// Kubernetes' scaling rule: returns `current_instances` × mean utilisation / `target_percent`, rounded up, or
-/// `current_instances` if the mean is within 10 % of the target. The mean is `total_utilisation_percent` (100 for each fully busy
-/// instance) divided by `ready_instances`, those that have finished starting. `current_instances` is the same number, except that
-/// the `count_starting` bug adds the instances that are still starting.
+/// Returns the number of instances to run under Kubernetes' scaling rule. That is `current_instances` × mean utilisation /
+/// `target_percent`, rounded up. If the mean is within 10 % of the target, the count stays at `current_instances`.
+///
+/// The mean is `total_utilisation_percent` (100 for each fully busy instance) divided by `ready_instances`, the number that have
+/// finished starting. `current_instances` normally equals `ready_instances`. The `count_starting` bug adds the instances that are
+/// still starting.
 pub fn desired_instance_count(
     current_instances: u64,
     ready_instances: u64,
@@ -54,8 +57,8 @@ pub fn desired_instance_count(
 }
 
 impl Autoscaler {
-    /// Returns an autoscaler that wants half the maximum number of instances, rounded up. Its history starts with the
-    /// load that would keep them at the target utilisation.
+    /// Creates an autoscaler that initially wants half the maximum number of instances, rounded up. It starts with one made-up
+    /// load sample, at which that many instances would be at the target utilisation.
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
         let recent_concurrency_hundredths = [u64::from(wanted) * settings.target].into();
@@ -83,9 +86,9 @@ impl Autoscaler {
         self.cpu_time_since_sample = self.cpu_time_since_sample + cpu_time;
     }
 
-    /// Measures the load since the previous sample and recomputes `self.wanted`, the number of instances to run. Returns a
-    /// [`Fact::Scales`] with the load and that number. `ready` counts the instances that have started, and `starting` those still
-    /// warming up.
+    /// Measures the load since the previous sample and recomputes `self.wanted`, the number of instances to run. `ready` counts
+    /// the instances that have finished their cold start, and `starting` those that have not. Returns a [`Fact::Scales`] that
+    /// records the load and the decision, for the trace.
     pub fn recompute_desired_instances(
         &mut self,
         ready: u32,

@@ -19,8 +19,8 @@ type ClientConnectionCount = u32;
 struct QueryRequest {
     sender: ActorId,
     request_id: u64,
-    /// The order's position in the batch that the sending instance is processing, counted from 0. It is 0 for a lookup or a
-    /// count. The reply repeats it, so that the sender can ignore stale replies.
+    /// The zero-based position of the query's order in the batch that the sending instance is processing. It is 0 for queries
+    /// that look up an order or count the orders. The reply repeats it, so that the sender can ignore stale replies.
     index_in_batch: u32,
     statement: DatabaseQuery,
 }
@@ -34,7 +34,8 @@ impl QueryRequest {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Database {
     order_store: InMemoryOrderStore,
-    /// The number of connections that each instance keeps open for itself under the `pool_per_instance` pothole.
+    /// The number of connections that each function instance keeps open for itself. Instances do that only when the
+    /// `pool_per_instance` bug is injected.
     dedicated_connections_by_instance: SortedMap<ActorId, u32>,
     executing_queries_by_id: SortedMap<u64, QueryRequest>,
     /// Queries from instances that are waiting for a pooled connection.

@@ -44,8 +44,8 @@ impl InstanceState {
     }
 }
 
-/// The role with which the UI draws the serverless platform's node. It is drawn as the leader because it is the node that clients
-/// contact.
+/// How the UI labels and styles the serverless platform's node. No leader is elected here, but the node gets the leader's style
+/// because it is the one that clients contact.
 pub(super) const PLATFORM_ROLE: Role = Role { rank: RoleCategory::Leader, label: "platform", version: 0 };
 pub(super) const DATABASE_ROLE: Role = Role { rank: RoleCategory::Follower, label: "database", version: 0 };
 
@@ -57,8 +57,8 @@ pub enum Fact {
     #[values(u32::from(*database))]
     #[minor]
     Serves { database: bool },
-    /// A function instance changed state, as when it begins or ends a cold start or is stopped. The field `life` holds the new
-    /// state. A warm instance's frequent switches between busy and idle have their own variant, [`Fact::Works`].
+    /// A function instance entered the lifecycle state `life`, for example by beginning a cold start or being stopped. A warm
+    /// instance's frequent switches between busy and idle are reported as [`Fact::Works`] instead.
     #[says("instance {me} {}", match life { InstanceState::NotRunning => "is not running", InstanceState::ColdStarting => "begins a cold start", InstanceState::Busy => "is busy", InstanceState::IdleAndWarm => "is frozen" })]
     #[values(life.label())]
     #[role(life.display_role())]
@@ -91,7 +91,8 @@ pub enum Fact {
     #[values(order.to_string())]
     #[matters]
     Swallows { order: OrderId },
-    /// The platform deleted an order from its queue, because the function did not report it as failed.
+    /// The platform deleted `order` from its queue as processed. It does that for every order of a finished batch that the
+    /// function did not report as failed.
     #[says("order {order} is deleted from the queue")]
     #[values(order.to_string())]
     Handled { order: OrderId },
@@ -105,14 +106,15 @@ pub enum Fact {
     #[matters]
     SetAside { order: OrderId, word: OrderPayload },
     /// The platform could not invoke the function because no instance was free. `orders` is the number of orders in the affected
-    /// batch, or 0 if the request was a lookup.
+    /// batch, or 0 if the invocation was for a client's request to look up an order.
     #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { pluralize(u64::from(*orders), "order") })]
     Throttled { orders: u32 },
     /// The platform timed out waiting for a result from `instance`, and marked it as unresponsive.
     #[says("{me} times out waiting for instance {instance}")]
     #[matters]
     Silent { instance: ActorId },
-    /// The number of instances that the platform believes are running changed.
+    /// The platform's count of running instances changed to `instances`. The count is the platform's belief, and can be out of
+    /// date.
     #[says("{me} has {} running", pluralize(u64::from(*instances), "instance"))]
     Instances { instances: u32 },
     /// The number of database connections in use changed: function instances now hold `functions` of them, and other clients hold
@@ -130,8 +132,9 @@ pub enum Fact {
     /// The database queued a query from the function instance `whom`, because the shared connection pool is fully in use.
     #[says("{whom} waits for a pooled connection")]
     Waits { whom: ActorId },
-    /// The autoscaler measured the load and now wants `wanted` instances. `load` is the mean number of concurrent
-    /// requests since the last sample and `most` is its recent peak, both in hundredths.
+    /// The autoscaler measured the load and now wants `wanted` instances. `load` is the mean number of concurrent requests since
+    /// the last sample, and `most` is the highest `load` among the recent samples. Both are multiplied by 100, so 250 means 2.5
+    /// requests.
     #[says("{me} scales to {} under a load of {:.2} concurrent requests", pluralize(u64::from(*wanted), "instance"), *load as f64 / 100.0)]
     Scales { wanted: u32, load: u64, most: u64 },
     /// A client received an error: 429 (no instance was free) if `full` is true, and otherwise 500.

@@ -60,9 +60,9 @@ sim::figures! {
     }
 }
 
-/// Runs a batch of ten orders, the last of them malformed, and returns two chart points: the numbers of deliveries and of dead
-/// letters. The figure calls it once for each case that it compares. If `failure_mode_index` is 0, the malformed order fails the
-/// whole batch; if it is 1, that order fails alone.
+/// Measures the effect of one malformed order at the end of a batch of ten. If `failure_mode_index` is 0, that order fails the
+/// whole batch; if it is 1, it fails alone. Returns two chart points: the number of deliveries and the number of dead-lettered
+/// orders.
 fn poison_batch_delivery_counts(failure_mode_index: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set("load=off runs=5")
@@ -74,9 +74,9 @@ fn poison_batch_delivery_counts(failure_mode_index: u32) -> Vec<CurvePoint> {
     vec![(0, bar, measures.given), (0, bar + 2.0, measures.set_aside)]
 }
 
-/// Returns two chart points that show how many instances the autoscaler asks for after the load doubles: one if it counts
-/// instances that are still starting, and one if it counts only ready ones. New instances take `startup_time_index + 1` sampling
-/// intervals to start.
+/// Returns two chart points for the number of instances that the autoscaler asks for after the load doubles. In the first, the
+/// autoscaler also counts instances that are still starting; in the second, only ready ones. New instances take
+/// `startup_time_index + 1` sampling intervals to start.
 fn instances_after_load_doubles(startup_time_index: u32) -> Vec<CurvePoint> {
     let ready = 2;
     let sample = |counted| desired_instance_count(counted, ready, 400, 100);

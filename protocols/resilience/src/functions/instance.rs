@@ -42,7 +42,8 @@ impl FunctionInstance {
         self.state
     }
 
-    /// The instance's state for display, or "not started" if the platform has not contacted it yet.
+    /// Returns the label of the instance's lifecycle state, for display. It is "not started" until the platform first contacts
+    /// the instance.
     pub(super) fn status_label(&self) -> &'static str {
         if self.last_invocation_id == 0 { "not started" } else { self.state.label() }
     }
@@ -104,8 +105,8 @@ impl FunctionInstance {
         }
     }
 
-    /// Starts the invocation's work and its timeout, once the instance has booted. A warm-up has no work and ends at
-    /// once.
+    /// Starts the invocation's work and its timeout, once the instance has booted. An invocation that only serves to boot the
+    /// instance ([`InvocationTask::WarmUp`]) ends at once.
     fn start_function(&mut self, context: &mut Context<'_>) {
         let Some(work) = &self.invocation else { return };
         if work.task == InvocationTask::WarmUp {
@@ -121,9 +122,9 @@ impl FunctionInstance {
         self.process_lookup_or_next_order(context);
     }
 
-    /// Advances the current invocation, which either looks up one order or stores a batch of them. It simulates the function's
-    /// computation for one order as a delay, and then queries the database, unless the order is malformed or time has run out. If
-    /// the batch has no order left, it sends the result to the platform instead.
+    /// Runs the function on the invocation's lookup or on the next order of its batch. The computation is simulated as a delay,
+    /// and is followed by a database query unless the order is malformed or time has run out. If the batch has no order left,
+    /// sends the result to the platform instead.
     fn process_lookup_or_next_order(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {

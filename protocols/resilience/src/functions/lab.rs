@@ -45,16 +45,18 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The fault classes that the lab tolerates and that chaos mode injects.
+/// Returns the kinds of fault that the lab claims to tolerate, which are also the ones injected at random. They are the standard
+/// set without failing or full disks, plus load surges.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     let faults = ToleratedFaults::standard().without(&[FaultClass::FailingDisk, FaultClass::FullDisk]);
     faults.with(&[FaultClass::Verb("surge c1 10x 2s")])
 }
 
-/// Returns the guarantees that the lab claims under these settings. It always claims linearizability, no lost orders, a free
-/// database connection for direct clients, and an instance count that tracks the load. It adds that orders are attempted before
-/// they are dead-lettered (unless the queue is SQS), that valid orders are never dead-lettered (unless timeouts count as
-/// failures), and liveness (if capacity and client timing allow it).
+/// Returns the guarantees that the lab claims under these settings. Four always apply: linearizability, no lost orders, a free
+/// database connection for direct clients, and an instance count that tracks the load.
+///
+/// Unless the queue behaves like SQS, orders are attempted before they are dead-lettered. Unless timeouts count as failures,
+/// valid orders are never dead-lettered. Liveness is claimed if the capacity and the clients' timing allow it.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
@@ -69,8 +71,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// Returns each actor's kind and icon, and the links to draw: clients to the platform, instances to the platform and
-/// the database, and the back office to the database.
+/// Returns each actor's kind and icon, and the links to draw. Clients link to the platform, and instances to the platform and the
+/// database. The one client that queries the database directly (the "back office") links only to the database.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let instances: Vec<ActorId> = settings.instance_nodes().collect();
     Roster::default()

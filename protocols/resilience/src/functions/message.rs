@@ -31,8 +31,8 @@ pub enum InvocationTask {
     #[says("start")]
     #[named("start")]
     WarmUp,
-    /// Looks up `order` in the database, to answer the request with ID `request` from `client`. `known` is the item's name if the
-    /// order is still in the platform's queue. The function returns `known` when the database has not stored the order.
+    /// Looks up `order` in the database, to answer the request with ID `request` from `client`. `known` is the fallback answer if
+    /// the database has not stored the order. It holds the item's name if the order is still in the platform's queue.
     #[says("find {order}")]
     Find { client: ActorId, request: u64, order: OrderId, known: Option<OrderPayload> },
     #[says("{}", batch_label(it))]
@@ -60,7 +60,7 @@ fn batch_label(orders: &[Order]) -> String {
     if let [one] = orders { one.word.to_string() } else { format!("{} orders", orders.len()) }
 }
 
-/// What an instance reports to the platform when it finishes a warm-up, a lookup or a batch of orders.
+/// The result that a function instance reports to the platform when it finishes an [`InvocationTask`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum InvocationResult {
     #[says("ready")]
@@ -71,12 +71,13 @@ pub enum InvocationResult {
     /// All orders in the batch were processed, except those in `failed`.
     #[says("{}", match failed.len() { 0 => "done".to_owned(), some => format!("{some} failed") })]
     Done { failed: Arc<[OrderId]> },
-    /// The function returned an error, or timed out when timeouts count as failures. A lookup gets an error response,
-    /// and every order in a batch uses up an attempt.
+    /// The function failed. A lookup then gets an error response, and every order in a batch uses up an attempt. A timeout is
+    /// also reported this way if `Settings::timeout_counts_as_failure` is true.
     #[says("error")]
     #[named("error")]
     FunctionFailed,
-    /// The function exceeded its time limit. Its orders are retried without using up an attempt.
+    /// The function exceeded its time limit, and its orders are retried without using up an attempt. If the settings count
+    /// timeouts as failures, `FunctionFailed` is reported instead.
     #[says("timed out")]
     TimedOut,
 }
@@ -139,7 +140,8 @@ pub enum Message {
     #[detail("invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(task))]
     #[asks]
     Call { number: u64, task: InvocationTask },
-    /// Stops the instance, unless it has already received an invocation with an ID of `before` or higher.
+    /// Stops the instance. `before` is the next invocation ID that the platform will use. An instance that has already received
+    /// that ID or a higher one ignores the message, so that a delayed stop cannot cancel newer work.
     #[says("stop")]
     #[detail("the platform stops the instance")]
     Stop { before: u64 },

@@ -63,7 +63,7 @@ use settings::{DATABASE_NODE, PLATFORM_NODE, Settings};
 use sim::prelude::*;
 use store::{DurableOrderStore, OrderId, OrderStoreDiskWrite};
 
-/// The serverless functions lab.
+/// The serverless functions lab, modelled on AWS Lambda: a platform starts and stops instances of a function as the load changes.
 #[derive(Clone, Debug)]
 pub struct ServerlessLab;
 

@@ -60,8 +60,8 @@ pub struct FaasPlatform {
     order_store: InMemoryOrderStore,
     instance_slots: Vec<InstanceSlotState>,
     invocations_by_id: SortedMap<u64, DispatchedInvocation>,
-    /// The orders that the platform has yet to send to a function, keyed by when they are due. Each value sets the order's
-    /// backoff: it counts how many times in a row the order found no free instance or an unresponsive one.
+    /// The orders that the platform has yet to send to a function, sorted by when they are due. The value is how many times in a
+    /// row the order found no free instance or an unresponsive one, which determines its backoff.
     orders_by_due_time: SortedMap<(Time, OrderId), PostponementCount>,
     /// When the batch that is being collected is due for delivery. Orders accepted before then join it, so that one
     /// invocation can serve several.
@@ -111,8 +111,8 @@ impl FaasPlatform {
         &self.instance_slots
     }
 
-    /// Returns the work whose result the platform awaits from one instance, or `None` if it awaits none. `slot_state` is that
-    /// instance's entry in [`Self::instance_slots`], which holds the ID of its unanswered invocation, if there is one.
+    /// Returns the task that an instance has been sent and has not yet answered, if any. `slot_state` is that instance's entry in
+    /// [`Self::instance_slots`].
     pub fn in_flight_task(&self, slot_state: InstanceSlotState) -> Option<&InvocationTask> {
         let Called(number) = slot_state else { return None };
         self.invocations_by_id.get(&number).map(|running| &running.task)
@@ -437,9 +437,9 @@ impl FaasPlatform {
         }
     }
 
-    /// Dispatches the lookups (clients' reads of an order) and order batches that are waiting for a free instance, and then
-    /// batches and dispatches the queued orders that are due. A lookup that has waited longer than the function timeout is
-    /// refused with HTTP 429 (too many requests). Finally, it tells the autoscaler the resulting load.
+    /// Sends waiting work to free instances, and then tells the autoscaler the resulting load. Lookups (clients' reads of an
+    /// order) and batches that already await an instance go first, followed by new batches of the orders that are due. A lookup
+    /// that has waited longer than the function timeout is refused with HTTP 429 (too many requests).
     fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
         let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {

@@ -152,13 +152,13 @@ pub const PLATFORM_NODE: ActorId = ActorId::node(1);
 pub const DATABASE_NODE: ActorId = ActorId::node(2);
 /// The node number of the first function instance. The nodes before it are the platform and the database.
 const FIRST_INSTANCE_NODE_NUMBER: u16 = 3;
-/// The number of connections that each instance opens under the `pool_per_instance` pothole. Ten is a common default in
-/// connection pool libraries.
+/// The number of database connections that each instance opens for itself when the `pool_per_instance` bug is injected. Ten is a
+/// common default in connection pool libraries.
 pub const INSTANCE_POOL_SIZE: u32 = 10;
-/// The request rate multiplier of the surges that chaos mode injects.
+/// The factor by which a client's request rate rises in the load surges that random fault injection causes.
 const CHAOS_SURGE_FACTOR: u64 = 10;
 
-/// The node ID of the instance in slot `slot_index`, counted from 0.
+/// Returns the ID of one of the nodes that can each run a function instance. `slot_index` numbers those nodes from 0.
 pub fn instance_node(slot_index: u16) -> ActorId {
     ActorId::node(FIRST_INSTANCE_NODE_NUMBER + slot_index)
 }
@@ -169,7 +169,7 @@ impl Settings {
         (0..self.instances).map(instance_node)
     }
 
-    /// The back office, which is the client that queries the database directly.
+    /// The ID of the one client that bypasses the platform and queries the database directly. The UI calls it the "back office".
     pub fn direct_database_client(&self) -> ActorId {
         ActorId::client(self.clients)
     }
@@ -180,8 +180,8 @@ impl Settings {
         self.scaling == ScalingMode::Autoscaler || self.potholes.scale_on_cpu || self.potholes.count_starting
     }
 
-    /// Whether the queue behaves like Amazon SQS: every delivery counts as an attempt, and a failed order returns after
-    /// the visibility timeout.
+    /// Whether the platform's queue behaves like Amazon SQS. If so, every delivery counts towards the attempt limit at which an
+    /// order is dead-lettered, and a failed order is redelivered after the visibility timeout.
     pub fn uses_sqs(&self) -> bool {
         self.queue != QueueRetryPolicy::Backoff
     }
@@ -210,8 +210,9 @@ impl Settings {
         self.compute + pool_wait + self.latency_max * 2 + self.sync_max
     }
 
-    /// Returns true if the function timeout is at least twice the time that a full batch needs, and the shared database
-    /// connections stay at most 80 % busy when every client sends at `CHAOS_SURGE_FACTOR` times its normal rate.
+    /// Whether the system can keep up during a load surge. The function timeout must be at least twice the time that a full batch
+    /// needs. The shared database connections must also be at most 80 % busy when every client sends at `CHAOS_SURGE_FACTOR`
+    /// times its normal rate.
     pub fn has_capacity_for_peak_load(&self) -> bool {
         let asked = CHAOS_SURGE_FACTOR * u64::from(self.clients) * self.query.0;
         self.limit >= self.max_order_processing_time() * (2 * u64::from(self.batch))
@@ -225,8 +226,8 @@ impl Settings {
         self.timeout >= answer && self.give_up >= self.timeout * 3 && self.period <= Span::secs(1)
     }
 
-    /// The time within which every client must get a response after all faults heal. The platform first has to time out its
-    /// earlier invocations.
+    /// The time within which every client must get a response after all faults heal. It includes the time that the platform needs
+    /// to give up on invocations sent during the fault.
     pub fn max_client_recovery_time(&self) -> Span {
         self.invocation_result_timeout() + self.timeout * 3 + self.period * 4
     }

@@ -3,7 +3,8 @@
 use super::{Context, Message, OrderPayload, ServerlessLab};
 use sim::prelude::*;
 
-/// An order's ID: its client and that client's sequence number, starting at 1. IDs sort by sequence number first.
+/// An order's ID: the client that placed it, and its position among that client's orders, starting at 1. IDs sort by position
+/// first, and then by client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{client}.{number}")]
 pub struct OrderId {
@@ -39,7 +40,8 @@ pub enum OrderStoreDiskWrite {
     Failed(OrderId),
     /// Marks the order as dead-lettered: it has failed too often, so the platform keeps it but never retries it.
     SetsAside(OrderId),
-    /// The platform deletes the order from its queue, because the function did not report it as failed.
+    /// The platform deletes the order from its queue as processed. It does that for every order of a finished batch that the
+    /// function did not report as failed.
     Handled(OrderId),
     /// The order is stored in the database.
     Done(OrderId, OrderPayload),

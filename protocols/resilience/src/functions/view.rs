@@ -91,7 +91,8 @@ fn instance_state_if_up(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> 
     cluster.actor_state(node).and_then(Actor::instance).map(FunctionInstance::state)
 }
 
-/// Bars of the database connections that each instance and the other clients hold, and of those still free.
+/// Returns a bar chart of the database's connections. It has a bar for each function instance, one for the clients that query the
+/// database directly, and one for the free connections.
 fn database_connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let (database, slots) = (database_if_up(cluster), cluster.settings.slots);
     let instances = cluster.settings.instance_nodes().map(|node| {
@@ -143,7 +144,8 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     StatePanel::table("Instances", legend, ["platform's view", "actual state", "connections"], rows)
 }
 
-/// A table of the latest queued and dead-lettered orders, and whether the database has stored each of them anyway.
+/// Returns a table of the latest queued and dead-lettered orders. One column says whether the database has stored the order,
+/// which it may have done even though the order is still in the queue.
 fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
         let holder = platform_if_up(cluster).and_then(|platform| platform.instance_assigned_to_order(*order));

@@ -14,8 +14,8 @@ type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
 /// The events that this lab's actors reported to the trace, oldest first, each with its time and its actor.
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// The maximum number of instances that get their own bar in the whiteboard panel of database connections held. A note
-/// counts the rest.
+/// The maximum number of instances that get their own bar in the diagram of who holds the database's connections. A line of text
+/// says how many more there are.
 const MAX_INSTANCE_CONNECTION_BARS: usize = 8;
 /// The maximum number of orders drawn for each status (waiting, running and so on) in the “Orders” panel.
 const MAX_ORDERS_PER_ROW: usize = 3;
@@ -108,8 +108,8 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
         .with_violation_note(worst.map(|(_, error)| format!("Platform {error}.")))
 }
 
-/// Returns the whiteboard panel that shows who holds the database's connections: one bar for all of them, and below it the share
-/// of each instance and of the back office client.
+/// Returns the panel of the lab's state diagram that shows who holds the database's connections. The top bar shows the total.
+/// Below it are the shares of each instance and of the client that queries the database directly.
 fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (settings, database) = (cluster.settings, database_if_up(cluster));
     let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
@@ -166,7 +166,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     panel.with_note(&key, violation_style_if(is_full, ItemStyle::Faint))
 }
 
-/// One cell of the whiteboard's “Orders” grid: the order's ID, the name of the item ordered, and how to draw it.
+/// One cell of the “Orders” grid in the lab's state diagram: `(order ID, name of the item ordered, drawing style)`.
 type OrderCell<'a> = (OrderId, &'a str, ItemStyle);
 
 /// Returns one row of the “Orders” panel. It is labelled with `heading` and the count `total_orders`, and has a cell for each of

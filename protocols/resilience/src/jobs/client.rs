@@ -10,11 +10,11 @@ use sim::prelude::*;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum JobsClientRequest {
     PlaceOrder,
-    /// Reads a page of the ledger, by default the page with the client's latest order.
+    /// Reads one page of the payment service's record of payments. `None` means the page that covers the client's latest order.
     Books(Option<LedgerPage>),
 }
 
-/// A client's state between requests.
+/// What a client remembers between requests: the ID of its latest workflow, and a generator for new IDs.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
     job_id_source: UniqueValueGenerator,

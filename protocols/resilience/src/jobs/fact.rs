@@ -35,11 +35,13 @@ pub enum Fact {
     #[says("{me} times out waiting for worker {from} to finish a task of {}", job.describe())]
     #[matters]
     Silent { job: JobId, from: ActorId },
-    /// A worker returned a task because it could not reach an external service. Another worker may be able to.
+    /// The worker `from` returned its task because it could not reach the payment or email service. The task is requeued, since
+    /// another worker may be able to reach that service.
     #[says("{me} requeues a task of {} because {from} cannot reach an external service", job.describe())]
     #[matters]
     GivenBack { job: JobId, from: ActorId },
-    /// A result was ignored because another worker finished first or the workflow was dead-lettered.
+    /// The workflow service ignored a task's result from the worker `from`, because another worker finished first or the workflow
+    /// was dead-lettered.
     #[says("{me} ignores {from}'s late result for {}", job.describe())]
     Late { job: JobId, from: ActorId },
     #[says("{me} records the activity “{call}” in the history of workflow “{job}”{}", if *answer == ActivityResult::Succeeded { String::new() } else { format!(", with the result “{answer}”") })]

@@ -42,8 +42,9 @@ sim::figures! {
     }
 }
 
-/// Runs one workflow that asks the AI model, pays and sends `email_count_index + 1` emails. Returns a single point: its number of
-/// activities against the number of events in its final history.
+/// Measures how long a workflow's history gets. Runs one workflow that has `email_count_index + 1` email activities and two
+/// others (asking the AI model and paying). Returns one point, with the number of activities as x and the number of events in the
+/// final history as y.
 fn history_length_points(email_count_index: u32) -> Vec<CurvePoint> {
     let mails = email_count_index + 1;
     let experiment = Experiment::new(&super::LAB).set(&format!("load=off later=0 mails={mails}"));
@@ -55,8 +56,9 @@ fn history_length_points(email_count_index: u32) -> Vec<CurvePoint> {
     point.into_iter().collect()
 }
 
-/// Runs the lab with `10 * loss_rate_index` percent of the only worker's messages to the workflow service lost. Returns a single
-/// point: that percentage against the mean number of deliveries per task.
+/// Measures how message loss affects redelivery. The lab runs with one worker, which loses `10 * loss_rate_index` percent of its
+/// messages to the workflow service. Returns one point, with that percentage as x and the mean number of deliveries per task as
+/// y.
 fn deliveries_per_task_points(loss_rate_index: u32) -> Vec<CurvePoint> {
     let lost = loss_rate_index * 10;
     let measures = Experiment::new(&super::LAB)

@@ -6,9 +6,9 @@ use std::fmt;
 
 /// The number of workflows per page of the payment ledger.
 const JOBS_PER_LEDGER_PAGE: u64 = 8;
-/// The first workflow ID that is reserved for poison orders, which have a blank address.
+/// The lowest workflow ID of a poison order, which crashes every worker that runs it. All higher IDs are poison orders too.
 const FIRST_POISON_JOB_ID: u64 = 1 << 40;
-/// The highest page number that a user command may name.
+/// The highest page number of the payment ledger that a user command may ask for.
 const MAX_LEDGER_PAGE_NUMBER: u64 = 1_000_000;
 
 /// A workflow's ID. It is displayed as the item ordered, such as “milk”.
@@ -21,7 +21,8 @@ impl JobId {
         Self(FIRST_POISON_JOB_ID + index)
     }
 
-    /// Returns true for a poison order, whose blank address crashes the worker that runs it.
+    /// Whether this workflow is a poison order, which crashes every worker that runs it. The UI blames the crash on a blank
+    /// address in the order.
     pub fn is_poison(self) -> bool {
         self.0 >= FIRST_POISON_JOB_ID
     }
@@ -51,7 +52,7 @@ impl fmt::Display for JobId {
     }
 }
 
-/// A page number in the payment ledger, starting at 1.
+/// A page number in the payment service's record of payments, starting at 1. Each page covers a fixed range of workflow IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("page{it}")]
 pub struct LedgerPage(pub u64);
@@ -70,10 +71,12 @@ impl LedgerPage {
     }
 }
 
-/// An activity or timer that the workflow code calls.
+/// One step of a workflow, whose result is recorded in the history so that a replay does not repeat it. It is either an activity
+/// (an action such as a payment) or a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]
 pub enum Activity {
-    /// Asks the AI model whether to postpone the order. The answer is non-deterministic.
+    /// Asks a simulated AI model whether to postpone the order. The answer is non-deterministic, so a replay must take it from
+    /// the history.
     #[display("ask the model")]
     AskAiModel,
     /// Sleeps on a durable timer.
@@ -81,7 +84,7 @@ pub enum Activity {
     Sleep,
     #[display("pay")]
     Pay,
-    /// Emails the recipient with this index.
+    /// Emails the recipient with this index: 0 is the customer, 1 is the store, and higher numbers are further recipients.
     #[display("email {}", match it { 0 => "the customer".into(), 1 => "the store".into(), _ => format!("recipient {it}") })]
     Mail(u8),
 }
@@ -91,10 +94,10 @@ pub enum Activity {
 pub enum ActivityResult {
     #[display("done")]
     Succeeded,
-    /// The model decided to buy now.
+    /// The AI model, asked by [`Activity::AskAiModel`], decided not to postpone the order.
     #[display("buy now")]
     BuyNow,
-    /// The model decided to postpone the order.
+    /// The AI model, asked by [`Activity::AskAiModel`], decided to postpone the order.
     #[display("buy later")]
     BuyLater,
 }
@@ -190,7 +193,8 @@ impl Job {
         })
     }
 
-    /// The number of completed activities and timers, which also identifies the pending task within the workflow.
+    /// The number of activities and timers that the workflow has completed. Messages use this number as the index of its pending
+    /// task.
     pub fn completed_activity_count(&self) -> u32 {
         self.completed_activities().count() as u32
     }

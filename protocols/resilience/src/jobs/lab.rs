@@ -42,15 +42,16 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Returns the faults that the lab claims to tolerate, which are also the ones that chaos mode injects at random: the standard
-/// set, plus poison orders and code deployments.
+/// Returns the kinds of fault that the lab claims to tolerate, which are also the ones injected at random. They are the standard
+/// set, plus code deployments and poison orders (which crash their workers).
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Verb("blank n1"), FaultClass::Verb("deploy n1")])
 }
 
-/// Returns the guarantees that the lab claims under these settings. No order is paid for twice and, with unlimited retries, each
-/// email is sent at least once. Given long enough timeouts and enough workers, every workflow also ends, and no email is
-/// duplicated unless there is a fault.
+/// Returns the guarantees that the lab claims under these settings. It always claims linearizability, that no order is paid for
+/// twice, and that replays match their histories. With unlimited retries, each email is also sent at least once.
+///
+/// Given long enough timeouts and enough workers, every workflow also ends, and no email is duplicated unless there is a fault.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);

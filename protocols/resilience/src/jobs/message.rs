@@ -4,8 +4,8 @@ use super::job::{PendingTask, RecordedActivity, format_activities};
 use super::{Activity, ActivityResult, IdempotencyKey, JobId, LedgerPage, ReplayOutcome, WorkflowOutcome};
 use sim::prelude::*;
 
-/// A message in the durable execution lab. `at` identifies a task by the number of activities completed before it, and is echoed
-/// in the result. `free` is the number of additional tasks that the worker can take.
+/// A message in the durable execution lab. Several variants share two fields. `at` identifies a workflow's task by the number of
+/// activities completed before it, and is echoed in the result; `free` is how many more tasks the sending worker can take.
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
     /// A client's request `number`, which places an order by starting the workflow `job`. A retry carries the same workflow ID,
@@ -103,7 +103,7 @@ pub fn describe_outcome(end: WorkflowOutcome, paid: Option<bool>) -> String {
     }
 }
 
-/// Joins the workflows' names with commas, such as `milk, tea`.
+/// Returns the workflows' names separated by commas, such as `milk, tea`. A workflow is named after the item that it orders.
 pub fn format_job_names(jobs: &[JobId]) -> String {
     join_with(jobs, ", ")
 }

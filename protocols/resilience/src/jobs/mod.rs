@@ -91,7 +91,7 @@ impl Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// The timer for the workflow with this ID. At the workflow service, it ends a visibility timeout, a backoff or a sleep. At a
-    /// worker, it fires when the AI model responds or a call to an external service times out.
+    /// worker, it ends the simulated wait for an `AskAiModel` activity, or times out a call to the payment or email service.
     Job(u64),
     /// A worker sends its next heartbeat.
     #[named("beat")]

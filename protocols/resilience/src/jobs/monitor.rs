@@ -10,7 +10,7 @@ use sim::prelude::*;
 /// The monitor remembers a finished workflow's payment and emails until at least this many other workflows have ended. By then
 /// its own end is durable, so a crash cannot reopen it.
 const ENDED_JOBS_BEFORE_EVICTION: u64 = 512;
-/// The interval for checking for stuck workflows when no facts arrive.
+/// The longest time between two checks for stuck workflows. The monitor also checks when an actor reports an event to it.
 const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 
 /// A workflow that has not ended.
@@ -33,11 +33,12 @@ impl OpenJob {
 #[derive(Clone, Copy, Debug, Default)]
 struct JobSideEffects {
     is_paid: bool,
-    /// One bit for each recipient that has been emailed.
+    /// A bit mask of the recipients that the workflow has emailed. Bit `n` stands for `Activity::Mail(n)`; see
+    /// [`email_recipient_bit`].
     emailed_recipient_mask: u8,
     is_dead_lettered: bool,
-    /// The monitor's count of ended workflows when this record was last used. It gives the record's age, so that old records can
-    /// be evicted.
+    /// How many workflows had ended when this record was last used. The monitor evicts the record once enough further workflows
+    /// have ended.
     last_use_eviction_stamp: u64,
 }
 
@@ -54,7 +55,7 @@ pub struct Monitor {
     /// When the monitor last checked for stuck workflows.
     last_stuck_check_at: Time,
     health: ClusterHealth,
-    /// When a poison order last arrived or crashed a worker.
+    /// When a poison order (one that crashes its worker) last arrived or crashed a worker.
     last_poison_job_at: Time,
 }
 
@@ -219,15 +220,16 @@ impl Monitor {
         effects
     }
 
-    /// Forgets that a job was dead-lettered, because a crash of the service has erased that decision.
+    /// Forgets that the workflow `job` was dead-lettered. This is needed when a crash of the workflow service has erased that
+    /// decision.
     fn clear_dead_letter_mark(&mut self, job: JobId) {
         if let Some(effects) = self.side_effects.get_mut(&job) {
             effects.is_dead_lettered = false;
         }
     }
 
-    /// Reports a violation if the workflow has not sent all its emails, naming the first missing one. `status` is a phrase for
-    /// the message that says why the emails were due, such as "completed".
+    /// Reports a violation that names the first email that the workflow has not sent, if there is one. `status`, such as
+    /// "completed", goes into the violation's text to say why all emails should have been sent by now.
     fn report_missing_email(&self, job: JobId, status: &str, report: &mut MonitorReport) {
         let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_recipient_mask);
         let mut emails = (0..self.emails_per_job).map(Activity::Mail);
@@ -237,7 +239,8 @@ impl Monitor {
         }
     }
 
-    /// Reports a duplicate email as a violation, unless a recent fault or poison order explains it.
+    /// Reports a violation for an email that was sent twice. A recent fault or poison order (one that crashes its worker) can
+    /// legitimately cause a task to be redelivered, so nothing is reported after either.
     fn check_duplicate_email(&mut self, at: Time, job: JobId, email: Activity, report: &mut MonitorReport) {
         let Some(open) = self.open_jobs.get(&job) else { return };
         let Some(healed_since) = self.health.healthy_since() else { return };
@@ -253,8 +256,9 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if a workflow is still open more than `max_job_completion_time` after it started and after the last disturbance
-    /// (a fault or a poison order).
+    /// Reports a violation if a workflow has been open for longer than `max_job_completion_time`. That time counts from the
+    /// latest of three moments: the workflow's start, the healing of the last fault, and the last arrival of or crash by a poison
+    /// order (one that crashes its worker). Nothing is reported during a fault.
     fn check_stuck_jobs(&mut self, at: Time, report: &mut MonitorReport) {
         self.last_stuck_check_at = at;
         let Some(healed_since) = self.health.healthy_since() else { return };

@@ -11,9 +11,11 @@ use PendingTask::{NoTask, ReplayWorkflow, Step, WaitForTimer};
 use TaskState::{Acknowledged, BackingOff, Queued, Sleeping, With};
 use sim::prelude::*;
 
-/// The maximum number of open poison orders. Each crashes workers several times, so hundreds would starve all other workflows.
+/// The maximum number of open poison orders, which crash the workers that run them. Each does so several times, so hundreds would
+/// starve all other workflows.
 const MAX_OPEN_POISON_JOBS: usize = 16;
-/// The service ignores new orders while this many jobs are open. Otherwise retries would grow without bound during an outage.
+/// The maximum number of open workflows. The service ignores new orders at this limit, because retries would otherwise grow
+/// without bound during an outage.
 const MAX_OPEN_JOBS: usize = 100;
 
 /// The delivery state of a workflow's pending task.
@@ -242,8 +244,8 @@ impl WorkflowService {
         }
     }
 
-    /// Records the free slots of a worker that has just finished a task, and moves it to the front of the list, so that it wins
-    /// ties when the next task is assigned.
+    /// Records how many more tasks a worker can take after it has finished one. Also moves the worker to the front of
+    /// `worker_capacities`, so that it wins ties when the next task is assigned.
     fn prefer_newly_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
         self.record_worker_capacity(worker, free_slots, context);
         self.worker_capacities.sort_by_key(|free| free.worker != worker);
@@ -259,8 +261,9 @@ impl WorkflowService {
         self.enqueue_task(job, context);
     }
 
-    /// Acts on a worker's report of what the workflow code does next: schedules the activity or timer, or completes the workflow.
-    /// If the replay did not match the history, it dead-letters the workflow or retries later, depending on the settings.
+    /// Carries out the next step of a workflow, which a worker has found by replaying its code. That means scheduling an activity
+    /// or a timer, or completing the workflow. If the replay did not match the history, the service dead-letters the workflow or
+    /// retries later, depending on the settings.
     fn on_replay_result(&mut self, job: JobId, next: ReplayOutcome, context: &mut Context<'_>) {
         self.remove_task(job);
         context.rule("decide", || format!("learns that workflow “{job}” {next}"));
@@ -332,9 +335,9 @@ impl WorkflowService {
         }
     }
 
-    /// Handles a task whose visibility timeout expired at worker `from`, by redelivering it after an exponential backoff. The
-    /// task may be crashing its workers, so at the delivery limit the workflow is dead-lettered instead. With unlimited retries,
-    /// that limit applies only to a workflow's first task.
+    /// Handles a task whose visibility timeout expired at worker `from`, normally by redelivering it after an exponential
+    /// backoff. At the delivery limit, the workflow is dead-lettered instead, because the task may be crashing its workers. With
+    /// [`RetryPolicy::Unlimited`], that limit applies only to a workflow's first task, which comes before any payment.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
         let is_first_task = self.pending_task_at_index(job, 0) == Some(ReplayWorkflow);

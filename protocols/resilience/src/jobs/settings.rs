@@ -89,15 +89,16 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// Whether a task that keeps timing out is redelivered forever, or only up to the delivery limit. A workflow's first task is
-/// subject to the limit under either policy.
+/// Whether a task that keeps timing out is redelivered forever, or only up to the delivery limit. Under either policy, the limit
+/// applies to a workflow's first task, which comes before any payment and so is safe to abandon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum RetryPolicy {
     Unlimited,
     Limited,
 }
 
-/// What the service does with a job whose replay does not match its history.
+/// What the workflow service does when replaying a workflow's code does not match its recorded history: retry the replay later,
+/// or dead-letter the workflow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReplayMismatchPolicy {
     Retry,
@@ -206,16 +207,18 @@ impl Settings {
         (self.hide + self.restart) * u64::from(self.deliveries) + Span(backoffs) + backoff
     }
 
-    /// The time within which a client must get a response after all faults heal. Tasks that were delivered to failed workers must
-    /// time out first, and an fsync that started on a disk slowed 100 times still takes that long.
+    /// The time within which a client must get a response after all faults heal. It allows for tasks that were delivered to
+    /// failed workers to time out. It also allows for an fsync that began during a disk fault and takes 100 times as long as
+    /// usual.
     pub fn recovery_time_bound(&self) -> Span {
         let slowest_sync = Span::millis(500).max(self.sync_max * 100);
         let timeouts = self.timeout + self.resend;
         self.max_redelivery_time() + self.max_fault_free_job_duration() + timeouts + slowest_sync
     }
 
-    /// Returns true if the timeouts never expire for a healthy worker, and there are enough workers for the load and for an
-    /// occasional poison task.
+    /// Whether these settings let every workflow end within [`Self::recovery_time_bound`] once faults have healed. The timeouts
+    /// must be long enough never to expire for a healthy worker. There must also be enough workers for the load and for an
+    /// occasional task that crashes its worker.
     pub fn can_jobs_end_in_time(&self) -> bool {
         let workers = u64::from(self.workers);
         self.give_up >= self.recovery_time_bound()

@@ -17,7 +17,9 @@ pub enum DiskWrite {
     Begin { job: JobId, by: Option<(ActorId, u64)> },
     /// The pending task is delivered to a worker.
     Give(JobId, ActorId),
-    /// The worker returned the task, which resets its delivery count.
+    /// Resets the delivery count of the workflow's pending task, so that its deliveries so far do not count towards
+    /// dead-lettering. It is written when a worker returns the task, and when a replay that did not match the history is to be
+    /// retried.
     GiveBack(JobId),
     /// This worker acknowledged the workflow's pending task, so the task will not be redelivered.
     Acknowledge(JobId, ActorId),
@@ -89,7 +91,8 @@ impl DurableJobStore {
         self.ledger.iter().map(|(page, lines)| (*page, &lines[..]))
     }
 
-    /// How many times the ledger records `call` for this workflow.
+    /// Returns how many times this payment or email service has carried out the activity `call` for the workflow `job`, according
+    /// to its ledger.
     pub fn activity_execution_count(&self, job: JobId, call: Activity) -> u32 {
         let lines = self.ledger_page(job.ledger_page()).iter();
         lines.filter(|line| line.key.job == job && line.call == call).count() as u32
@@ -115,7 +118,8 @@ impl DurableJobStore {
         self.append_history(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
     }
 
-    /// Deletes the oldest ended workflow that no client will ask about again, if more than [`MAX_RETAINED_ENDED_JOBS`] of those exist.
+    /// Deletes the oldest obsolete workflow if there are more than [`MAX_RETAINED_ENDED_JOBS`] obsolete ones. A workflow is
+    /// obsolete once it has ended and no client will ask about it again.
     fn evict_ended_job(&mut self) {
         let is_over = |(id, job): &(JobId, &Job)| {
             job.outcome().is_some()
