@@ -42,13 +42,13 @@ pub struct ForkPoint {
     pub event: Option<EventId>,
     /// A one-sentence description of the event just before the fork point.
     pub told: String,
-    /// The number of significant events since the previous fork point that got no fork point of their own, because of
-    /// [`MAX_FORK_POINTS`].
+    /// The number of events between the previous fork point and this one that qualified as fork points but were skipped, to stay
+    /// within [`MAX_FORK_POINTS`].
     pub between: usize,
 }
 
-/// The reseeded continuations of a failing run to simulate: the base run, the violation to look for and the fork
-/// points.
+/// A plan for estimating when a failing run's violation became likely. It lists the positions (fork points) from which the run is
+/// continued many times with fresh randomness, and the violation to look for in those continuations.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ForecastSamplingPlan {
     base_run: Run,
@@ -58,16 +58,19 @@ pub struct ForecastSamplingPlan {
     continuations_per_fork: u32,
 }
 
-/// How many of the reseeded continuations from one fork point violated the guarantee.
+/// The estimated probability of the violation from one position in the run (a fork point). It counts the outcomes of runs that
+/// continue from there with fresh randomness.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct FailureProbabilityEstimate {
     /// The number of continuations (reseeded runs) from this fork point that gave a conclusive result.
     pub tried: u32,
-    /// How many of the `tried` continuations violated the guarantee.
+    /// How many of the reseeded runs counted in `tried` violated the guarantee.
     pub broken: u32,
-    /// The lowest index among this fork point's continuations that violated the guarantee, or `None` if none did.
+    /// The index of the first reseeded run from this fork point that violated the guarantee, or `None` if none did. Pass it to
+    /// [`ForecastSamplingPlan::build_continuation_run`] to get an example of a failing run.
     pub breaks: Option<u32>,
-    /// The lowest index among this fork point's continuations in which the guarantee held, or `None` if there is none.
+    /// The index of the first reseeded run from this fork point in which the guarantee held, or `None` if there is none. Pass it
+    /// to [`ForecastSamplingPlan::build_continuation_run`] to get an example of a passing run.
     pub escapes: Option<u32>,
 }
 
@@ -177,8 +180,8 @@ impl ForecastSamplingPlan {
         self.fork_points.is_empty()
     }
 
-    /// Converts a continuation's number in the whole plan to `(fork point index, index among that fork point's continuations)`.
-    /// Continuations are numbered round-robin across the fork points.
+    /// Splits the number of a continuation (a reseeded run) into `(fork point index, index within that fork point)`. Numbers are
+    /// assigned round-robin: with 10 fork points, continuation 23 gives `(3, 2)`.
     fn locate_continuation(&self, continuation_number: u64) -> (usize, u32) {
         let steps = self.fork_points.len().max(1) as u64;
         ((continuation_number % steps) as usize, (continuation_number / steps) as u32)
@@ -213,8 +216,9 @@ fn was_goal_violated(finished_attempt: ExecutionUntilViolation) -> Option<bool> 
     (broke || holds).then_some(broke)
 }
 
-/// Chooses the points at which to fork the run: its start, and an evenly spaced sample of the events before `violation_event`
-/// that report a significant fact, run a command or complete a client operation.
+/// Chooses the positions from which the failing run is continued with fresh randomness. They are the run's start and an evenly
+/// spaced sample of the notable events before `violation_event`. An event is notable if the lab logs it as significant, or if it
+/// runs a command or completes a client operation.
 fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<ForkPoint> {
     let trace = playback.trace();
     let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(violation_event));
@@ -259,7 +263,7 @@ pub struct FailureForecaster {
 }
 
 impl FailureForecaster {
-    /// Creates an estimator for `plan` that has not simulated anything yet.
+    /// Creates a forecaster for `plan`. Nothing is simulated yet.
     pub fn new(plan: ForecastSamplingPlan) -> Self {
         let failure_probability_estimates =
             vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
@@ -292,7 +296,8 @@ impl FailureForecaster {
         self.finished_continuation_count >= self.plan.continuation_count()
     }
 
-    /// Records the result of a continuation: whether it violated the guarantee, or `None` if it was inconclusive.
+    /// Adds the result of one continuation (a reseeded run) to the estimate for its fork point. `violated` says whether it
+    /// violated the guarantee, and is `None` if the result was inconclusive.
     pub fn record_result(&mut self, continuation_number: u64, violated: Option<bool>) {
         let (step, which) = self.plan.locate_continuation(continuation_number);
         let Some(point) = self.failure_probability_estimates.get_mut(step) else { return };

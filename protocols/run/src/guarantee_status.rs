@@ -22,14 +22,14 @@ pub struct GuaranteeStatus {
     pub holds: Option<bool>,
     /// The violation, if there is one.
     pub broken: Option<GuaranteeViolation>,
-    /// Whether the guarantee is offered in this run.
+    /// Whether the lab promises the guarantee in this run and, if it does not, why.
     pub promised: GuaranteeOfferStatus,
 }
 
-/// Whether a guarantee is offered in a run.
+/// Whether the lab promises a guarantee in a given run and, if it does not, why.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GuaranteeOfferStatus {
-    /// The guarantee is offered under the run's settings, and all faults so far are within the fault model.
+    /// The lab promises the guarantee with the run's settings, and all faults so far are within its fault model.
     Offered,
     /// The run's settings do not offer the guarantee. Holds the reason, such as `Not guaranteed with w=1.`
     No(String),
@@ -40,7 +40,8 @@ pub enum GuaranteeOfferStatus {
     OfferedOnceFaultsHeal,
 }
 
-/// The reason shown for [`GuaranteeOfferStatus::OfferedOnceFaultsHeal`].
+/// The text that tells the user why a guarantee with the status [`GuaranteeOfferStatus::OfferedOnceFaultsHeal`] does not apply
+/// yet.
 const CHECKED_ONCE_FAULTS_HEAL_TEXT: &str = "Checked once all faults have healed.";
 
 impl GuaranteeOfferStatus {
@@ -55,13 +56,14 @@ impl GuaranteeOfferStatus {
 }
 
 impl GuaranteeStatus {
-    /// Whether the guarantee is offered, given the settings and the faults so far.
+    /// Whether the lab currently promises the guarantee, given the run's settings and the faults so far.
     pub fn is_offered(&self) -> bool {
         self.promised == GuaranteeOfferStatus::Offered
     }
 
-    /// Whether a violation or an undecided verdict counts as a failure. It does unless the settings do not offer the
-    /// guarantee or it does not apply yet. A violation caused by a fault outside the fault model still counts.
+    /// Whether this guarantee has to hold for the run to pass. If so, a violation or an undecided verdict counts as a failure. It
+    /// has to hold if the lab promises it with the run's settings, even after a fault outside the fault model, unless it is still
+    /// waiting for faults to heal.
     pub fn counts_toward_run_failure(&self) -> bool {
         !matches!(self.promised, GuaranteeOfferStatus::No(_) | GuaranteeOfferStatus::OfferedOnceFaultsHeal)
     }
@@ -72,8 +74,9 @@ impl GuaranteeStatus {
     }
 }
 
-/// Returns the status, after the first `event_count` events, of every guarantee that the lab claims under any settings. Those
-/// claimed under the run's settings come first. Liveness is judged as of the time of `shown`.
+/// Returns the status of each of the lab's guarantees after the first `event_count` events. Those that it promises with the run's
+/// settings come first, followed by those that it promises only with other settings. For a liveness guarantee, `shown` supplies
+/// the current time.
 pub(crate) fn guarantee_statuses(
     run: &Run,
     trace: &Trace,
@@ -154,8 +157,8 @@ pub(crate) fn guarantee_statuses(
 }
 
 /// Returns the time and event at which the guarantee or invariant `name` was violated, if that happened within the first
-/// `event_count` events. Liveness is judged as of the time of `shown`. This is cheaper than [`guarantee_statuses`], because
-/// lessons call it after every event.
+/// `event_count` events. For a liveness guarantee, `shown` supplies the current time. Lessons call this after every event, so it
+/// does less work than [`guarantee_statuses`].
 pub(crate) fn violation_time_and_event(
     run: &Run,
     trace: &Trace,
@@ -187,8 +190,8 @@ pub(crate) fn violation_time_and_event(
     first_invariant_violation(run, trace, name, event_count).map(|violation| (violation.at, violation.event))
 }
 
-/// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee that
-/// the settings do not offer.
+/// Whether a violation of `invariant` at `event` makes the run fail. It does, unless `invariant` is one of the lab's guarantees
+/// and the lab does not promise it with the settings in effect at `event`.
 pub fn is_violation_a_failure(run: &Run, trace: &Trace, invariant: &str, event: EventId) -> bool {
     let terms = offered_guarantees::offered_guarantees_after_events(
         run.lab(),

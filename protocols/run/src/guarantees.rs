@@ -22,8 +22,8 @@ pub struct GuaranteeDescription {
 /// colon is longer, the violation's generic name is used instead.
 const MAX_HEADLINE_CHARS: usize = 44;
 
-/// Returns the display text for a lab's guarantee or coverage goal. The lab's own entry takes precedence over the
-/// standard one.
+/// Returns the display text for the guarantee `id` in `lab`. The ID may also be that of a coverage goal, a situation that some
+/// run should reach. Text that the lab defines overrides the standard text.
 pub fn describe_guarantee(lab: &dyn Lab, id: &str) -> GuaranteeDescription {
     let own = lab.names().get(NameKind::Guarantee, id);
     let doc = lab.invariants().iter().find(|invariant| invariant.name == id).map(|invariant| invariant.doc);

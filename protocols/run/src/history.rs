@@ -60,10 +60,10 @@ pub(crate) fn history_event_count(trace: &Trace, event_count: EventId) -> usize 
     trace.history.partition_point(|(event, _)| *event < event_count)
 }
 
-/// Feeds the history step at index `step_index` to the checkers, using that index as its position.
+/// Gives the checkers the invocation or completion at `trace.history[step_index]`. The checkers refer to it by that index.
 ///
 /// # Errors
-/// If the history or the model rejects the step.
+/// If the step is inconsistent with the history so far, or is not valid for the data model.
 pub fn feed_step_to_checkers(
     checkers: &mut check::LiveCheckers,
     trace: &Trace,
@@ -87,11 +87,12 @@ pub fn feed_step_to_checkers(
     }
 }
 
-/// Converts a trace's history for export, for the model named `model`. An event's position is its index in the history, and
-/// its time is virtual time.
+/// Converts a trace's client operations into a history that can be written to a file. `model` names the data model, such as
+/// `kafka`. Each invocation and completion gets its index in the history as its position, and its simulated time as its
+/// timestamp.
 ///
 /// # Errors
-/// If the history is inconsistent, which never happens with the kernel's traces.
+/// If the history is inconsistent, which never happens with traces from the simulator.
 pub fn export_history(trace: &Trace, model: &str) -> Result<ImportedHistory, HistoryError> {
     export_history_until(trace, model, EventId(u64::MAX))
 }

@@ -51,8 +51,8 @@ pub(crate) fn ineffective_commands(
     found_nothing.chain(declined).chain(too_late).collect()
 }
 
-/// Returns the reason that the lab gave for declining the command executed at event `command`, if it did so by `now`. The reason
-/// comes from a `declined` fact. A running node reports that at once, so only the next few facts are searched.
+/// Returns the reason that the lab gave for rejecting the command executed at event `command`, if it did so by `now`. The reason
+/// comes from a `declined` entry in `trace.facts`. A running node logs that at once, so only the next few entries are searched.
 fn command_rejection_reason(trace: &Trace, command: EventId, now: Time) -> Option<String> {
     const MAX_FACTS_SEARCHED_FOR_REJECTION: usize = 32;
     let first = trace.facts.first_fact_index_from_event(command);

@@ -12,7 +12,7 @@ use sim::time::RunPosition;
 
 /// The first character of an uncompressed link.
 const UNCOMPRESSED_PREFIX: char = '1';
-/// First character of a link whose text is deflated.
+/// The first character of a link whose run text is compressed with DEFLATE.
 const DEFLATED_PREFIX: char = '2';
 /// The maximum length of a link, in characters: the encoded size of the longest text without compression.
 pub const MAX_LINK_CHARS: usize = MAX_RUN_TEXT_BYTES / 3 * 4 + 8;
@@ -46,8 +46,8 @@ pub enum DecodeLinkError {
 }
 
 impl Run {
-    /// Encodes this run as a URL fragment, without the `#`. The link opens at the moment `shown`. `digest`, if given, is the
-    /// short digest of the trace at that moment.
+    /// Encodes this run as a URL fragment, without the `#`. The link opens at the position `shown`. `digest` is an optional short
+    /// hash of the trace at that position, which reveals whether a replay has diverged.
     pub fn to_link(&self, shown: RunPosition, digest: Option<u64>) -> String {
         let text = self.to_text(Some(shown), digest);
         let packed = miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9);

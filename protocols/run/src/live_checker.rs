@@ -40,8 +40,8 @@ pub enum LiveVerdict {
         /// The affected key, if the model has keys.
         key: Option<Arc<str>>,
     },
-    /// There is no verdict, either because the search is still running in [`crate::Playback::advance_pending_work`] or because no
-    /// checker supports the lab's model.
+    /// There is no verdict. Either the checker has not finished, and [`crate::Playback::advance_pending_work`] will continue it,
+    /// or no checker supports the lab's data model.
     NotDecided {
         /// The number of operations that have got a response.
         answered: u64,
@@ -101,12 +101,12 @@ pub struct Counterexample {
     pub proof: Vec<CounterexampleOperation>,
     /// The IDs of the operations in `proof`.
     pub operations: Vec<OperationId>,
-    /// A caption that says that the operations ran one after another. It is `None` if they overlap, if there are fewer than two,
-    /// or if the guarantee is not linearizability.
+    /// A caption that tells the user that the counterexample's operations did not overlap in time. `None` if they do overlap, if
+    /// there are fewer than two, or if the guarantee is not linearizability.
     pub between: Option<String>,
     /// The argument for why no valid order exists, line by line.
     pub lines: Vec<String>,
-    /// The steps that led to the violation, which the user can jump to.
+    /// The chain of events that led to the violation, each with a sentence that describes it. The user can jump to each event.
     pub moments: Vec<ExplanationStep>,
 }
 
@@ -121,18 +121,20 @@ struct CounterexampleSearch {
 /// The incremental history checkers of one run.
 pub struct LiveChecker {
     lab: &'static dyn Lab,
-    /// The name of the model that the history is checked against.
+    /// The name of the data model, such as a register or a key-value store, that gives the history's operations their meaning.
     model_name: &'static str,
-    /// The guarantees checked from the history alone. The first is the main guarantee.
+    /// The guarantees that can be decided from the history of client operations, without looking at the nodes' state. The first
+    /// is the one that [`Self::main`] returns.
     checked_guarantees: Vec<Guarantee>,
-    /// Whether the lab claims the main guarantee.
+    /// Whether the lab promises the first of `checked_guarantees` with the run's settings.
     is_main_guarantee_claimed: bool,
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
     history_steps_fed: usize,
     /// The running total of operations that have got a response. Entry `i` is the total after step `i` of [`Trace::history`].
     response_count_by_history_index: Vec<u32>,
-    /// The error if the model rejected an operation. No verdict is possible after that.
+    /// The error message if the checkers could not accept an operation, for example because it is not valid for the data model.
+    /// No verdict is possible after that.
     data_model_error: Option<String>,
     /// Whether the checkers have unfinished work.
     has_pending_work: bool,
@@ -143,9 +145,9 @@ pub struct LiveChecker {
     pub(crate) lost_write_detector: LostWriteDetector,
 }
 
-/// Returns the guarantees to check from the history alone, whether the lab claims the first one, and the checkers' time
-/// bounds. Claimed guarantees come first. A register or key-value lab with no such guarantee is checked for
-/// linearizability anyway.
+/// Chooses which guarantees to check against the history of client operations. Returns `(guarantees, whether the lab promises the
+/// first one, the checkers' time limits)`, with the promised guarantees first. A register or key-value lab that has no such
+/// guarantee is checked for linearizability anyway.
 fn choose_guarantees_to_check(
     lab: &dyn Lab,
     parameters: &Parameters,
@@ -191,7 +193,8 @@ fn choose_guarantees_to_check(
     (judged, promised, setting)
 }
 
-/// Returns the checkers' staleness bound and convergence deadline under these parameters.
+/// Returns the time limits that the consistency checkers enforce for `lab` with these parameters. One is how old a read's value
+/// may be under bounded staleness. The other is how long reads may disagree after the last write under convergence.
 pub fn checker_time_bounds(lab: &dyn Lab, parameters: &Parameters) -> ConsistencyOptions {
     choose_guarantees_to_check(lab, parameters).2
 }
@@ -221,12 +224,14 @@ impl LiveChecker {
         }
     }
 
-    /// The main guarantee, which [`Self::main_guarantee_verdict`] reports on.
+    /// Returns the main guarantee, which is the first one that the history is checked against, or linearizability if none is
+    /// checked. [`Self::main_guarantee_verdict`] reports on it.
     pub fn main(&self) -> Guarantee {
         self.checked_guarantees.first().copied().unwrap_or(Guarantee::Linearizable)
     }
 
-    /// Whether the lab claims the main guarantee.
+    /// Whether the lab promises [`Self::main`], the first guarantee that is checked, with the run's settings. The history is
+    /// checked against it either way.
     pub fn is_main_guarantee_claimed(&self) -> bool {
         self.is_main_guarantee_claimed
     }
@@ -241,7 +246,7 @@ impl LiveChecker {
         self.checked_guarantees.contains(&guarantee)
     }
 
-    /// Passes the history steps added since the last call to the checkers.
+    /// Gives the checkers the invocations and completions that `trace` has gained since the last call.
     pub fn feed_new_history_steps(&mut self, trace: &Trace) {
         for at in self.history_steps_fed..trace.history.len() {
             let (_, step) = trace.history[at];
@@ -355,8 +360,9 @@ impl LiveChecker {
             && self.checked_guarantees.iter().all(is_settled)
     }
 
-    /// Whether the UI should present the verdict on the main guarantee as the lab's overall result. It is false if no checker
-    /// supports the lab's data model or the model is transactional, in which case all the guarantees together make up the result.
+    /// Whether the UI should show the verdict on [`Self::main`], the first guarantee that is checked, as the run's overall
+    /// result. False if the lab's data model is transactional or no checker supports it. All the guarantees together then make up
+    /// the result.
     pub fn is_verdict_overall_result(&self) -> bool {
         let model = self.model_name.parse::<DataModelName>();
         let of_transactions =
@@ -377,7 +383,7 @@ impl LiveChecker {
         self.data_model_error.clone().or_else(|| self.checkers.as_ref()?.undecided_reason(guarantee))
     }
 
-    /// Returns the verdict on the main guarantee after the first `event_count` events.
+    /// Returns the verdict on [`Self::main`], the first guarantee that is checked, after the first `event_count` events.
     pub fn main_guarantee_verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict {
         self.verdict_on(self.main(), trace, event_count)
     }
@@ -419,7 +425,7 @@ impl LiveChecker {
         }
     }
 
-    /// Returns the counterexample to the main guarantee, if one has been found.
+    /// Returns the counterexample to the first guarantee that is checked ([`Self::main`]), if one has been found.
     pub fn first_checked_guarantee_counterexample(&self, trace: &Trace) -> Option<Counterexample> {
         self.counterexample_for(self.main(), trace)
     }

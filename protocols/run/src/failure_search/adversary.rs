@@ -27,7 +27,8 @@ enum AdversaryMove {
     PartitionFromOnePeer,
     /// Replaces any partition with one that blocks only what the target sends.
     BlockOutgoing,
-    /// Like [`AdversaryMove::IsolateInMinority`], but messages wait at the boundary and arrive, stale, when it ends.
+    /// Like [`AdversaryMove::IsolateInMinority`], but messages across the partition are held instead of dropped. They arrive
+    /// late, when the partition heals.
     IsolateHoldingMessages,
     /// Ends any partition.
     HealPartition,
@@ -80,7 +81,8 @@ pub(super) struct Adversary {
     /// leads to.
     policy_seed: u64,
     rng: KeyedRng,
-    /// The moves that this policy uses, repeated according to their weight.
+    /// The faults that this adversary may inject. Each appears as many times as its weight, so a uniform pick from the list is a
+    /// weighted pick.
     weighted_moves: Vec<AdversaryMove>,
     may_inject_delay_faults: bool,
     node_count: u16,
@@ -91,12 +93,14 @@ pub(super) struct Adversary {
     reconnect_command: Option<Command>,
     /// The adversary injects no faults before this time, so that the cluster can make progress after the previous fault.
     fault_cooldown_ends_at: Time,
-    /// If no trigger has led to a fault by this time, the adversary injects a random one.
+    /// The time at which the adversary injects a random fault, unless it has injected one in reaction to a node or client by
+    /// then.
     next_untriggered_fault_at: Time,
 }
 
 impl Adversary {
-    /// Draws a policy that uses only the lab's fault model, for a run that continues from its current state.
+    /// Creates an adversary that injects faults into `execution` from its current state onwards. It uses only faults within the
+    /// lab's fault model. `policy_seed` determines which of those it uses and what it reacts to.
     pub fn new(execution: &RunExecution, policy_seed: u64, mut rng: KeyedRng) -> Self {
         let run = execution.run();
         let faults = run.lab().faults(&run.parameters);
@@ -147,8 +151,9 @@ impl Adversary {
         }
     }
 
-    /// Reacts to the latest event, whose noteworthy activity, such as a role change, is listed in `triggers`. Adds fault commands
-    /// to the run if the policy responds to one of them, or adds a random fault if none has been injected for too long.
+    /// Decides whether to inject a fault after the latest event, and adds the fault's commands to `execution`. `triggers` lists
+    /// what the event did, such as a role change. If the adversary reacts to none of them but has been idle for too long, it
+    /// injects a random fault.
     pub fn react_to_triggers(&mut self, triggers: &[FaultTrigger], execution: &mut RunExecution) {
         let now = execution.now();
         if self.weighted_moves.is_empty() || self.node_count == 0 || now < self.fault_cooldown_ends_at {

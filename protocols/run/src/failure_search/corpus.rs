@@ -11,19 +11,21 @@ const FEATURE_COUNTER_SLOTS: usize = 1 << 18;
 const MAX_CORPUS_ENTRIES: usize = 512;
 /// A state feature counts as rare while at most this many runs have reached it.
 const RARE_FEATURE_RUN_THRESHOLD: u32 = 6;
-/// The number of random entries that are compared when choosing the state to continue from.
+/// How many saved states are sampled at random when choosing one to continue from. The best-scoring one wins (tournament
+/// selection).
 const SELECTION_TOURNAMENT_SIZE: u64 = 32;
-/// How many of a state's rarest features are remembered.
+/// The maximum number of coverage features that are stored with a saved state. The rarest are kept.
 const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 
 #[derive(Clone, Copy, Default)]
 struct FeatureCounter {
-    /// The number of runs that have reached the feature.
+    /// The number of runs that have reached a state with this feature (a pattern of differences between two nodes).
     runs_reaching_feature: u32,
     last_run_reaching_feature: u32,
 }
 
-/// A moment in a run, with the abstract state features that first appeared in the run at that moment.
+/// A position in a run, with the coverage features that are new to the run at that position. A feature is a hash of how two
+/// nodes' states differ.
 pub(super) struct NovelStateVisit {
     pub run_position: sim::RunPosition,
     pub novelty_feature_hashes: Vec<u32>,
@@ -33,7 +35,8 @@ struct CorpusEntry {
     exploration_branch_point: Arc<BranchPoint>,
     /// The seed that determined the fault policy of the adversary that reached this state.
     adversary_policy_seed: u64,
-    /// The hashes of the state's rarest features, ranked by how many runs had reached them when the entry was added.
+    /// The state's rarest coverage features (hashes of how two nodes differ), rarest first. Rarity is measured by how many runs
+    /// had reached a feature when this entry was added.
     rare_feature_hashes: Vec<u32>,
     /// How many runs have continued from here.
     times_explored_from: u32,
@@ -56,8 +59,8 @@ impl ExplorationCorpus {
         }
     }
 
-    /// Scores how promising an entry is to continue from. The score is high if the entry has many features that few runs have
-    /// reached, and if few runs have continued from it.
+    /// Scores how promising a saved state is as the start of another run. The score is high if the state has many features
+    /// (patterns of differences between nodes) that few runs have reached. It falls with each run that continues from the state.
     fn rarity_score(&self, entry: &CorpusEntry) -> u64 {
         let rarity = |feature: &u32| {
             (1 << 24)
@@ -72,8 +75,9 @@ impl ExplorationCorpus {
             / (entry.rare_feature_hashes.len() as u64).isqrt().max(1)
     }
 
-    /// Counts the state features that one run reached, and adds its states with rare features to the corpus. `branch_point_at`
-    /// builds the branch point for a given moment of that run.
+    /// Adds a finished run's results to the corpus. It counts the coverage features in `visits`, and saves the states that have
+    /// rare ones so that later runs can continue from them. `branch_point_at` builds the branch point for a given position in
+    /// that run.
     pub fn record_explored_run(
         &mut self,
         visits: Vec<NovelStateVisit>,
@@ -111,8 +115,8 @@ impl ExplorationCorpus {
         }
     }
 
-    /// Picks a promising state to continue from. Returns its branch point and the policy seed of the adversary that reached it,
-    /// or `None` if the corpus is empty.
+    /// Picks a promising saved state from which to continue, or returns `None` if there are none. The result is the state's
+    /// branch point and the seed that determined the behaviour of the adversary that reached it.
     pub fn choose_state_to_explore(&mut self, draw: &mut KeyedRng) -> Option<(Arc<BranchPoint>, u64)> {
         let count = self.entries.len() as u64;
         let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);

@@ -49,16 +49,18 @@ pub struct FailureSearch {
     failures: Vec<ViolatingRun>,
     /// The first failure found, which [`FailureSearch::smallest_failure`] returns until a shrunk one is available.
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
-    /// The `(runs, events)` totals at which the search stops trying runs and starts shrinking, whichever is reached first. `None`
-    /// until the first failure is found.
+    /// The limits on how long the search looks for more failures after its first, as `(total runs, total events)`. Shrinking
+    /// starts as soon as either is reached. `None` until the first failure is found.
     totals_that_start_shrinking: Option<(u64, u64)>,
-    /// Whether to favour failures of [generated runs](CandidateRunGenerator::candidate_run), which shrink best because those runs
-    /// use every class of fault. True unless the lab's nodes run a program.
+    /// Whether to shrink only failures from [`CandidateRunGenerator::candidate_run`], if there are any. They shrink best, because
+    /// those runs use every class of fault. False if the lab's nodes execute a program, such as a learner's, instead of a
+    /// built-in protocol.
     prefers_generated_runs: bool,
     /// The failures that remain to be shrunk, as a stack: the last one is shrunk next.
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
-    /// The shrinkers that have finished with their run's original seed. Those with the smallest runs go on to try other seeds.
+    /// The shrinkers that cannot make their run any smaller without changing its seed. Those with the smallest runs go on to try
+    /// other seeds.
     shrinkers_awaiting_other_seeds: Vec<Shrinker>,
     /// How many times a finished shrinker has been picked to continue with other seeds.
     reseeded_shrinker_count: usize,
@@ -82,8 +84,8 @@ struct ViolatingRun {
     is_generated_run: bool,
 }
 
-/// How many failures are shrunk, as `[smallest, earliest]`: first those with the fewest commands, and then those of the rest
-/// whose violation comes earliest.
+/// How many failing runs are selected for shrinking by each of two criteria. The first number is for the runs with the fewest
+/// commands. The second is for those of the remaining runs whose violation comes earliest.
 const SMALLEST_AND_EARLIEST_SHRINK_QUOTAS: [usize; 2] = [4, 2];
 /// How many of the smallest shrunk failures are shrunk further by trying other seeds.
 const MAX_FAILURES_TRYING_OTHER_SEEDS: usize = 2;
@@ -166,8 +168,8 @@ impl FailureSearch {
                 .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
     }
 
-    /// The number of finished runs that count towards the run limit in `totals_that_start_shrinking`: only the generated runs if
-    /// `prefers_generated_runs` is set, and otherwise all of them.
+    /// The number of finished runs to compare with the run limit in `totals_that_start_shrinking`. If `prefers_generated_runs` is
+    /// set, only runs from the [`CandidateRunGenerator`] count.
     fn runs_toward_post_failure_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
     }
@@ -329,14 +331,14 @@ impl FailureSearch {
         (self.recorded_job_count, self.simulated_event_count)
     }
 
-    /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`]. These are the runs that are repeated when a
-    /// challenge is graded.
+    /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`]. Grading a learner's program repeats these
+    /// runs, but not those of the other search strategies.
     pub fn generated_run_count(&self) -> u64 {
         self.planner.generated_run_count()
     }
 
-    /// Returns how many of the faults that could be injected into the base run have been tried, one per run. `None` until those
-    /// faults have been listed, which happens only if the base run passes and has at most
+    /// Returns the progress of the exhaustive strategy, which reruns the base run once for each possible single fault. `None`
+    /// until those faults have been listed. That happens only if the base run passes and has at most
     /// [`MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH`](super::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH) events.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
         self.planner.single_fault_coverage()
@@ -386,7 +388,8 @@ fn with_simulation_speedups(run: &Run) -> (Run, Vec<(&'static str, String)>) {
     (quick, requested)
 }
 
-/// Sorts by size, then by the time of the violation, then by job number.
+/// Sorts failures so that the smallest run, as measured by `size`, comes first. Ties go to the earlier violation, and then to the
+/// run that the search planned first.
 fn sort_failures(failures: &mut [ViolatingRun], size: &dyn Fn(&Run) -> usize) {
     failures.sort_by_key(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
 }

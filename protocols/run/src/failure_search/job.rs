@@ -18,8 +18,8 @@ use std::sync::Arc;
 const MAX_EVENTS_PER_ADVERSARY_RUN: u64 = 50_000;
 /// An adversary stops injecting faults once the run has more than this many commands.
 const MAX_EXPLORATION_COMMANDS: usize = 400;
-/// The virtual time between samples of the cluster's state during an exploration. A sample is also taken whenever a node does
-/// something that it has not done recently.
+/// The simulated time between samples of the cluster's state while the adversary is injecting faults. A sample is also taken
+/// whenever a node does something that it has not done recently.
 const STATE_SAMPLE_INTERVAL: Span = Span::millis(200);
 
 /// The run that a search job is to execute, according to its strategy.
@@ -36,19 +36,19 @@ pub(super) struct ExplorationPlan {
     pub start_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
     pub rng: KeyedRng,
-    /// How long the adversary is active.
+    /// How long the adversary keeps injecting faults after the branch point, in simulated time.
     pub adversary_active_duration: Span,
     /// How long clients use the cluster after all faults have healed.
     pub workload_duration_after_heal: Span,
 }
 
-/// The state of an exploration while its adversary is injecting faults.
+/// A run in which an [`Adversary`] is currently injecting faults, with the helpers that watch it and sample its states.
 struct ActiveExploration {
     execution: RunExecution,
     trigger_watcher: TriggerWatcher,
     adversary: Adversary,
     feature_extractor: FeatureExtractor,
-    /// When the adversary stops.
+    /// The simulated time at which the adversary stops injecting faults.
     faults_end_at: Time,
     next_state_sample_at: Time,
 }
@@ -58,9 +58,10 @@ enum SearchJobPhase {
     /// Replaying an earlier run up to the branch point at which this job starts.
     ReplayingToBranchPoint(RunExecution),
     Exploring(Box<ActiveExploration>),
-    /// Running to the end with no further commands, while checking the goal.
+    /// Running to the end without adding more commands, while checking for the violation that the search is looking for.
     CheckingGoal(ExecutionUntilViolation),
-    /// Replaying a failure from the start, exactly as a user would.
+    /// Rerunning a failing run from the start, to confirm that it also fails when a user replays it. The failure was found by
+    /// adding faults to a run in progress.
     ReplayingToConfirmFailure(ExecutionUntilViolation),
     Done,
 }
@@ -80,13 +81,15 @@ pub struct SearchJob {
 /// What a [`SearchJob`] found, for [`FailureSearch::record_job_result`](super::FailureSearch::record_job_result).
 pub struct SearchJobResult {
     pub(super) attempt_result: SearchAttemptResult,
-    /// The states that the job visited, if it was an exploration.
+    /// The cluster states that the job visited, if it ran under the fault-injecting adversary. Later jobs can continue from them.
     pub(super) exploration_record: Option<ExplorationRecord>,
-    /// The faults to inject into the base run, one per later job. Empty except for job 0, which executes the base run.
+    /// Every single fault that can be injected into the base run. A later job tries each one on its own. Empty except for job 0,
+    /// which executes the base run.
     pub(super) base_run_single_faults: Vec<SingleFaultCandidate>,
 }
 
-/// The states that an exploration visited.
+/// The cluster states that a run visited while the adversary was injecting faults, with what is needed to branch off from them
+/// later.
 pub(super) struct ExplorationRecord {
     pub run: Run,
     pub start_point: Arc<BranchPoint>,

@@ -42,7 +42,7 @@ use sim::trace::Trace;
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchGoal {
-    /// Any guarantee that the lab claims, or any of its `always` invariants.
+    /// Look for a violation of any guarantee that the lab promises, or of any of its safety invariants.
     AnyViolation,
     /// The guarantee with this ID, such as `linearizable`.
     Guarantee(&'static str),
@@ -202,7 +202,7 @@ pub fn run_until_violation(run: &Run, goal: SearchGoal) -> (Option<FoundViolatio
     (look.into_run_and_violation().1, events)
 }
 
-/// An execution that stops as soon as it violates a goal.
+/// A simulation of a run that stops early if it violates a given guarantee or invariant.
 pub struct ExecutionUntilViolation {
     run: Run,
     property_to_violate: SearchGoal,
@@ -218,7 +218,7 @@ impl ExecutionUntilViolation {
         Self::resume(RunExecution::new(&run), goal)
     }
 
-    /// Continues an execution that has already begun.
+    /// Wraps an execution that is already under way, so that it continues until it violates `property_to_violate` or ends.
     fn resume(mut execution: RunExecution, property_to_violate: SearchGoal) -> Self {
         execution.set_max_events(MAX_EVENTS_PER_CANDIDATE);
         let run = execution.run().clone();
@@ -232,7 +232,7 @@ impl ExecutionUntilViolation {
         }
     }
 
-    /// Simulates about `events` events. Returns true once the goal is violated or the run has ended.
+    /// Simulates about `events` more events. Returns true once the property being checked has been violated or the run has ended.
     pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let mut left = events;
         while !self.is_done && left > 0 {
@@ -260,8 +260,8 @@ impl ExecutionUntilViolation {
         self.execution.event_count().0
     }
 
-    /// Whether the goal is known to have held: the run reached its end without a violation, and the checkers reached a
-    /// verdict.
+    /// Whether the run is known to satisfy the property being checked. That requires it to have reached its end without a
+    /// violation, and the checkers to have reached a verdict.
     pub fn has_passed_conclusively(&self) -> bool {
         let left_open = |promise: &crate::guarantee_status::GuaranteeStatus| match self.property_to_violate {
             SearchGoal::AnyViolation => promise.holds.is_none(),
@@ -291,7 +291,7 @@ impl ExecutionUntilViolation {
     }
 }
 
-/// Returns the moment just before an event, after the earlier events of the same instant.
+/// Returns the position in the run just before `event`. Earlier events that have the same timestamp come before this position.
 fn moment_before_event(trace: &Trace, event: EventId) -> Option<RunPosition> {
     let at = trace.event(event)?.at;
     let first = trace.events.partition_point(|record| record.at < at) as u64;

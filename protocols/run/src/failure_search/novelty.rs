@@ -13,20 +13,24 @@ use sim::view::ActorView;
 
 /// The maximum number of nodes whose states are compared pairwise to extract features.
 const MAX_NODES_COMPARED_FOR_NOVELTY: u16 = 5;
-/// The maximum number of fields compared between two nodes.
+/// The maximum number of state fields, such as the term, that are used when two nodes are compared. Any further fields are
+/// ignored.
 const MAX_COMPARED_FIELDS: usize = 16;
 
-/// Summarises the cluster states of one run as features: hashes of how two nodes compare, such as "higher term but shorter log".
-/// It skips comparisons already seen in the run.
+/// Derives coverage features from the cluster states of one run, so that the search can recognise new kinds of state. A feature
+/// is a hash of how two nodes differ, such as "higher term but shorter log". Comparisons that the run has already produced are
+/// skipped.
 #[derive(Default)]
 pub(super) struct FeatureExtractor {
-    /// A hash of each combination of field relations between two nodes that has occurred in this run.
+    /// A hash of each distinct result of comparing two nodes field by field in this run. A result that is already here yields no
+    /// new features.
     seen_node_comparison_hashes: SortedSet<u64>,
 }
 
 impl FeatureExtractor {
-    /// Compares the current state of each pair of nodes field by field. Returns the feature hashes (combinations of field
-    /// comparisons, such as "higher term but shorter log") of the pairs whose result is new to this run.
+    /// Returns the coverage features of the cluster's current state. It compares each pair of nodes field by field, and skips a
+    /// pair if the run has produced the same result before. Each feature is a hash of a few of the comparisons, such as "higher
+    /// term but shorter log".
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
         let (run, world) = (execution.run(), execution.world());
         let nodes = run.lab().population(&run.parameters).nodes.min(MAX_NODES_COMPARED_FOR_NOVELTY);
@@ -53,8 +57,8 @@ impl FeatureExtractor {
     }
 }
 
-/// Compares two nodes by the fields that the inspector shows, for labs that have no comparison of their own. Returns a hash of
-/// each shared field's ID, with how its two values compare.
+/// Compares two nodes by the state fields that they expose to the UI's inspector. This is the fallback for labs that define no
+/// function for comparing nodes. Returns `(hash of the field's ID, comparison)` for each field that both nodes have.
 fn compare_inspector_fields(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldComparison)> {
     let compare = |field: &sim::view::InspectorField| {
         let other = &second.fields.iter().find(|other| other.id == field.id)?.value;
@@ -68,8 +72,8 @@ fn compare_inspector_fields(first: &ActorView, second: &ActorView) -> Vec<(u64, 
     first.fields.iter().filter_map(compare).collect()
 }
 
-/// Appends to `features` a hash of each pair and triple of `relations`, which say how each field (identified by a hash) compares
-/// between two nodes. Swapping the two nodes gives the same hashes.
+/// Appends a hash of every combination of two or three `relations` to `features`. Each relation is a field's hash and how that
+/// field compares between two nodes. Swapping the two nodes gives the same features.
 fn add_features_from_field_comparisons(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
     let hashed = |(field, relation): &(u64, FieldComparison)| {
         [*relation, relation.reverse()]

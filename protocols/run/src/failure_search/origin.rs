@@ -17,7 +17,7 @@ pub(super) struct BranchPoint {
 enum BranchPointSource {
     /// A replay from the start of the run.
     ReplayFromStart,
-    /// Replay from this earlier branch point. Its run is identical to ours up to that point.
+    /// Replay from the given earlier branch point. Both branch points' runs are identical up to the earlier one.
     ReplayFromEarlierBranchPoint(Arc<BranchPoint>),
     CachedSnapshot(Box<ExecutionSnapshot>),
 }

@@ -14,14 +14,16 @@ use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
 
-/// How many jobs are planned ahead, and so how many can run at once.
+/// How many jobs can be planned before their results are recorded. This limits how many can run in parallel.
 const JOBS_PLANNED_AHEAD: u64 = 48;
-/// The probability, in basis points, that an exploration continues from a state in the corpus instead of starting afresh with a
-/// new seed.
+/// The probability, in basis points, that a run under the fault-injecting adversary continues from a state saved from an earlier
+/// run. Otherwise it starts from the beginning with a new seed.
 const RESUME_FROM_CORPUS_BASIS_POINTS: u32 = 6_000;
-/// The longest time for which the adversary injects faults in a run that continues from a state in the corpus, in milliseconds.
+/// The maximum length of the fault injection phase, in milliseconds, for an adversarial run that continues from a state saved
+/// from an earlier run.
 const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;
-/// The longest time for which the adversary injects faults in a run that starts afresh with a new seed, in milliseconds.
+/// The maximum length of the fault injection phase, in milliseconds, for an adversarial run that starts from the beginning with a
+/// new seed.
 const MAX_FRESH_FAULT_PHASE_MS: u64 = 8_000;
 
 /// The progress of injecting every possible fault into a run, one fault at a time.
@@ -72,8 +74,9 @@ pub(super) struct SearchJobPlanner {
     /// The number of finished jobs and the total events that they simulated, indexed by [`SearchStrategy`].
     finished_work_by_strategy: [(u64, u64); 3],
     next_candidate_number: u64,
-    /// Generated runs get the largest share of the simulated events until this many have finished. They are favoured because only
-    /// they cover every class of fault, and because a challenge requires a number of them to pass.
+    /// The number of runs from the [`CandidateRunGenerator`] that must finish before that strategy stops getting the largest
+    /// share of the simulated events. It is favoured because only its runs cover every class of fault, and because a learner's
+    /// program must survive a number of them to pass an exercise.
     generated_runs_to_prioritize: u64,
 }
 
@@ -110,8 +113,8 @@ impl SearchJobPlanner {
             (ExplorationCorpus::new(), Vec::new(), VecDeque::new());
     }
 
-    /// Returns how many of the faults that could be injected into the base run have been tried, one per run. `None` if no such
-    /// faults have been listed, for example because the run is too long.
+    /// Returns the progress of the exhaustive strategy, which reruns the base run once for each possible single fault. `None` if
+    /// no such faults have been listed, for example because the run is too long.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
         Some(self.single_fault_coverage).filter(|faults| faults.total_fault_count > 0)
     }
@@ -231,8 +234,9 @@ impl SearchJobPlanner {
     }
 }
 
-/// Whether a run that branches off at `at` keeps this command: it keeps those up to `at`, and the later restarts of nodes that
-/// are down at `at`. Call this on the commands in order, with the same `crashed_nodes`, which tracks the nodes that are down.
+/// Whether a run that branches off at `at` inherits this command. It inherits the commands up to `at`, and the later restarts of
+/// nodes that are down at that point. Call this on the commands in order with the same `crashed_nodes`, in which it tracks the
+/// nodes that are down.
 fn is_command_kept_when_branching(
     timed: &TimedCommand,
     at: RunPosition,

@@ -5,13 +5,13 @@ use super::SearchGoal;
 use crate::run::Run;
 use sim::lab::Pothole;
 
-/// Whether a pothole is enabled in this run.
+/// Whether the run's parameters turn on `pothole` (a planted bug).
 pub fn is_pothole_enabled(run: &Run, pothole: &Pothole) -> bool {
     let mut same = run.parameters.clone();
     same.assign(pothole.set).is_ok() && same == run.parameters
 }
 
-/// Returns the potholes that can violate `goal`, whether or not they are enabled.
+/// Returns the lab's potholes (planted bugs) that can cause a violation of `goal` in this run, whether or not they are turned on.
 pub fn potholes_able_to_violate(
     run: &Run,
     goal: SearchGoal,
@@ -23,9 +23,9 @@ pub fn potholes_able_to_violate(
     applicable.into_iter().filter(breaks)
 }
 
-/// Whether a pothole (a planted bug) can affect this run. That is always so unless the lab's nodes run a program. There, a
-/// pothole edits one built-in program, so it has no effect on a user's program, or on a workload that claims none of the
-/// guarantees that it violates.
+/// Whether a pothole (a planted bug) can affect this run. It always can in a lab with a built-in protocol. In a lab whose nodes
+/// execute a program, the run must use a built-in program rather than the user's, and must promise a guarantee that the pothole
+/// violates.
 fn is_pothole_applicable(run: &Run, pothole: &Pothole) -> bool {
     let (lab, parameters) = (run.lab(), &run.parameters);
     let is_claimed = || lab.claims(parameters).iter().any(|claim| pothole.breaks.contains(&claim.guarantee));

@@ -30,7 +30,8 @@ use std::ops::Range;
 /// How far a failing run has been shrunk: its number of commands before and after, and the attempts made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShrinkStats {
-    /// The initial number of commands, including those made from chaos faults, lost messages and client requests.
+    /// The number of commands before shrinking. It includes the random faults, message losses and client requests that the
+    /// shrinker first turned into explicit commands.
     pub before: usize,
     /// The number of commands that remain.
     pub after: usize,
@@ -70,7 +71,8 @@ enum ShrinkStage {
     ExpandWorkloadToCommands,
     /// Replace roles in the commands, such as `@leader`, with actor IDs.
     ResolveRoleSelectors,
-    /// Shift all commands so that the first is at the time with this index in [`TARGET_TIMES_FOR_FIRST_COMMAND`].
+    /// Move all commands earlier by the same amount. The value is an index into [`TARGET_TIMES_FOR_FIRST_COMMAND`], which gives
+    /// the first command's new time.
     ShiftCommandsEarlier(usize),
     /// Remove `chunk_size` commands starting at `start_index`.
     RemoveCommandChunk { chunk_size: usize, start_index: usize },
@@ -90,7 +92,7 @@ enum ShrinkStage {
 
 /// How long a truncated run continues after the violation.
 const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
-/// The maximum number of times that the stages are repeated.
+/// The maximum number of times that the shrinker repeats its sequence of [`ShrinkStage`]s on one run.
 const MAX_SHRINK_ROUNDS: u32 = 12;
 /// The times to which the shrinker tries to move a run's first command, earliest first. None is zero, because a cluster needs
 /// time to start up.
@@ -99,14 +101,16 @@ const TARGET_TIMES_FOR_FIRST_COMMAND: [Time; 3] =
 /// How many other seeds to try after removing a chunk of commands. The second, larger number applies to runs within both
 /// [`MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING`] and [`MAX_EVENTS_FOR_EXTRA_SEEDS`].
 const SEEDS_TRIED_PER_REMOVED_CHUNK: [u64; 2] = [16, 64];
-/// The maximum number of commands in a run for the shrinker to try its costliest steps: removing every pair of commands, and the
-/// larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
+/// The shrinker tries its costliest steps only on runs with at most this many commands. Those steps are removing every pair of
+/// commands, and trying the larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
 const MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING: usize = 16;
-/// The maximum number of events in a run for the shrinker to try the larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
+/// The shrinker tries the larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`] only on runs with at most this many events.
 const MAX_EVENTS_FOR_EXTRA_SEEDS: u64 = 5_000;
-/// The number of other seeds to try per removed node.
+/// How many other seeds the shrinker tries when it removes a node, in case the smaller cluster does not fail with the current
+/// seed.
 const SEEDS_TRIED_PER_REMOVED_NODE: u64 = 8;
-/// After this many attempts, no new round starts and no more seeds are tried.
+/// A soft limit on the number of runs that one shrinker tries. Once it is reached, the shrinker starts no further pass through
+/// its stages, and stops trying other seeds to remove commands.
 const MAX_SHRINK_ATTEMPTS: u64 = 6_000;
 /// The number of simplifications to try per command; see [`simplify_command`].
 const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
@@ -147,7 +151,7 @@ impl Shrinker {
         }
     }
 
-    /// Whether the shrinker tries other seeds.
+    /// Whether the shrinker also tries other random seeds. With another seed, the run may need fewer commands to fail.
     pub fn is_reseeding_enabled(&self) -> bool {
         self.tries_other_seeds
     }
@@ -506,7 +510,9 @@ fn execute_with_trace(run: &Run) -> RunExecution {
     execution
 }
 
-/// Replaces a link's random loss with a `drop next 1` just before each message that was lost.
+/// Makes the random message loss set by the command at `command_index` explicit. The loss rate is removed, and each message that
+/// it lost gets its own `drop next 1` command. Returns `None` if the command sets no loss rate or the conversion fails, for
+/// example with too many commands.
 fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
     let timed = run.commands.get(command_index)?;
     let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
@@ -544,7 +550,8 @@ fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run
     Some(explicit)
 }
 
-/// Turns the background load off, and issues each of its requests as a command.
+/// Replaces the automatic client workload with one explicit command per request, so that the shrinker can remove requests
+/// individually. Returns `None` if there is no such workload or it cannot be converted.
 fn convert_workload_to_commands(run: &Run) -> Option<Run> {
     let lab = run.lab();
     let quiet = lab.quiet();

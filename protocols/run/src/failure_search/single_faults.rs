@@ -12,7 +12,7 @@ use sim::timeline_data::MessageArrow;
 use sim::trace::{EventKind, Trace};
 use std::sync::Arc;
 
-/// The maximum number of events in a base run for the search to try every possible fault on it, one at a time.
+/// The search tries every possible single fault only if the base run has at most this many events.
 pub const MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH: u64 = 1_000;
 /// The number of events between the snapshots of the base run from which single-fault runs resume.
 const EVENTS_PER_KEYFRAME: u64 = 64;
@@ -77,7 +77,8 @@ pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCan
     faults
 }
 
-/// A selector for each message that was sent during this event and is in flight after it.
+/// Returns the messages that were sent during `event` and are still in flight after it. Each is given as a [`MessageSelector`],
+/// which lets a command drop or delay it.
 fn messages_sent_during(trace: &Trace, event: EventId) -> Vec<MessageSelector> {
     let is_in_flight = |arrow: &MessageArrow| {
         arrow.sent_by <= event

@@ -15,18 +15,20 @@ use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::Trace;
 
-/// How many events at the start of a run are scanned for facts to inject a fault after.
+/// How many events at the start of a run are simulated to find logged protocol events, such as votes, after which to inject a
+/// fault.
 const MAX_EVENTS_SCANNED_FOR_TARGETS: u64 = 30_000;
-/// The maximum number of targeted faults added to one generated run.
+/// The maximum number of faults that [`with_targeted_faults`] adds to one run.
 const MAX_TARGETED_FAULTS: u64 = 3;
 /// The maximum time between consecutive faults.
 const MAX_TIME_BETWEEN_FAULTS: Span = Span::millis(3_000);
-/// One time in this many, the fact to inject a fault after is chosen uniformly from all eligible facts. Otherwise a kind of fact
-/// is chosen first, so that rare kinds are as likely as common ones.
+/// Controls how the logged protocol event that a fault follows is picked. With a probability of 1 in this number, it is picked
+/// uniformly from all eligible events. Otherwise a kind of event is picked first, so that rare kinds are as likely as common
+/// ones.
 const UNIFORM_TARGET_CHOICE_ONE_IN: u64 = 3;
 
-/// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added, each just after the protocol reports a fact such as a vote. The
-/// result depends only on `run` and `candidate_number`.
+/// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added. Each comes just after a protocol event that the lab logs, such
+/// as a vote being granted. The result depends only on `run` and `candidate_number`.
 pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
     let mut rng = KeyedRng::new(
         run.seed,
@@ -67,7 +69,8 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
     aimed
 }
 
-/// Picks a random fact after `since` and up to `until`. Returns the moment just after its event, and its actor.
+/// Picks a random protocol event that the lab logged after `since` and no later than `until`. Returns the position just after it
+/// and the actor that logged it, or `None` if there is no such event.
 fn pick_random_injection_point(
     trace: &Trace,
     (since, until): (Time, Time),
@@ -90,7 +93,7 @@ fn random_index(length: usize, rng: &mut KeyedRng) -> Option<usize> {
     (length > 0).then(|| rng.random_below(length as u64) as usize)
 }
 
-/// Returns the moment just after the event of the fact at index `trace_fact_index`, and the fact's actor.
+/// Returns the position just after the event that logged `trace.facts[fact_index]`, and the actor that logged it.
 fn moment_after_trace_fact(trace: &Trace, fact_index: usize) -> Option<(RunPosition, ActorId)> {
     let fact = trace.facts.get(fact_index)?;
     let before = super::moment_before_event(trace, fact.event)?;

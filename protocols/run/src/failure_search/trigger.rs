@@ -7,19 +7,20 @@ use sim::random::mix_word;
 use sim::time::{Span, Time};
 use sim::timeline_data::TimelineActorState;
 
-/// An activity that repeats sooner than this, such as a heartbeat, is routine.
+/// An action, such as sending a heartbeat, counts as routine if the same actor last performed it less than this long ago. The
+/// adversary rarely reacts to routine actions.
 const RECENT_REPEAT_WINDOW: Span = Span::millis(250);
 
 /// Something that a node or client has just done, such as becoming leader, to which the adversary may react with a fault.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FaultTrigger {
-    /// A hash of the activity, such as "becomes a leader" or "sends a vote", and of whether it was recently repeated. It does not
-    /// depend on the actor.
+    /// Identifies what the actor did, such as "becomes a leader" or "sends a vote", so that the adversary can react consistently
+    /// to it. The hash also covers `is_routine`, but not the actor.
     pub activity_kind_hash: u64,
     pub actor: ActorId,
     /// Whether the actor performed the same activity within [`RECENT_REPEAT_WINDOW`], as it does with heartbeats.
     pub is_routine: bool,
-    /// The message that the actor sent, if that is the activity.
+    /// The message, if this trigger is the sending of one.
     pub sent_message: Option<SentMessage>,
 }
 
@@ -31,8 +32,8 @@ pub(super) struct SentMessage {
     pub kind: &'static str,
 }
 
-/// A category of node or client activity that can trigger a fault. It is hashed together with a role, message type or fact name
-/// to identify an activity such as "becomes a leader".
+/// A kind of node or client action after which the adversary may inject a fault. A specific action, such as "becomes a leader",
+/// is identified by hashing its kind with the name of the role, message type or logged event.
 #[derive(Clone, Copy)]
 enum TriggeringActivityKind {
     ChangesRole,
@@ -47,11 +48,11 @@ enum TriggeringActivityKind {
 pub(super) struct TriggerWatcher {
     /// The number of the trace's messages that have been examined.
     processed_message_count: usize,
-    /// The number of the trace's facts that have been examined.
+    /// The number of entries of `trace.facts`, the protocol events that the lab logs, that have been examined.
     processed_trace_fact_count: usize,
     /// When each actor last performed each activity, keyed by the actor and a hash of the activity.
     last_trigger_times: SortedMap<(ActorId, u64), Time>,
-    /// The writes that each node had not yet synced after its previous event.
+    /// The number of disk writes that each node had not yet synced after its previous event.
     unsynced_write_counts: SortedMap<ActorId, u32>,
 }
 
@@ -71,7 +72,8 @@ impl TriggerWatcher {
         watcher
     }
 
-    /// Returns the triggers that have occurred since the previous call.
+    /// Returns what the nodes and clients have done since the previous call, such as changing role or sending a message. Each is
+    /// an opportunity to inject a fault.
     pub fn poll_triggers(&mut self, execution: &RunExecution) -> Vec<FaultTrigger> {
         let (trace, now, mut triggers) = (execution.trace(), execution.now(), Vec::new());
         let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {

@@ -29,7 +29,8 @@ use std::sync::Arc;
 pub const MAX_RUNS_PER_FIGURE: u64 = 100_000;
 /// The maximum number of values in a parameter sweep.
 pub const MAX_SWEPT_VALUES: usize = 64;
-/// How many simulated events a task that needs no simulation is charged as. Such a task takes a few milliseconds.
+/// The cost, in simulated events, that a task which needs no simulation deducts from the caller's event budget. Such a task takes
+/// a few milliseconds.
 const EVENTS_CHARGED_PER_DIRECT_COMPUTATION: u64 = 4_000;
 
 /// The reason why a plan is invalid.
@@ -41,9 +42,9 @@ pub enum FigurePlanError {
     /// A parameter assignment or command is invalid.
     #[error("{place}: {cause}")]
     Setting {
-        /// The invalid assignment or command, truncated to 60 characters.
+        /// The text of the invalid parameter setting (`NAME=VALUE`) or command, truncated to 60 characters.
         place: String,
-        /// Why the assignment or command is invalid.
+        /// Why the parameter setting (`NAME=VALUE`) or command is invalid.
         cause: ParseRunErrorKind,
     },
     /// The number of runs requested, given here, is zero or exceeds [`MAX_RUNS_PER_FIGURE`].
@@ -71,7 +72,8 @@ enum FigureDataMethod {
     Distribution {
         run_templates: Vec<RunTemplate>,
     },
-    /// A parameter sweep. Each scenario has one run template per swept value, and yields one curve per statistic.
+    /// Varies one parameter along the x axis. `run_templates` is indexed by scenario (a fixed set of other parameters and
+    /// commands), then by swept value. Each scenario yields one curve per statistic.
     ParameterSweep {
         run_templates: Vec<Vec<RunTemplate>>,
         swept_values: Vec<SweptValue>,
