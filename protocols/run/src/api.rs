@@ -199,8 +199,8 @@ pub fn parse_request(text: &str) -> Result<RunRequest, ApiRequestError> {
     })
 }
 
-/// Formats a JSON error, eliding the middle of a long message. Serde quotes the whole offending value before the
-/// expected type and the position.
+/// Formats a JSON error, cutting out the middle if the message is long. Both ends are kept because Serde quotes the whole
+/// offending value first, and puts the expected type and the position last.
 fn format_json_error(error: &serde_json::Error) -> String {
     const MAX_ERROR_MESSAGE_CHARS: usize = 240;
     let message = error.to_string();

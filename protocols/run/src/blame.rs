@@ -32,9 +32,9 @@ pub enum ViolationCause {
     NoViolation,
     /// A pothole (a planted bug) was enabled.
     Pothole {
-        /// The ID of the parameter that enables the pothole.
+        /// The ID of the setting that enables the planted bug.
         id: &'static str,
-        /// The pothole's display title.
+        /// The planted bug's display title.
         title: &'static str,
     },
     /// The violation is attributed to a fault that the guarantee's fault model does not cover.
@@ -46,14 +46,15 @@ pub enum ViolationCause {
         /// A description such as `outside the fault model: n1's disk is wiped`.
         sentence: String,
     },
-    /// The settings do not offer the guarantee.
+    /// The lab does not claim this guarantee under the run's settings, so the violation is allowed.
     NotPromised {
-        /// The reason, such as `Not guaranteed with w=1.`
+        /// A sentence that says which settings rule out the guarantee, such as `Not guaranteed with w=1.`
         sentence: String,
     },
     /// The user's program that the nodes were running is at fault.
     UserProgramBug,
-    /// Nothing else explains the violation, so it is a bug in the lab. In a built-in lab, it should be reported.
+    /// Nothing else explains the violation, so it is a bug in the lab's implementation. For a built-in lab, the user is asked to
+    /// report it to the Potholes maintainers.
     SimulatorBug,
 }
 
@@ -133,7 +134,8 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
     }
 }
 
-/// Whether an invariant that has not been violated is currently guaranteed.
+/// Whether the lab promises, at this point of the run, that an invariant will hold. It depends on the settings and on the faults
+/// so far, and is used for invariants that have not been violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvariantGuaranteeStatus {
     /// The invariant is guaranteed to hold at this point of the run.
@@ -144,8 +146,9 @@ pub enum InvariantGuaranteeStatus {
     NotGuaranteed,
 }
 
-/// Returns whether each of the lab's invariants is guaranteed after the first `event_count` events. An invariant without its
-/// own claim uses the fault model of the first claim.
+/// Returns, for each of the lab's invariants, whether it is guaranteed to hold after the first `event_count` events. That depends
+/// on the fault model in the lab's [`GuaranteeClaim`] for the invariant. An invariant without one uses the fault model of the
+/// lab's first listed guarantee.
 pub(crate) fn invariant_guarantee_statuses_at(
     run: &Run,
     trace: &Trace,
@@ -180,7 +183,8 @@ pub(crate) fn guarantee_applies_only_after_healing(lab: &dyn Lab, guarantee: &st
     guarantee == "progress" || lab.once_mended().contains(&guarantee)
 }
 
-/// Returns the commands that took effect in the first `event_count` events.
+/// Returns the commands in the first `event_count` events, leaving out no-ops such as restarting a running node. Each parsed
+/// command is paired with its record in the trace.
 pub(crate) fn commands_that_took_effect(
     trace: &Trace,
     event_count: EventId,
@@ -189,7 +193,9 @@ pub(crate) fn commands_that_took_effect(
     sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks)
 }
 
-/// Finds the first command outside the fault model of `claim`, for the guarantee or invariant called `guarantee`.
+/// Finds the first of `commands` that injects a fault which `claim` does not tolerate, and returns it as a
+/// [`ViolationCause::Outside`]. A claim pairs a guarantee with its fault model. `guarantee` is the ID of the guarantee or
+/// invariant being judged, and `checked_guarantees` holds all of the lab's claims.
 ///
 /// Liveness guarantees assume the lab's default latencies, so added latency between sites is outside their fault model.
 ///
@@ -231,7 +237,8 @@ pub(crate) fn find_command_outside_fault_model(
     })
 }
 
-/// Returns the potholes that were enabled at any time up to `event`. Those still enabled at that event come first.
+/// Returns the lab's planted bugs ("potholes") that were enabled at any time up to `event`. Those still enabled at that event
+/// come first.
 fn injected_bugs_enabled_up_to(run: &Run, trace: &Trace, event: EventId) -> Vec<&'static sim::lab::Pothole> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
     let set: Vec<Command> = marks.filter_map(|mark| command::parse_command(&mark.text).ok()).collect();
@@ -287,7 +294,8 @@ fn first_untolerated_command<'a>(
     None
 }
 
-/// Whether a claim that tolerates these fault classes tolerates `command`, given the number of Byzantine nodes so far.
+/// Whether `command` stays within a fault model that allows the fault classes in `tolerated`. `byzantine_count` is the number of
+/// Byzantine nodes so far, which is compared with the model's limit.
 fn is_command_tolerated(command: &Command, tolerated: &[FaultClass], byzantine_count: usize) -> bool {
     let has = |class: FaultClass| tolerated.contains(&class);
     let lies = |count: usize| {

@@ -65,8 +65,9 @@ impl EventSet {
     }
 }
 
-/// Returns the direct causes of an event, each if there is one: `[the event that sent the message or set the timer, the same
-/// actor's previous event, the command that restarted the actor or fired the timer]`.
+/// Returns the up to three direct causes of `event`. The first is the event that sent its message or set its timer, and the
+/// second is the same actor's previous event. The third is the command, if any, that restarted the actor or forced the timer to
+/// fire.
 #[inline]
 pub fn direct_causes(trace: &Trace, event: EventId, record: EventRecord) -> [Option<EventId>; 3] {
     let earlier = |cause: EventId| (cause < event).then_some(cause);
@@ -99,8 +100,9 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
     None
 }
 
-/// Whether the command at `mark_index` in `trace.story.marks` is a `fire` command that may target `actor`. This rules out a timer
-/// that merely expired at the same instant as a command aimed at another actor.
+/// Whether a command forces a timer to fire (`fire`) and may target `actor`. `mark_index` is its index in the trace's list of
+/// executed commands, `trace.story.marks`. The check rules out a timer that merely expired at the same instant as a command aimed
+/// at another actor.
 fn is_fire_command_for_actor(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
     let Some(mark) = trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire") else {
         return false;
@@ -214,13 +216,14 @@ fn causal_links_of(trace: &Trace, event: EventId) -> Option<CausalLinks> {
 /// How an item (an event, a message or a client operation) is related to the selected event by happens-before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CausalRelation {
-    /// The item is the selected event or message itself.
+    /// The event, message or operation is the current selection. An operation counts if its invocation or response is the
+    /// selected event.
     SelectedEvent,
-    /// The item happens before the selected event, so it may have influenced that event.
+    /// The event, message or operation happens before the selected event, so it may have influenced that event.
     Past,
-    /// The item happens after the selected event, so that event may have influenced it.
+    /// The event, message or operation happens after the selected event, which may therefore have influenced it.
     Future,
-    /// The item is concurrent with the selected event: neither happens before the other.
+    /// The event, message or operation is concurrent with the selected event: neither happens before the other.
     Concurrent,
 }
 
@@ -351,8 +354,9 @@ impl CausalCone {
         }
     }
 
-    /// Returns how a client operation is causally related to the selected event. It counts as selected if its invocation or
-    /// response is. Otherwise the response decides, or the invocation if the response is missing or concurrent.
+    /// Returns how a client operation is causally related to the selected event. The result is `SelectedEvent` if that event is
+    /// the operation's invocation or response. Otherwise it is the relation of the response, or that of the invocation if the
+    /// response is missing or concurrent.
     pub fn classify_operation(&self, operation: &OperationRecord) -> CausalRelation {
         let ends = [operation.completed_by, Some(operation.invoked_by)];
         let sides =

@@ -25,7 +25,8 @@ pub struct TraceDivergence {
     pub there: Option<String>,
 }
 
-/// The content of an event, in a form that can be compared across runs.
+/// An event's time, actor and kind, without the IDs that are specific to one trace. Events from two runs can be compared in this
+/// form.
 #[derive(PartialEq)]
 struct ComparableEvent<'a> {
     at: Time,
@@ -34,7 +35,7 @@ struct ComparableEvent<'a> {
     event_kind_code: u64,
     /// The sender, recipient and type of a message.
     message_header: Option<(ActorId, ActorId, &'static str)>,
-    /// The text of a command.
+    /// The command's text if the event runs a simulator command, and otherwise empty.
     command_text: &'a str,
 }
 
@@ -87,8 +88,8 @@ pub fn first_divergence(shown_trace: &Trace, other_trace: &Trace, from: EventId)
     })
 }
 
-/// Compares the facts that the actors reported during `events` in the two traces. Returns the first difference, or `None` if
-/// there is none.
+/// Returns the first difference between the facts that the two traces report during `events`, or `None` if there is none. A fact
+/// is something that an actor reports about itself, such as becoming leader.
 ///
 /// Two runs can have exactly the same events and still differ: a store that refuses a write replies at the same time as one
 /// that accepts it.

@@ -28,12 +28,13 @@ const MAX_EVENTS_FOR_COMMAND_REMOVAL: u64 = 40_000;
 /// The maximum number of commands that are tested as causes of a violation, by rerunning without each one. The most recent
 /// commands are chosen.
 const MAX_COMMANDS_TESTED_AS_CAUSES: usize = 16;
-/// A violation within this time after the original one counts as the same violation, merely delayed.
+/// How long a rerun continues past the time of the violation that is being analysed. A violation within this period counts as the
+/// same one, merely delayed.
 const SAME_VIOLATION_TIME_TOLERANCE: Span = Span::millis(1_000);
-/// A command and the events that it triggers immediately form one atomic step. This limits how many events are scanned to find
-/// the end of that step.
+/// The maximum number of events scanned to find the last one that a command triggered immediately. The command and those events
+/// are treated as one atomic step.
 const MAX_ATOMIC_COMMAND_SCAN_EVENTS: u64 = 64;
-/// The number of events simulated between checks for a violation.
+/// The number of events that a rerun simulates between checks for whether the violation has recurred.
 const EVENTS_PER_VIOLATION_CHECK: u64 = 500;
 /// The maximum number of steps that the consistency checkers may take on one trial run. Beyond it, the guarantee is treated as
 /// not having held.
@@ -44,18 +45,19 @@ const MAX_CHECKER_STEPS_PER_TRIAL: u64 = 2_000_000;
 pub struct CounterfactualCauses {
     /// The guarantee or invariant that was violated.
     pub goal: SearchGoal,
-    /// The event at which it was violated.
+    /// The event at which [`Self::goal`] was violated.
     pub broken: EventId,
-    /// The decisive step: the event at which the pothole did its damage, if one was found. Fixing the pothole just before this
-    /// event prevents the violation, and fixing it just after does not.
+    /// The event at which the planted bug took effect, if one was found. Switching the bug off just before this event prevents
+    /// the violation, and switching it off just after does not.
     pub mistake: Option<ExplanationStep>,
-    /// The positions in the run just before and just after the event at which the pothole did its damage (`mistake`).
+    /// The positions in the run just before and just after [`Self::mistake`], the event at which the planted bug took effect.
     pub between: Option<(RunPosition, RunPosition)>,
     /// The events of the commands without which the violation does not occur.
     pub needed: Vec<EventId>,
 }
 
-/// A variant of the run with one change, simulated up to the time of the violation.
+/// A rerun that tests whether the violation still occurs with a planted bug switched off or one command removed. It is simulated
+/// until shortly after the time of the original violation.
 struct CounterfactualTrial {
     execution: RunExecution,
     goal: SearchGoal,
@@ -120,11 +122,11 @@ impl CounterfactualTrial {
 
 /// The kind of trial (a rerun with one change) that the counterfactual search is currently running.
 enum CounterfactualStage {
-    /// Reruns with the pothole disabled after this many events. The search first tries just after the violation, then at the
-    /// start of the run, and then bisects between the two.
+    /// Reruns with the planted bug switched off after this many events, to find the event at which it took effect. The search
+    /// first tries just after the violation, then at the start of the run, and then bisects between the two.
     FixBugAfterEvents(u64),
-    /// Reruns with the pothole disabled just before the event that the bisection found, to see what would have happened there
-    /// instead.
+    /// Reruns with the planted bug switched off just before the event at which it took effect, to see what would have happened
+    /// there instead. The earlier `FixBugAfterEvents` trials found that event.
     FixBugBeforeBisectedEvent,
     /// Reruns without one command, to test whether the violation needs it. Holds an index into
     /// `CounterfactualSearch::commands_to_test_as_causes`.
@@ -137,9 +139,11 @@ pub(crate) struct CounterfactualSearch {
     causes: CounterfactualCauses,
     simulate_until: Time,
     blamed_injected_bug: Option<(&'static str, &'static str)>,
-    /// The lower bound of the bisection: fixing the pothole after this many events still prevents the violation.
+    /// The lower bound of the binary search for the event at which the planted bug took effect. Switching the bug off after this
+    /// many events still prevents the violation.
     latest_effective_fix_point: u64,
-    /// The upper bound of the bisection: fixing the pothole after this many events no longer prevents the violation.
+    /// The upper bound of the binary search for the event at which the planted bug took effect. Switching the bug off after this
+    /// many events is too late to prevent the violation.
     earliest_ineffective_fix_point: u64,
     stage: CounterfactualStage,
     /// The user's commands to test: each one's index in the run and the event in which it ran.
@@ -148,7 +152,8 @@ pub(crate) struct CounterfactualSearch {
 }
 
 impl CounterfactualSearch {
-    /// Starts a search for the violation of `goal` at time `at` and event `violation_event`.
+    /// Starts a search for the causes of a violation in `playback`. `goal` is the guarantee or invariant that was violated, at
+    /// time `at` in event `violation_event`.
     pub fn new(playback: &Playback, goal: SearchGoal, at: Time, violation_event: EventId) -> Self {
         let blamed_injected_bug = match playback.attribute_violation(goal.guarantee_id(playback.lab())) {
             ViolationCause::Pothole { id, title } => Some((id, title)),
@@ -198,8 +203,8 @@ impl CounterfactualSearch {
         self.causes
     }
 
-    /// Builds the modified run that the search simulates next, with the pothole fixed or a command removed. Returns `None` if no
-    /// trials remain.
+    /// Builds the modified run that the search simulates next: the original with either the planted bug switched off or one
+    /// command removed. Returns `None` if nothing is left to try.
     fn next_trial_run(&self, playback: &Playback) -> Option<Run> {
         let mut run = playback.run().clone();
         run.commands = crate::run::enabled_commands(&run.commands);
@@ -223,7 +228,7 @@ impl CounterfactualSearch {
         Some(run)
     }
 
-    /// Edits `run` so that the pothole is disabled from `at` onwards.
+    /// Edits `run` so that the planted bug that is blamed for the violation is switched off from `at` onwards.
     fn disable_blamed_bug_from(&self, run: &mut Run, at: RunPosition) {
         let Some((id, _)) = self.blamed_injected_bug else { return };
         let is_it =
@@ -318,9 +323,9 @@ impl CounterfactualSearch {
         };
     }
 
-    /// Describes the event at which the bug did its damage, by comparing the original trace with `fixed_trace`, in which the bug
-    /// was fixed just before that event. Prefers a fact that is reported only with the bug. Otherwise it mentions any fact that
-    /// is reported only with the fix.
+    /// Describes the event at which the planted bug took effect, by comparing the original trace with `fixed_trace`, where the
+    /// bug was switched off just before that event. The text names something that an actor reported only with the bug. If there
+    /// is nothing, it describes the event and adds anything that was reported only with the fix.
     fn describe_where_bug_took_effect(
         &self,
         playback: &Playback,

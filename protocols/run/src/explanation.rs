@@ -29,7 +29,8 @@ pub struct ExplanationStep {
     pub event: EventId,
     /// A one-sentence description of what happened.
     pub sentence: String,
-    /// The node's own note on the rule and values that it acted on, if it recorded one.
+    /// The node's own explanation of its decision in this event: the protocol rule that it followed and the values involved.
+    /// `None` if it recorded none.
     pub note: Option<String>,
 }
 
@@ -184,9 +185,9 @@ impl<'a> TraceExplainer<'a> {
         }
     }
 
-    /// Returns the responses that a node had collected when this last one made it act, newest first. For example, a
-    /// leader is elected by a majority of votes rather than by the last vote alone. Empty if the event is not such a
-    /// response.
+    /// Returns the responses that formed a quorum at `event`, newest first. `event` must deliver the last of them, which made the
+    /// node act. For example, if it delivers the vote that elects a leader, the result holds all the votes collected. Empty for
+    /// any other kind of event.
     pub fn quorum_responses(&self, event: EventId, record: EventRecord) -> Vec<MessageArrow> {
         let response = |record: EventRecord| match record.kind {
             EventKind::Deliver(id) => self.message_arrow(id),
@@ -268,8 +269,9 @@ impl<'a> TraceExplainer<'a> {
         Some((ExplanationStep { at: arrow.ended, event: at, sentence, note: None }, arrow))
     }
 
-    /// Explains a timeout for which no message was lost. If the timer was set on receiving a message, and that message's sender
-    /// is down or paused when the timer fires, returns a step that describes the crash or pause.
+    /// Explains a timeout that was caused by a crashed or paused peer rather than by a lost message. The peer is the sender of
+    /// the message on whose receipt the timer was set. Returns a step that describes its crash or pause, or `None` unless it was
+    /// down or paused when the timer fired.
     fn explain_timeout_by_stopped_sender(&self, record: EventRecord) -> Option<ExplanationStep> {
         let EventKind::Timer(_) = record.kind else { return None };
         let set = self.trace.event(record.trigger)?;
@@ -328,8 +330,9 @@ impl<'a> TraceExplainer<'a> {
         steps
     }
 
-    /// Explains why a stale leader still claims its role: what keeps it from learning of the new leader, and finally
-    /// how it was elected. Empty if there is no newer leader or the actor has learned of it.
+    /// Explains why `actor` still acts as leader at `last_event` although a newer leader exists. The steps describe the new
+    /// leader, any lost message that kept `actor` from learning of it, and lastly `actor`'s own election. Empty if there is no
+    /// newer leader or `actor` has learned of it.
     pub fn explain_stale_leader(&self, actor: ActorId, last_event: EventId) -> Vec<ExplanationStep> {
         let (story, at) =
             (&self.trace.story, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
@@ -407,9 +410,9 @@ impl<'a> TraceExplainer<'a> {
         (fact.actor == operation.client).then(|| fact.sentence.to_string())
     }
 
-    /// Returns the events of the commands that influenced the events in `path`. These are the commands in `path` itself, those
-    /// that caused the loss of a message sent by an event in `path` between `first_event` and `last_event`, and those that led to a timeout
-    /// in `path`.
+    /// Returns the event IDs of the commands that influenced the events in `path`. A command counts if it is in `path`, if it
+    /// caused a timeout in `path`, or if it caused the loss of a message that an event in `path` sent. Lost messages are
+    /// considered only between `first_event` and `last_event`.
     fn commands_influencing_causal_path(
         &self,
         path: &SortedSet<EventId>,
@@ -443,9 +446,9 @@ impl<'a> TraceExplainer<'a> {
         commands
     }
 
-    /// Explains how a violation came about, in chronological order. The steps are the counterexample's operations, the
-    /// decisive step, and the commands and significant facts on the last operation's causal path. Other commands from
-    /// the same period are added if there is space.
+    /// Explains how a violation came about, as steps in chronological order. They cover the counterexample's operations, the
+    /// commands and significant state changes that led to the last operation, and `decisive_step`, the event at which a planted
+    /// bug took effect. Other commands from the same period are added if the limit on steps allows.
     ///
     /// `needed_commands` are the events of the commands without which the violation does not occur.
     pub fn explain_violation(

@@ -68,8 +68,8 @@ fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
     view.add_field("tasks", "running activities", worker.running_activities().len(), "takes");
 }
 
-/// Adds an external service's latest action and its number of ledger entries to `view`. `fact_name` is the name of the fact that the
-/// service reports when it adds an entry.
+/// Adds the payment or email service's latest action and its number of ledger entries to `view`. `fact_name` names the `Fact`
+/// that the service reports when it adds an entry, which tells the inspector what changes that number.
 fn add_ledger_to_view(store: &DurableJobStore, fact_name: &'static str, view: &mut ActorView) {
     let lines: usize = store.ledger_pages().map(|(_, lines)| lines.len()).sum();
     view.subline = match store.ledger_pages().last().and_then(|(_, lines)| lines.last()) {
@@ -91,7 +91,8 @@ fn external_service_store<'a>(cluster: &Cluster<'a, JobsLab>, pays: bool) -> Opt
     cluster.latest_durable_state(cluster.settings.external_service_node(pays), Actor::store)
 }
 
-/// How often an activity has really taken effect, according to the external service's ledger.
+/// Returns how many times the payment or email service has carried out the activity `call` of workflow `job`, according to that
+/// service's own ledger.
 pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: Activity) -> u32 {
     external_service_store(cluster, call == Activity::Pay)
         .map_or(0, |ledger| ledger.activity_execution_count(job, call))
@@ -140,7 +141,8 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
     StatePanel::table("Jobs", legend, ["history", "status", "payments", "emails"], rows)
 }
 
-/// A workflow's status as the service sees it, highlighted if its task is assigned to a worker that is down.
+/// Returns the table cell with a workflow's status, as the workflow service sees it. The cell is highlighted if the workflow was
+/// dead-lettered, or if its task is lost or assigned to a worker that is down.
 fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> TableEntry {
     match job.outcome() {
         Some(WorkflowOutcome::Completed) => return TableEntry::new("completed").emphasised(Emphasis::Faint),

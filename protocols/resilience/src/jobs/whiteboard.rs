@@ -15,7 +15,7 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, JobsLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// The maximum number of open workflows that the whiteboard lists below the one that it shows in detail.
+/// The maximum number of unfinished workflows that the overview diagram lists below the one that it shows in detail.
 const MAX_UNFOCUSED_JOBS_SHOWN: usize = 3;
 /// The minimum and maximum length of time that the timeline panel covers.
 const TIMELINE_MIN_MAX_DURATION: [Span; 2] = [Span::secs(1), Span::secs(2)];
@@ -35,8 +35,8 @@ enum WorkflowProblem {
     NeverFinishes,
 }
 
-/// The inputs for drawing this lab's whiteboard: the cluster's state, the facts reported so far, and the workflow to show in
-/// detail.
+/// The inputs for drawing this lab's overview diagram: the cluster's state, the log of what the actors have reported so far, and
+/// the workflow to show in detail.
 struct WorkflowWhiteboard<'a> {
     cluster: &'a Cluster<'a>,
     facts: &'a TimedFacts<'a>,
@@ -44,8 +44,8 @@ struct WorkflowWhiteboard<'a> {
     /// The workflow that is shown in detail.
     focused_job: JobId,
     focused_job_problem: Option<WorkflowProblem>,
-    /// When the focused workflow's problem occurred. It is the current time if there is no problem, or if no single event marks
-    /// it, as with a stuck workflow.
+    /// When the workflow that is shown in detail went wrong, for example by charging twice. It is the current time if nothing
+    /// went wrong, or if no single event marks the problem, as with a stuck workflow.
     focused_job_problem_at: Time,
 }
 
@@ -67,7 +67,8 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels }
 }
 
-/// Returns a whiteboard grid cell that shows the activity's name, with `remark` on a second line. It is always `Some`.
+/// Returns a cell of the workflow history grid that shows the activity's name, with `remark` on a second line. The result is
+/// always `Some`; it is an `Option` only because grid rows may have empty cells.
 fn activity_cell(call: Activity, remark: &str, style: ItemStyle) -> Option<DiagramItem> {
     let name = match call {
         Activity::Mail(0) => "email customer".to_owned(),
@@ -119,8 +120,8 @@ impl WorkflowWhiteboard<'_> {
         Some(())
     }
 
-    /// Returns a workflow's completed activities with their results. If the service has already evicted the workflow from its
-    /// store, they are rebuilt from the facts in the trace.
+    /// Returns a workflow's completed activities with their results. If the workflow service has already evicted the workflow
+    /// from its store, they are rebuilt from the `Fact::Records` entries in the trace.
     fn completed_activities(&self, id: JobId) -> Vec<RecordedActivity> {
         if let Some(job) = self.store.job(id) {
             return job.completed_activities().collect();
@@ -176,8 +177,8 @@ impl WorkflowWhiteboard<'_> {
         self.store.job(self.focused_job).map_or(PendingTask::NoTask, |job| job.pending_task())
     }
 
-    /// Returns the grid row that shows the focused workflow's latest replay: the `steps` taken from its history, followed by any
-    /// new call, mismatch or crash.
+    /// Returns the grid row for the latest replay of the workflow that is shown in detail. The row lists the `steps` whose
+    /// results came from the history, and then how the replay ended: with a new call, a mismatch or a crash.
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
             Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
@@ -202,8 +203,8 @@ impl WorkflowWhiteboard<'_> {
         grid_row(&format!("its replay{worker}"), cells)
     }
 
-    /// Returns the grid row that shows how many payments or emails each activity of the focused workflow really caused, according
-    /// to the external services' ledgers. It covers the completed `steps` and any pending activity.
+    /// Returns the grid row that counts the payments or emails made for each activity of the workflow shown in detail. The counts
+    /// come from the external services' ledgers. The row covers the completed `steps` and any pending activity.
     fn side_effects_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let pending = if let PendingTask::Step(call) = self.pending_task() { Some(call) } else { None };
         let effect = |call: Activity| {
@@ -274,8 +275,8 @@ impl WorkflowWhiteboard<'_> {
         format!("{} {what}.", capitalized(&id.describe()))
     }
 
-    /// Returns the label that marks `fact` on the timeline, such as "charged" or "timeout". Returns `None` if the fact is not
-    /// about the focused workflow or is of a kind that the timeline omits.
+    /// Returns the timeline label for `fact`, something that an actor reported, such as "charged" or "timeout". Returns `None` if
+    /// it is not about the workflow that is shown in detail, or is of a kind that the timeline omits.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
         let problem = self.focused_job_problem;
         let repeated = |call| violation_style_if(problem == Some(RepeatedActivity(call)), Plain);

@@ -14,7 +14,7 @@ pub struct RunningActivity {
     activity_index: u32,
     /// The activity to run.
     pub call: Activity,
-    /// Whether the worker is still waiting for the AI model.
+    /// Whether the activity is still in its first stage, a simulated wait for an AI model's response. Payments skip that stage.
     pub thinks: bool,
     /// How many times the worker has called the payment or email service for this activity, including retries.
     attempt_count: u32,
@@ -53,7 +53,8 @@ impl Worker {
         self.send_heartbeat(context);
     }
 
-    /// Crashes the worker process, losing all its tasks. A supervisor restarts it after a delay.
+    /// Crashes the worker process, losing all its tasks. `job` is the workflow whose task caused the crash. A supervisor restarts
+    /// the process after a delay.
     fn crash_process(&mut self, job: JobId, context: &mut Context<'_>) {
         context.report_fact(Fact::Dies { job });
         self.is_process_running = false;
@@ -131,7 +132,8 @@ impl Worker {
         }
     }
 
-    /// With the `ack_first` pothole, acknowledges a task before running it. Normally the result serves as the acknowledgement.
+    /// Acknowledges a task before running it, but only if the planted bug `ack_first` is enabled. Normally the task's result
+    /// serves as the acknowledgement.
     fn maybe_ack_before_running(&self, service: ActorId, job: JobId, index: u32, context: &mut Context<'_>) {
         if context.settings().potholes.ack_first {
             context
@@ -183,7 +185,8 @@ impl Worker {
     }
 }
 
-/// Replays the workflow code. The `map_order` pothole shuffles the email recipients, as iterating over a hash map would.
+/// Replays the workflow code against its history, `recorded`. With the planted bug `map_order`, the email recipients are shuffled
+/// first, as iterating over a hash map would do.
 fn replay_workflow_code(
     recorded: &[RecordedActivity],
     code_version: u32,

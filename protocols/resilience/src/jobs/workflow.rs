@@ -18,12 +18,14 @@ pub enum ReplayOutcome {
     Do(Activity),
     #[display("has run to completion")]
     Completed,
-    /// The code called `asks` where the history has `recorded`. Replay stops, because any later results would not apply.
+    /// The workflow code called the activity `asks` where its history has the activity `recorded`. Replay stops, because the
+    /// remaining recorded results belong to a different sequence of calls.
     #[display("calls “{asks}” where its history has “{recorded}”")]
     Stop { recorded: Activity, asks: Activity },
 }
 
-/// A cursor over the recorded activities during a replay.
+/// An iterator over a workflow's history of completed activities. While the workflow code is replayed, each call takes its result
+/// from the next entry.
 struct ReplayCursor<'a>(Iter<'a, RecordedActivity>);
 
 impl ReplayCursor<'_> {
@@ -42,9 +44,9 @@ pub fn replay_workflow(recorded: &[RecordedActivity], code_version: u32, recipie
     result.err().unwrap_or(ReplayOutcome::Completed)
 }
 
-/// The workflow code for one order. It asks an AI model whether the purchase can wait, sleeps if so, pays, and emails each
-/// recipient. Even-numbered versions send the first email before they pay. Returns `Err` where the replay stops early, at a new
-/// call or a mismatch.
+/// The workflow code for one order: asks an AI model whether the purchase can wait, sleeps if so, pays, and emails each
+/// recipient. With an even `code_version`, the first email is sent before paying. Returns `Err` to stop the replay at the first
+/// call that is not yet in the history or differs from it.
 fn purchase_workflow(
     cursor: &mut ReplayCursor<'_>,
     code_version: u32,

@@ -8,7 +8,7 @@ use sim::prelude::*;
 /// What a node does: it is the leader or a follower of the monolith, or the front end or one of the microservices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum NodeRole {
-    /// Appends orders to the log and replicates them.
+    /// The monolith's leader, which appends orders to the log and replicates them to the followers.
     Leader,
     Follower,
     /// The entry point of the microservices, which accepts orders and calls the services one after another.

@@ -154,8 +154,9 @@ impl UniversalScalabilityLaw {
         self.base_throughput * n / (1.0 + self.contention * (n - 1.0) + self.coherency_cost * n * (n - 1.0))
     }
 
-    /// Fits the law to (N, throughput X) points by iteratively reweighted least squares. N/X is linear in 1, N−1 and N(N−1), and
-    /// each residual is weighted by the error in X that it causes under the previous iteration's fit.
+    /// Fits the law to `(concurrency N, throughput X)` points by iteratively reweighted least squares. Rewriting the law as N/X
+    /// makes it linear in 1, N−1 and N(N−1). Each round weights the residuals, using the previous round's fit, so that the error
+    /// in X is minimised rather than the error in N/X.
     fn fit(points: &[(f64, f64)]) -> Self {
         let mut law = Self { base_throughput: 1.0, contention: 0.0, coherency_cost: 0.0 };
         for round in 0..20 {

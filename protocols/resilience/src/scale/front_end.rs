@@ -20,8 +20,8 @@ struct PendingServiceCall {
     /// The price per item, once the pricing service has responded.
     unit_price: u64,
     deadline: Time,
-    /// Whether the order may still be rolled back, which requires certainty that its final step (recording the order) has not
-    /// run. It is false once that step is requested or a rollback has begun, and after a restart.
+    /// Whether the order may still be rolled back. That is safe only while its final step, recording the order, has certainly not
+    /// run. This is therefore false once that step is requested and after a restart, and also once a rollback has begun.
     can_roll_back: bool,
 }
 

@@ -35,15 +35,17 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::operator("add", "add n4", "Adds a server to the cluster."),
 ];
 
-/// The fault classes that the lab tolerates and that chaos mode injects.
+/// Returns the faults that the lab tolerates, which are also those that random fault injection uses. They are the standard
+/// crash-recovery faults and, for the monolith, adding a server.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let faults = ToleratedFaults::standard();
     let can_grow = settings.shape == Architecture::Monolith;
     if can_grow { faults.with(&[FaultClass::Verb("add {node}")]) } else { faults }
 }
 
-/// Returns the guarantees that the lab claims under these settings. If any server may serve reads, then reads can be stale, so
-/// they are monotonic but not linearizable. The latency target applies only without faults, and only if no timeout is too short.
+/// Returns the guarantees that the lab offers under these settings, each with the faults that it tolerates. If followers may
+/// serve reads, reads are monotonic but not linearizable, because they can be stale. The latency target is offered only if
+/// [`Settings::can_meet_latency_target`], and covers only orders that no fault affects.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let tolerated = fault_model(settings);

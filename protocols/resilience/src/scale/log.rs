@@ -104,8 +104,9 @@ pub enum DiskWrite {
     Add(LogEntry),
     /// Truncates the log to this length.
     Cut(u64),
-    /// A checkpoint: the first `upto` log entries have been applied, so a restart resumes from there. `twice` is true if they
-    /// were applied by the old code that charges gift orders twice (see [`ShopState::evaluate_step`]).
+    /// A checkpoint: the first `upto` log entries have been applied, so a restart resumes from there. `twice` is true if the
+    /// server applied them with outdated code, which charges twice for an order marked as a gift (see
+    /// [`ShopState::evaluate_step`]).
     CarriedOut { upto: u64, twice: bool },
     /// A microservice applied one step of an order, such as charging the client, or reversed it.
     Change(OrderStepChange),

@@ -40,12 +40,13 @@ pub enum Message {
     )]
     #[asks]
     Look { number: u64, whom: ActorId, seen: u64 },
-    /// A response to a client. `at` is the responder's applied log index, and `servers` are the servers that it knows of.
+    /// A response to the client's request with ID `number`. `at` is the responder's applied log index, and `servers` are the
+    /// servers that it knows of.
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.label())]
     Reply { number: u64, answer: ClientResponse, at: u64, servers: ServerSet },
-    /// The leader replicates `entries`, which follow index `after`. `life` is the leader's incarnation, and `before` is the
-    /// incarnation of the entry at `after`.
+    /// The leader replicates `entries`, which follow log index `after`. `life` is the leader's incarnation number (like a Raft
+    /// term), `before` is the incarnation of the entry at `after`, and `committed` is the leader's commit index.
     #[says("{}", match entries.len() {
         0 => "heartbeat".to_owned(),
         1 => "1 order".to_owned(),

@@ -97,7 +97,7 @@ impl Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// A server handles the work that has accumulated since it set this zero-delay timer: it starts an fsync, replicates new
+    /// A zero-delay timer with which a server batches its log work. When it fires, the server starts an fsync, replicates new
     /// entries if it is the leader, and applies committed entries.
     #[named("go")]
     FlushPendingLogWork,
@@ -106,9 +106,9 @@ pub enum Timer {
     /// The utilisation meter starts a new one-second window.
     #[named("second")]
     UtilisationTick,
-    /// A timer for the node or client with this number. The leader uses it to resend entries to a follower, and the front end to
-    /// retry the service call of a client's order. At a service, it simulates the arrival of the external supplier's response for
-    /// a client's order.
+    /// A per-peer timer, whose meaning depends on the node that sets it. At the leader, it resends entries to the follower with
+    /// this number. At the front end, it retries the service call for the client with this number. At a service, it simulates the
+    /// external supplier's response to that client's order.
     Again(u16),
     #[named("think")]
     ClientNextRequest,

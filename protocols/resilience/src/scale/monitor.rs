@@ -24,19 +24,21 @@ pub struct Monitor {
     /// Maps a number of applied log entries to the first server seen at that point and the checksum of its state. Other servers'
     /// checksums must match it.
     first_checksum_by_log_index: SortedMap<u64, (ActorId, u32)>,
-    /// Maps (reading client, ordering client) to the sequence number of the newest order by the second that the first has seen.
-    /// It is used to check monotonic reads.
+    /// Maps `(reader, customer)` to the sequence number of the customer's newest order that the reader has seen. Both are
+    /// clients. It is used to check monotonic reads.
     newest_order_seen_by_reader: SortedMap<(ActorId, ActorId), u64>,
     /// The completion times of the last `ORDERS_PER_THROUGHPUT_SAMPLE` orders, oldest first. It is cleared when a server joins.
     order_completion_times: VecDeque<Time>,
-    /// How long the last `ORDERS_PER_THROUGHPUT_SAMPLE` orders before the latest server joined took to complete, from first to last.
-    /// It is `None` if there were too few orders, or once it has been compared with the time after the join.
+    /// The throughput baseline from before the latest server joined: the time between the first and last of the preceding
+    /// `ORDERS_PER_THROUGHPUT_SAMPLE` order completions. It is `None` if there were too few orders, or once it has been compared
+    /// with a sample from after the join.
     sample_duration_before_scale_out: Option<Span>,
     /// How far each step of each client's latest order has got. Maps (client, step) to (the order's request number, the number of
     /// items that the step has been applied to).
     order_progress_by_client_step: SortedMap<(ActorId, OrderStep), (u64, u32)>,
-    /// For each client, its last finished order as (request number, expected item count). Every step must have been applied to
-    /// that many items: all of them if the order completed, and 0 if it was rolled back.
+    /// Maps each client to `(request number, expected item count)` for its last finished order. The count is the order's quantity
+    /// if it completed, and 0 if it was rolled back. For the order to be atomic, each step (such as reserving or charging) must
+    /// have been applied to exactly that many items.
     expected_items_by_client: SortedMap<ActorId, (u64, u32)>,
 }
 

@@ -455,8 +455,8 @@ impl Server {
         (prev_index + entries.len() as u64, true)
     }
 
-    /// Applies a batch of committed entries, then serves the reads that were waiting for them. Replaying entries recovered from
-    /// disk costs no processing time.
+    /// Applies a batch of committed entries, then serves the reads that were waiting for them. Each new order uses simulated CPU
+    /// time, but entries that were recovered from disk after a restart use none.
     fn apply_committed(&mut self, context: &mut Context<'_>) {
         let twice = context.settings().runs_old_code_version(Architecture::Monolith, context.me());
         let mut left = MAX_ENTRIES_APPLIED_PER_BATCH;

@@ -89,7 +89,8 @@ impl Microservice {
         self.journal.start_sync_if_idle(context);
     }
 
-    /// Handles a call. A reservation that needs the slow external partner waits on a timer, without blocking other calls.
+    /// Handles the front end's request to apply or undo this service's step of an order. Reserving the item that an external
+    /// supplier provides first waits for that supplier, which a timer simulates. Other requests are served in the meantime.
     fn on_request(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
         let OrderStepRequest { order_id: id, order, item_count, unit_price, .. } = request;
         let reserves = self.handled_step == OrderStep::ReserveItems && !request.is_compensation;

@@ -135,7 +135,8 @@ impl Settings {
     /// The node that clients send orders to: the leader or the front end.
     pub const ORDER_ENTRY_NODE: ActorId = ActorId::node(1);
 
-    /// Reads the settings, and switches to microservices if a pothole requires that.
+    /// Reads the settings from `parameters`. Forces the microservices architecture if the planted bug `call_per_item` or
+    /// `one_queue` is enabled, because they exist only there.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         if settings.potholes.call_per_item || settings.potholes.one_queue {
@@ -163,19 +164,22 @@ impl Settings {
         self.step * ORDER_STEPS.len() as u64
     }
 
-    /// The replication parameters in effect: batch size, pipeline window and retransmission timeout.
+    /// Returns `(maximum entries per append, maximum unacknowledged appends per follower, retransmission timeout)`. The first is
+    /// always 1 if the planted bug `sync_each` is enabled.
     pub fn replication_params(&self) -> (u64, u64, Span) {
         let batch = if self.potholes.sync_each { 1 } else { self.batch };
         (batch, self.window, self.resend)
     }
 
-    /// Returns how many of an order's items a service should have handled after the next call, given that it has handled
-    /// `handled_items` so far. This is normally `total_items`, but the `call_per_item` pothole advances one item at a time.
+    /// Returns how many of an order's items a service should have handled after the front end's next call to it. Normally one
+    /// call handles all `total_items`. With the planted bug `call_per_item`, each call handles just one more than the
+    /// `handled_items` done so far.
     pub fn handled_item_target_for_call(&self, handled_items: u32, total_items: u32) -> u32 {
         if self.potholes.call_per_item { handled_items + 1 } else { total_items }
     }
 
-    /// Returns true if the `half_deployed` pothole left this node on the old code, which misreads the gift flag.
+    /// Whether `node` missed the latest deployment, which happens to one node if the planted bug `half_deployed` is enabled. Its
+    /// outdated code reads an order's gift flag as "charge again".
     pub fn runs_old_code_version(&self, architecture: Architecture, node: ActorId) -> bool {
         let not_upgraded = match architecture {
             Architecture::Monolith => ActorId::node(self.nodes),
@@ -199,8 +203,9 @@ impl Settings {
         }
     }
 
-    /// The latency target: an upper bound on an order's fault-free latency. In the monolith, an order may wait for the current
-    /// replication round before its own. With microservices, each service and the front end add a round.
+    /// The latency target: an upper bound on an order's latency when there are no faults. For the monolith it allows two
+    /// replication rounds, because an order may have to wait for the one in progress. For microservices it allows a round trip
+    /// and fsyncs for each of the four service calls, plus the front end's own round trips.
     pub fn latency_target(&self) -> Span {
         let (round_trip, queueing) = (self.latency_max * 2, self.max_queueing_delay());
         match self.shape {
@@ -209,8 +214,9 @@ impl Settings {
         }
     }
 
-    /// The time within which orders must meet the latency target again after all faults heal. It covers an fsync that started on
-    /// a disk slowed 100 times or work that started on a node slowed 50 times, and then the retransmission of lost messages.
+    /// The time within which orders must meet the latency target again after all faults heal. It allows for finishing work that
+    /// began during a fault: an fsync on a disk slowed 100 times, or a batch on a node slowed 50 times. It then allows for
+    /// retransmitting lost messages.
     pub fn max_client_recovery_time(&self) -> Span {
         let messages = self.message * u64::from(self.nodes + self.spares);
         let slow = (self.order_processing_time() * MAX_ENTRIES_APPLIED_PER_BATCH + messages) * 50;
@@ -218,16 +224,18 @@ impl Settings {
         (self.sync_max * 100).max(slow) + self.timeout + self.resend + self.latency_target() * rounds
     }
 
-    /// Returns true if every order can get a response in time: the deadline allows for the external partner, and a client waits
-    /// long enough to retry an order that was ignored because its previous order had not finished.
+    /// Whether, without faults, every order gets a response before its client gives up. This is always true for the monolith.
+    /// With microservices, the order's deadline must allow for the slow external supplier. A client must also wait long enough to
+    /// retry an order that was ignored because its previous one had not finished.
     pub fn can_answer_every_order(&self) -> bool {
         let limit = self.latency_target();
         self.shape == Architecture::Monolith
             || self.partner + limit <= self.deadline.min(self.give_up) && self.timeout + limit <= self.give_up
     }
 
-    /// Returns true if the latency target can be guaranteed: no timeout expires early, a batch can hold all clients' orders, and
-    /// the deadline is long enough that no order is rolled back.
+    /// Whether the settings allow the latency target to be guaranteed. No timeout may be so short that it fires during a
+    /// fault-free order. The monolith also needs a batch that can hold all clients' orders, and microservices need a deadline
+    /// long enough that no order is rolled back.
     pub fn can_meet_latency_target(&self) -> bool {
         let (limit, holds_all) = (self.latency_target(), self.batch >= u64::from(self.clients));
         let one = holds_all && self.resend >= limit && self.message * 40 <= self.beat;

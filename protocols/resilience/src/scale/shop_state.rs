@@ -56,7 +56,8 @@ pub struct ShopState {
 
 impl ShopState {
     /// Decides what applying `step` to the first `item_count` items of an order would change, without changing the state. `price`
-    /// is per item. If `misreads_gift_flag` is true, a gift order is charged twice, as the old version of the shop's code does.
+    /// is per item. `misreads_gift_flag` simulates a node that missed a deployment: its outdated code reads the order's gift flag
+    /// as "charge again", and charges twice.
     pub fn evaluate_step(
         &self,
         step: OrderStep,

@@ -10,8 +10,8 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, ScalingLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// The length of the window over which throughput is measured for each cluster size. The window ends when the size changed, or
-/// now for the current size, and is shorter if the cluster had that size for less time.
+/// The longest period over which throughput is averaged for each cluster size. The measurement uses the last part of the time
+/// that the cluster spent at that size, or all of it if that was shorter.
 const THROUGHPUT_SAMPLE_PERIOD: Span = Span::secs(2);
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -60,7 +60,8 @@ fn node_heading(node: ActorId, settings: &Settings) -> DiagramItem {
     DiagramItem::new(&node_label(node, settings), ItemStyle::Plain).selecting(node)
 }
 
-/// Whether the `thread_per_peer` pothole makes the monolith's servers exceed their thread limit in a cluster of `members`.
+/// Whether the monolith's servers exceed their thread limit in a cluster of `members`. That happens only with the planted bug
+/// `thread_per_peer`.
 fn is_over_thread_limit(settings: &Settings, members: ServerSet) -> bool {
     let needs_too_many = settings.potholes.thread_per_peer && members.count() > settings.threads;
     settings.shape == Architecture::Monolith && needs_too_many
@@ -197,7 +198,8 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
         .with_note("Grey: orders and reads. Coloured: coordination.", ItemStyle::Faint)
 }
 
-/// Compares what each node's code charges for the latest order that was overcharged, if there is one.
+/// Builds the panel that explains the latest order for which a client was charged too much money. It lists each charging node's
+/// code version (old or new) and the amount that it bills. Returns `None` if `facts` has no such order.
 fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<'_>) -> Option<Panel> {
     let (culprit, client, coins, owed) = facts.iter().rev().find_map(|&(_, node, fact)| match *fact {
         Fact::Overcharges { client, coins, owed } => Some((node, client, coins, owed)),

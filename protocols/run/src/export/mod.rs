@@ -171,8 +171,8 @@ impl ExportSelection {
         self.cone.as_ref().is_none_or(|cone| cone.classify_event(event) != CausalRelation::Concurrent)
     }
 
-    /// Whether a message is included: it is in flight during the time range, both its actors are selected, and it is in
-    /// the cone, if there is one.
+    /// Whether a message is exported. It must be in flight during the time range, between two selected actors. If `self.cone`
+    /// limits the export to an event's causal past and future, the message must also lie within them.
     fn includes_arrow(&self, arrow: &MessageArrow) -> bool {
         arrow.sent <= self.to
             && arrow.ended >= self.from

@@ -211,9 +211,9 @@ fn write_event_slices(
     placed.into_iter().map(|(event, process, start)| (event, (process, start))).collect()
 }
 
-/// Makes the slices of each Perfetto process non-overlapping. `events` yields `(process ID, start in nanoseconds)` in time order,
-/// and a start is moved later, in place, if it is not after the process's previous one. Returns each slice's duration:
-/// [`MAX_SLICE_DURATION_NANOS`], or the time until the process's next event if that is shorter.
+/// Computes start times and durations so that no two slices (bars) of one Perfetto process overlap. `events` yields `(process ID,
+/// start in nanoseconds)` in time order; a start that is not after the process's previous one is moved in place to 1 ns after it.
+/// Returns each slice's duration, which lasts until the process's next slice but at most [`MAX_SLICE_DURATION_NANOS`].
 pub fn resolve_slice_overlaps<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> {
     let mut last: SortedMap<u64, (usize, u64)> = SortedMap::new();
     let mut lengths = Vec::new();

@@ -20,8 +20,8 @@ use std::fmt::Write as _;
 
 /// The maximum number of message arrows. More would merge into a grey area and take minutes to render.
 pub const MAX_MESSAGE_ARROWS: u64 = 20_000;
-/// The limit on markers in a diagram, applied separately to timers and to facts. Above it, no timers are marked at all, and only
-/// the first facts are.
+/// The maximum number of timer markers in a diagram, and also of the dots that mark significant facts such as an election. With
+/// more timers than this, none is marked. With more facts, only the earliest are.
 const MAX_EVENT_MARKERS: usize = 600;
 /// The maximum number of message arrows, not counting faint ones such as heartbeats, that a diagram can have and still label them
 /// with their message types.
@@ -59,7 +59,7 @@ pub struct DiagramStyle {
 
 const LEFT_MARGIN: f64 = 64.0;
 const RIGHT_MARGIN: f64 = 28.0;
-/// The height of the header, which holds the title, the time axis and the command flags.
+/// The height of the diagram's header, in pixels. It holds the title, the time axis and the labels of commands, such as crashes.
 const HEADER_HEIGHT: f64 = 74.0;
 const FOOTER_HEIGHT: f64 = 20.0;
 const NODE_LANE_HEIGHT: f64 = 38.0;
@@ -445,8 +445,8 @@ impl SvgWriter<'_> {
         }
     }
 
-    /// Marks timer events with short vertical lines and significant facts with dots. See [`MAX_EVENT_MARKERS`] for how many are
-    /// drawn.
+    /// Marks each timer event with a short vertical line, and each significant fact (such as a node becoming leader) with a dot.
+    /// [`MAX_EVENT_MARKERS`] limits how many are drawn.
     fn draw_event_markers(&mut self) {
         let trace = self.source.trace;
         let range = self.selection.event_indices(trace);
