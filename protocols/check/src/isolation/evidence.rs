@@ -28,14 +28,14 @@ pub enum DependencyReason {
     /// Real-time order: the earlier transaction completed before the later one began.
     #[serde(rename = "Time")]
     RealTimeOrder,
-    /// An order of two writes that the isolation level's axiom forces. The earlier transaction wrote version `other` of a key,
-    /// and the later one wrote version `seen`. `reader` comes after the earlier transaction and yet read `seen`, so `other` must
-    /// be the older version.
+    /// The isolation level forces an order on two writes of one key. The earlier transaction wrote version `other`, and the later
+    /// one wrote version `seen`. The level requires `reader` to see the earlier transaction's writes, yet it read `seen`, so
+    /// `other` must be the older version.
     Must {
         reader: u32,
         seen: u32,
         other: u32,
-        /// The path from the earlier transaction to `reader`.
+        /// The chain of dependencies from the writer of `other` to `reader`. It shows that `reader` must see that write.
         via: Vec<Dependency>,
     },
     /// The order of the two transactions' writes to a key is not known, but is assumed in this branch of a
@@ -66,11 +66,13 @@ pub enum ExpectedInternalRead {
     Ending(Vec<u32>),
 }
 
-/// A case analysis on the version order in which every branch ends in a cycle.
+/// A proof by cases that no version order is valid. It is a binary tree whose inner nodes split on which of two transactions
+/// wrote a key first. Each leaf is a dependency cycle that follows from the choices above it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum VersionOrderCaseAnalysis {
-    /// The known and assumed dependencies form this cycle.
+    /// A leaf of the case analysis: a dependency cycle. It consists of dependencies that the history shows and those that follow
+    /// from the write orders assumed in the enclosing cases.
     Circle(Vec<Dependency>),
     /// Transactions `first` and `second` both wrote `key`, and either order leads to a contradiction. `if_first`
     /// assumes that `first` wrote earlier, and `if_second` assumes the opposite.
@@ -110,9 +112,10 @@ pub enum AnomalyProof {
     DirtyUpdate { reader: u32, failed: u32, version: u32, by: u32, later: u32 },
     /// Transactions `first` and `second` read lists from `key` that have different elements at index `at`.
     Incompatible { key: u32, first: u32, second: u32, at: u32 },
-    /// `writer` appended `earlier` and then `later`, but in `reader`'s list `later` is not preceded by `earlier`.
+    /// `reader` saw one transaction's appends out of order. `writer` appended element `earlier` and then element `later`, but the
+    /// list that `reader` read has `later` without `earlier` before it.
     OutOfOrder { reader: u32, writer: u32, earlier: u32, later: u32 },
-    /// `transaction` read a version before writing it itself.
+    /// A future read: `transaction` read `version`, which it only wrote in a later step.
     Future { transaction: u32, version: u32 },
     /// `reader` read a list that contains this element twice.
     Duplicate { reader: u32, version: u32 },
@@ -123,17 +126,19 @@ pub enum AnomalyProof {
         step: u32,
         expected: ExpectedInternalRead,
     },
-    /// `transaction` read versions `first` and `second` of one key without writing it in between.
+    /// A non-repeatable read: `transaction` read version `first` of a key and then a different version, `second`, without writing
+    /// the key in between.
     NotRepeated { transaction: u32, first: u32, second: u32 },
-    /// Transactions `first` and `second` both read `version` and then wrote its key.
+    /// A lost update: transactions `first` and `second` both read `version` and then both wrote its key.
     LostUpdate { first: u32, second: u32, version: u32 },
     /// `reader` read a version that was never written.
     Unwritten { reader: u32, version: u32 },
     /// A cycle in the version order of one key.
     Versions {
         versions: Vec<u32>,
-        /// For each version in the cycle, the evidence that it is older than the next: a transaction that read or wrote it, and
-        /// one (possibly the same) that afterwards read or wrote the next version.
+        /// One pair of transactions for each entry of `versions`, as evidence that this version is older than the next. The first
+        /// transaction read or wrote this version. The second, which may be the same one, afterwards read or wrote the next
+        /// version.
         transactions: Vec<(u32, u32)>,
     },
     /// A case analysis showing that every version order leads to a cycle.
@@ -197,12 +202,12 @@ fn collect_txns_in_case_analysis(cases: &VersionOrderCaseAnalysis, txns: &mut Ve
     }
 }
 
-/// An anomaly found in a history.
+/// One kind of anomaly found in a history, with the evidence for one occurrence and a count.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnomalyFinding {
     /// The kind of anomaly.
     pub anomaly: Anomaly,
-    /// The evidence for its first occurrence.
+    /// The evidence for the first occurrence of the anomaly that was found.
     pub proof: AnomalyProof,
     /// A lower bound on how often the anomaly occurred. It can be too low because the search for each kind of cycle stops at the
     /// first one that it finds.

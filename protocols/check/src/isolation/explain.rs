@@ -8,8 +8,8 @@ use super::graph::EdgeKind;
 use super::history::{KeyDataType, MicroOp, TransactionHistory};
 use super::read_write_index::{ReadWriteIndex, VersionSource};
 
-/// One edge of a path through the dependency graph. `reason` is set only if the reason for the edge cannot be worked out from the
-/// history later.
+/// One edge of a path through the dependency graph. `reason` is usually `None`, and [`EdgeExplainer`] then works it out from the
+/// history. It is set only where that is not possible.
 #[derive(Clone, Debug)]
 pub(crate) struct DependencyPathStep {
     pub(crate) kind: EdgeKind,
@@ -18,7 +18,8 @@ pub(crate) struct DependencyPathStep {
 }
 
 impl DependencyPathStep {
-    /// Converts (edge kind, target) pairs into steps with no stored reason. The reasons are worked out from the history later.
+    /// Converts a path of (edge kind, target node) pairs into one [`DependencyPathStep`] per edge. Each `reason` is left as
+    /// `None`, for [`EdgeExplainer`] to work out from the history.
     pub(crate) fn from_path(path: &[(EdgeKind, u32)]) -> Vec<DependencyPathStep> {
         path.iter()
             .map(|(kind, node)| DependencyPathStep { kind: *kind, target_node: *node, reason: None })
@@ -43,7 +44,7 @@ fn merge_transitive_edges(edges: &mut Vec<(u32, DependencyPathStep)>) {
     }
 }
 
-/// Explains the edges of one history's dependency graph.
+/// Looks up why each edge of a history's dependency graph exists, and turns the edge into a [`Dependency`] that gives the reason.
 #[derive(Clone, Copy)]
 pub(crate) struct EdgeExplainer<'a> {
     pub(crate) history: &'a TransactionHistory,
@@ -51,8 +52,9 @@ pub(crate) struct EdgeExplainer<'a> {
 }
 
 impl EdgeExplainer<'_> {
-    /// Turns a cycle, in which each step starts at the previous step's target, into explained dependencies between transactions.
-    /// Nodes that are not transactions are skipped, and consecutive session or real-time edges are merged.
+    /// Converts a cycle of graph edges into dependencies between transactions, each with its reason. Each step of `path` starts
+    /// at the previous step's target. Nodes that are not transactions are skipped, and consecutive session or real-time edges are
+    /// merged.
     pub(crate) fn explain_cycle_as_dependencies(&self, path: Vec<DependencyPathStep>) -> Vec<Dependency> {
         // Start after an edge that ends at a transaction, so that no link is split in two.
         let Some(begin) = path.iter().position(|step| !self.is_auxiliary_node(step.target_node)) else {
@@ -89,8 +91,8 @@ impl EdgeExplainer<'_> {
         self.explain_cycle_as_dependencies(DependencyPathStep::from_path(path))
     }
 
-    /// Turns a path from transaction `start`, given as (edge kind, target) pairs, into explained dependencies. Nodes that are not
-    /// transactions are skipped.
+    /// Converts a path of graph edges into dependencies between transactions, each with its reason. `path` lists (edge kind,
+    /// target) pairs, beginning at transaction `start`. Nodes that are not transactions are skipped.
     pub(crate) fn explain_path(&self, start: u32, path: &[(EdgeKind, u32)]) -> Vec<Dependency> {
         let (mut from, mut kind) = (start, EdgeKind::ContinuesFromAuxiliaryNode);
         let mut links = Vec::new();
@@ -110,7 +112,8 @@ impl EdgeExplainer<'_> {
         node >= self.history.len()
     }
 
-    /// Explains one edge between two transactions.
+    /// Returns the [`Dependency`] for an edge between two transactions, looking up its reason, such as the version that one read
+    /// from the other.
     pub(crate) fn explain_edge(&self, from: u32, kind: EdgeKind, to: u32) -> Dependency {
         let because = match kind {
             EdgeKind::WriteWrite => self.explain_write_write(from, to),
@@ -180,7 +183,9 @@ impl EdgeExplainer<'_> {
         })
     }
 
-    /// Whether `writer` definitely overwrote the register version `old_version` with `new_version`.
+    /// Whether the history proves that `writer` overwrote the register version `old_version` with `new_version`. That requires
+    /// `new_version` to be its final write to `key`. Also, `old_version` must be the initial version, or a version with one
+    /// committed writer that `writer` read.
     fn definitely_overwrote(&self, writer: u32, key: u32, old_version: u32, new_version: u32) -> bool {
         if self.read_write_index.final_version_written(writer, key) != Some(new_version) {
             return false;
@@ -208,8 +213,9 @@ impl EdgeExplainer<'_> {
 }
 
 impl ReadWriteIndex {
-    /// The index of element `version` in the list under `key`. An element outside the prefix on which all reads agree gets that
-    /// prefix's length, so that it sorts last. Always 0 for registers.
+    /// Returns a sort key that puts the elements of `key`'s list in list order. It is the index of the element `version` within
+    /// the prefix on which all reads of the key agree. Any other element gets that prefix's length, so that it sorts last, and a
+    /// register's versions all get 0.
     pub(crate) fn list_position_sort_key(&self, history: &TransactionHistory, key: u32, version: u32) -> u32 {
         match history.data_type() {
             KeyDataType::Registers => 0,

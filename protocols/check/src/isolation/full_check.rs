@@ -84,7 +84,7 @@ impl fmt::Display for UndecidedReason {
 /// Whether a history satisfies a model, and why.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ModelVerdict {
-    /// The model holds, as this order shows.
+    /// The history satisfies the model. The field is an order of its transactions that proves this.
     Holds(WitnessOrder),
     /// The model is violated by this anomaly.
     Broken(AnomalyFinding),
@@ -109,8 +109,9 @@ pub struct IsolationReport {
 }
 
 impl IsolationReport {
-    /// Returns an order that proves that `model` holds, with the model that the order was found for: `model` itself if it has its
-    /// own witness, or else the strongest model with a witness that implies it. Returns `None` if there is no such witness.
+    /// Returns a witness (an order of transactions) that proves that `model` holds, and the model that it was found for. If
+    /// `model` has no witness of its own, this takes one from the strongest model that implies `model` and has one. Returns
+    /// `None` if there is no such witness.
     pub fn witness_for(&self, model: Model) -> Option<(Model, &WitnessOrder)> {
         if let Some(own) = self.witness_order_by_model.get(&model) {
             return Some((model, own));
@@ -154,8 +155,8 @@ impl IsolationReport {
     }
 }
 
-/// A task that decides one model which the cycle search left undecided, by either the weak-level check or a search for a version
-/// order.
+/// A check of one consistency model that the search for dependency cycles left undecided. It runs either a polynomial-time
+/// [`WeakIsolationCheck`] or a SAT-based [`VersionOrderSearch`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ModelCheckTask {
     WeakLevelCheck(WeakIsolationLevel, ExtraOrderingEdges),
@@ -163,7 +164,7 @@ enum ModelCheckTask {
 }
 
 impl ModelCheckTask {
-    /// Every per-model check, strongest model first.
+    /// Every supported combination of isolation level and extra ordering edges, strongest model first.
     const ALL: [ModelCheckTask; 16] = [
         ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, ExtraOrderingEdges::RealTime),
         ModelCheckTask::VersionOrderSearch(
@@ -232,9 +233,9 @@ impl ModelCheckTask {
         }
     }
 
-    /// The models that a successful run of this check proves, in addition to [`Self::checked_model`] and what that implies. Some
-    /// of them allow a transaction's reads to contradict its own earlier steps, so they can hold even when the checked model is
-    /// violated.
+    /// The extra models that hold if this check succeeds, besides [`Self::checked_model`] and those that it implies. Some of them
+    /// can hold even when the checked model is violated, because they allow a read to contradict its own transaction's earlier
+    /// steps.
     fn models_proved_besides_target(self) -> &'static [Model] {
         use Model::*;
         match self {
@@ -285,7 +286,7 @@ pub struct IsolationCheck {
     total_steps_left: u64,
     /// How many more steps the running per-model check may take before its model is left undecided.
     current_model_check_steps_left: u64,
-    /// The memory limit of one task, in bytes.
+    /// The memory limit for the check of any one model, in bytes.
     max_bytes_per_model_check: u64,
     /// Whether a search was abandoned because it exceeded the memory limit.
     has_exceeded_memory: bool,
@@ -509,8 +510,9 @@ impl IsolationCheck {
         }
     }
 
-    /// Marks each variant of read uncommitted and read committed as undecided, or else as satisfied unless a recorded anomaly
-    /// rules it out. These levels follow from the results of the cycle search and need no check of their own.
+    /// Decides each variant of read uncommitted and read committed from the cycle search's results, which is all that they need.
+    /// A variant stays undecided if it needs timing that the history lacks, if the search ran out of budget, or if a read that
+    /// matters has several possible writers. Otherwise it holds unless a recorded anomaly rules it out.
     fn resolve_models_from_cycle_search(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
@@ -559,8 +561,8 @@ impl IsolationCheck {
         ModelStatuses::from_results(self.findings.anomalies(), self.satisfied_models.iter().copied())
     }
 
-    /// Starts the next pending per-model check that could still decide a model, skipping the others. Returns the stage that runs
-    /// it, or `Done` if nothing is left to check.
+    /// Starts the next task in `pending_tasks` that could still decide a consistency model, and discards those before it. Returns
+    /// the stage that this check should enter to run it, or `Done` if nothing is left to check.
     fn start_next_task(&mut self) -> IsolationCheckStage {
         let Some(read_write_index) = &self.read_write_index else { return IsolationCheckStage::Done };
         loop {
@@ -722,9 +724,9 @@ impl IsolationCheck {
         }
     }
 
-    /// Returns a topological order of transactions that proves read committed if `for_read_committed` is true, or else read
-    /// uncommitted. The former covers all transactions known to have committed; the latter only those whose commit was
-    /// acknowledged.
+    /// Returns a commit order, found by topological sort, that shows that the history satisfies read committed or read
+    /// uncommitted. If `for_read_committed` is true, the order is for read committed and covers all transactions known to have
+    /// committed. Otherwise it is for read uncommitted and covers only those whose commit was acknowledged.
     fn topological_witness(&self, for_read_committed: bool, extra_edges: ExtraOrderingEdges) -> Vec<u32> {
         let Some(facts) = &self.read_write_index else { return Vec::new() };
         let counts = |node: u32| {

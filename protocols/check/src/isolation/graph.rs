@@ -135,7 +135,7 @@ impl Graph {
         Graph { packed_adjacency: JaggedArray::from_pairs(node_count, pairs) }
     }
 
-    /// Extends the graph to `node_count` nodes.
+    /// Adds nodes with no edges until the graph has `node_count` nodes.
     pub(crate) fn grow_to(&mut self, node_count: u32) {
         self.packed_adjacency
             .row_offsets
@@ -394,7 +394,8 @@ impl StronglyConnectedComponents {
     }
 }
 
-/// The maximum number of candidate edges through which [`PathFinder::shortest_cycle`] looks for a cycle.
+/// The maximum number of edges that [`PathFinder::shortest_cycle`] tries to extend into a cycle. Each try costs one shortest-path
+/// search.
 pub(crate) const MAX_CYCLE_CLOSING_EDGES_TRIED: usize = 64;
 
 /// Reusable buffers for breadth-first shortest-path searches in one graph. [`EdgeKind::ContinuesFromAuxiliaryNode`] edges have
@@ -466,9 +467,9 @@ impl PathFinder {
         None
     }
 
-    /// Finds a short cycle, as (kind, target) pairs, that consists of one of `closing_edges` and a path back to that edge's
-    /// source over the edge kinds in `return_path_kinds`. Tries at most [`MAX_CYCLE_CLOSING_EDGES_TRIED`] of them and keeps the
-    /// shortest. `steps_left` limits the search only after a first cycle is found.
+    /// Finds a short cycle through one of `closing_edges`, and returns it as (kind, target) pairs. For each of the first
+    /// [`MAX_CYCLE_CLOSING_EDGES_TRIED`] such edges, it searches for a path back to the edge's source over `return_path_kinds`,
+    /// and it keeps the shortest cycle. `steps_left` limits the search only after a first cycle is found.
     pub(crate) fn shortest_cycle(
         graph: &Graph,
         closing_edges: impl Iterator<Item = (u32, EdgeKind, u32)>,

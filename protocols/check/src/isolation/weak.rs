@@ -37,8 +37,8 @@ pub(crate) enum WeakIsolationLevel {
 }
 
 impl WeakIsolationLevel {
-    /// The consistency model that this level corresponds to: its strong-session variant, unless `order` has only data
-    /// dependencies.
+    /// Returns the [`Model`] for this level. It is the plain variant if `order` is `DataDependenciesOnly`, and otherwise the
+    /// strong session variant, which also respects session order.
     pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (WeakIsolationLevel::MonotonicAtomicView, ExtraOrderingEdges::DataDependenciesOnly) => {
@@ -65,12 +65,14 @@ impl WeakIsolationLevel {
 /// It also indexes each key's writers by chain.
 #[derive(Clone, Debug)]
 struct SessionChains {
-    /// The chain that each transaction belongs to.
+    /// The number of each transaction's chain (normally its client's session), or [`NO_INDEX`] if the transaction is not known to
+    /// have committed.
     chain_by_txn: Vec<u32>,
-    /// Each transaction's index within its chain.
+    /// Each transaction's position, from 0, within its chain (normally its client's session).
     index_in_chain_by_txn: Vec<u32>,
     chain_count: u32,
-    /// For each key, the transactions that write it, sorted by chain and then by index within the chain.
+    /// For each key, the committed transactions that wrote it. They are sorted by chain (normally one client's session) and then
+    /// by position within the chain.
     writers_by_key: JaggedArray,
 }
 
@@ -118,8 +120,8 @@ impl SessionChains {
         (self.chain_by_txn[transaction as usize], self.index_in_chain_by_txn[transaction as usize])
     }
 
-    /// Returns the last transaction among `writers` that is in `chain` at an index below `index`. `writers` must be sorted by
-    /// chain and index.
+    /// Returns the last of `writers` that comes before position `index` in `chain`. A chain is a sequence of transactions,
+    /// normally one client's session. `writers` must be sorted by chain and then by position.
     fn last_writer_before(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
         let count = writers.partition_point(|writer| self.chain_position(*writer) < (chain, index));
         let last = *writers[..count].last()?;
@@ -151,17 +153,19 @@ pub(crate) struct WeakIsolationCheck {
     pass: WeakIsolationCheckPass,
     next_txn_index: u32,
     // The following fields are only for causal consistency.
-    /// The transactions in causal order.
+    /// The transaction numbers in the order in which the check visits them. For causal consistency, each comes after its causal
+    /// predecessors. At the other levels they are in numeric order.
     txns_in_causal_order: Vec<u32>,
     /// The direct causal predecessors of each transaction.
     causal_predecessors: Graph,
-    /// Vector clocks are computed for a block of consecutive chains at a time, to limit memory. This is the first chain of the
-    /// current block.
+    /// The number of the first chain (normally one client's session) that the vector clocks currently cover. To limit memory,
+    /// they cover one block of consecutive chains at a time.
     first_chain_covered_by_clocks: u32,
-    /// How many chains the vector clocks cover at a time. With more chains than this, the check makes several passes.
+    /// The number of entries in each vector clock, one per chain (normally one client's session). If the history has more chains
+    /// than this, the check makes several passes.
     chains_per_vector_clock: u32,
-    /// Each transaction's vector clock, as one row of `chains_per_vector_clock` entries. An entry counts the transactions of one
-    /// chain that causally precede it.
+    /// Each transaction's vector clock, as one row of `chains_per_vector_clock` entries. Each entry stands for one chain
+    /// (normally one client's session) and counts that chain's transactions that causally precede this one.
     vector_clocks_by_txn: Vec<u32>,
     /// For each key, the transaction processed most recently that read it, and the version that it read. Only read atomic uses
     /// this.
@@ -351,8 +355,9 @@ impl WeakIsolationCheck {
         cost
     }
 
-    /// Adds the commit order edges that read atomic requires for the reads of transaction `reader`. The visible writers are those
-    /// that it reads from, and its session's last writer of each key. Returns the cost in steps.
+    /// Adds the commit order edges that read atomic requires for the reads of transaction `reader`. Each version that it read
+    /// must be no older than the writes of that key that it must see: those of every transaction that it reads from, and the last
+    /// one in its own session. Returns the cost in steps.
     fn infer_read_atomic_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let reads = facts.external_reads(reader);
         let mut cost = 0;
@@ -391,8 +396,9 @@ impl WeakIsolationCheck {
         cost
     }
 
-    /// Adds the commit order edges that causal consistency requires for the reads of transaction `reader`. Only the last visible
-    /// writer in each chain counts, and only the chains that the vector clocks currently cover. Returns the cost in steps.
+    /// Adds the commit order edges that causal consistency requires for the reads of transaction `reader`. In each chain
+    /// (normally one client's session) that the vector clocks currently cover, it considers only the key's last writer that
+    /// causally precedes `reader`. Returns the cost in steps.
     fn infer_causal_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let width = self.chains_per_vector_clock as usize;
         let block = self.first_chain_covered_by_clocks
@@ -446,7 +452,7 @@ impl WeakIsolationCheck {
         cost
     }
 
-    /// The anomaly to report if the level is violated.
+    /// The anomaly to report if the history violates the isolation level being checked.
     pub(crate) fn anomaly_reported_if_violated(&self) -> Anomaly {
         self.level.violation_anomaly(self.additional_order_edges)
     }
@@ -478,8 +484,8 @@ impl WeakIsolationCheck {
         Err(self.find_short_cycle(explainer, graph, components, scc))
     }
 
-    /// Finds a short cycle within the strongly connected component `scc` that uses at least one edge inferred from the isolation
-    /// level's axiom.
+    /// Finds a short cycle that includes at least one [`EdgeKind::InferredCommitOrder`] edge. The cycle lies within the strongly
+    /// connected component `scc`.
     fn find_short_cycle(
         &self,
         explainer: EdgeExplainer<'_>,
@@ -535,8 +541,8 @@ impl WeakIsolationCheck {
         Dependency { from, to, because }
     }
 
-    /// Whether the isolation level makes transaction `writer` visible to the external read at `read_index` in transaction
-    /// `reader`.
+    /// Whether the isolation level requires a read to see the writes of transaction `writer` (or newer ones). The read is the
+    /// external read at `read_index` in transaction `reader`.
     fn is_writer_visible_to_read(
         &self,
         explainer: EdgeExplainer<'_>,

@@ -11,10 +11,10 @@ pub struct TransactionHistoryBuilder {
     key_ids: InternSet<Value>,
     /// Maps each key and value to its version number.
     version_ids: InternMap<(u32, Value), u32>,
-    /// The last transaction of each process.
+    /// Maps the caller's ID for each process to the number of its most recently added transaction.
     last_txn_by_process: InternMap<u64, u32>,
-    /// A reusable buffer for the elements of a list read that follow the prefix it shares with
-    /// [`TransactionHistory::longest_read_list`].
+    /// A reusable buffer for the tail of the list read being added. The tail is whatever follows the prefix that the read shares
+    /// with [`TransactionHistory::longest_read_list`].
     non_prefix_elements_buffer: Vec<u32>,
 }
 

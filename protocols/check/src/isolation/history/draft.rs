@@ -42,7 +42,8 @@ pub enum LevelsRequiringSessionOrder {
     RequiredAtAllIsolationLevels,
 }
 
-/// The assumptions that a history format makes implicitly.
+/// What a history format assumes without stating it in the file: the initial value of keys, and which isolation levels must
+/// respect session order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HistoryFormatAssumptions {
     /// The initial value of each key.
@@ -58,7 +59,8 @@ impl HistoryFormatAssumptions {
         Self::default()
     }
 
-    /// AWDIT's text format: a value that was never written is the initial one, and session order always applies.
+    /// Returns the assumptions for the text format of the AWDIT checker. A value that is read but never written is taken as its
+    /// key's initial value. Every isolation level must respect session order.
     pub fn for_awdit_format() -> Self {
         Self {
             initial: InitialValue::InferredFromReads,
@@ -66,7 +68,8 @@ impl HistoryFormatAssumptions {
         }
     }
 
-    /// Plume's and PolySI's text format: every key is initially 0, and session order always applies.
+    /// Returns the assumptions for the text format of the Plume and PolySI checkers. Every key is initially 0, and every
+    /// isolation level must respect session order.
     pub fn for_plume_format() -> Self {
         Self {
             initial: InitialValue::Written(Value::Int(0)),
@@ -74,7 +77,8 @@ impl HistoryFormatAssumptions {
         }
     }
 
-    /// The JSON format of dbcop: keys start empty, and session order always applies.
+    /// Returns the assumptions for the JSON format of the dbcop checker. Keys start empty, and every isolation level must respect
+    /// session order.
     pub fn dbcop() -> Self {
         Self {
             initial: InitialValue::Empty,
@@ -83,7 +87,7 @@ impl HistoryFormatAssumptions {
     }
 }
 
-/// The position and optional timestamp of an event.
+/// When a transaction began or ended: a position in the history's sequence of events, and optionally a timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EventPositionAndTimestamp {
     /// The event's position among the events of the history.
@@ -136,7 +140,8 @@ pub struct TransactionInput {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum TransactionHistoryError {
-    /// An append to a register, or a write to a list.
+    /// Transaction `label` appends to a register or writes to a list. `does` ("appends to" or "writes") and `hold` ("registers"
+    /// or "lists") are the words for the error message.
     #[error(
         "transaction {label} {does} key {key}, but the keys in this history hold {hold}; choose the model that \
          matches the history"
@@ -153,7 +158,8 @@ pub enum TransactionHistoryError {
          increase over time"
     )]
     EndsBeforeItBegins { label: u64, began: u64, ended: u64 },
-    /// Two transactions of one process overlap.
+    /// Two transactions of one process overlap in time. Transaction `label` begins at position `began`, but the process's
+    /// previous transaction, `other`, runs until position `ended`.
     #[error(
         "transaction {label} of process {process} begins at position {began}, but transaction {other} of the same \
          process runs until position {ended}; a process must run its transactions one at a time, in the order in \

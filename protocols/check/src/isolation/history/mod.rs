@@ -34,8 +34,8 @@ pub use draft::{
     LevelsRequiringSessionOrder, MicroOpInput, TransactionHistoryError, TransactionInput,
 };
 
-/// The limit on a history's numbers of transactions, micro-operations, versions and stored elements of divergent lists. It is
-/// well below `u32::MAX` to leave room for the dependency graph's extra nodes and edge-kind bits.
+/// The limit on the length of each of a history's tables: `transactions`, `micro_ops`, `versions` and `non_prefix_list_storage`.
+/// It is well below `u32::MAX` to leave room for the dependency graph's extra nodes and edge-kind bits.
 const MAX_HISTORY_TABLE_LEN: usize = 1 << 27;
 
 /// A handle to a list that a transaction read. [`TransactionHistory::list_elements`] returns its elements.
@@ -138,7 +138,8 @@ pub struct TransactionHistory {
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
-/// The first of the IDs that are made up, when a history file is imported, for processes that have no usable number in the file.
+/// The first of the IDs that the importer generates for processes in a history file. A process gets one if it has a name, no ID
+/// at all, or a number that is negative or at least this large.
 pub(crate) const FIRST_ID_FOR_UNNUMBERED_PROCESSES: u64 = 1 << 62;
 
 impl TransactionHistory {
@@ -165,7 +166,7 @@ impl TransactionHistory {
         self.data_type
     }
 
-    /// The conventions of the history's format.
+    /// What the history's format assumes about initial values and session order.
     pub fn conventions(&self) -> &HistoryFormatAssumptions {
         &self.conventions
     }
@@ -247,8 +248,9 @@ impl TransactionHistory {
             [begin..begin + self.non_prefix_list_storage[list.prefix_len_or_storage_offset as usize] as usize]
     }
 
-    /// The reference list that all reads of `key` are compared with, as version numbers. It grows whenever a read extends it, so
-    /// some committed transaction read exactly this list, and every other read is a prefix of it or diverges from it.
+    /// The longest list read from `key`, as version numbers, ignoring reads that diverge from it. As the history is built, a read
+    /// replaces it only by extending it. So some committed transaction read exactly this list, and every other read is a prefix
+    /// of it or diverges from it.
     pub fn longest_read_list(&self, key: u32) -> &[u32] {
         &self.longest_read_list_by_key[key as usize]
     }
@@ -299,7 +301,8 @@ impl TransactionHistory {
         self.process_names = names;
     }
 
-    /// Whether every transaction has an invocation position, and every committed one also has a completion position.
+    /// Whether the history records enough to order its transactions in real time. Every transaction must have a `began`, and
+    /// every one with outcome [`Outcome::Ok`] must also have an `ended`.
     pub fn has_real_time(&self) -> bool {
         let is_timed =
             |one: &Transaction| one.began.is_some() && (one.outcome != Outcome::Ok || one.ended.is_some());
@@ -307,7 +310,8 @@ impl TransactionHistory {
     }
 
     /// Stores a list that was read, and returns its handle. The list consists of the first `shared_prefix_len` elements of the
-    /// key's [`Self::longest_read_list`], followed by `rest`. If it extends that list, it replaces it.
+    /// key's [`Self::longest_read_list`], followed by `rest`. A list that extends the longest read list becomes the new longest
+    /// one.
     fn store_list(&mut self, key_id: u32, shared_prefix_len: usize, rest: &[u32]) -> ObservedListHandle {
         let spine = &mut self.longest_read_list_by_key[key_id as usize];
         let length = shared_prefix_len + rest.len();

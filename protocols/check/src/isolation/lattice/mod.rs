@@ -100,9 +100,9 @@ impl Model {
         self.all_implied_models().contains(other)
     }
 
-    /// Looks up the model that a guarantee's name means in a history format, or `None` if the name is unknown. If the format
-    /// requires session order at every level, the result is the strong session variant where there is one. `causal` always means
-    /// strong session causal consistency.
+    /// Looks up a model by a name such as `serializable`, read the way the history's format means it, or returns `None` if the
+    /// name is unknown. If the format requires session order at every level, the result is the strong session variant where there
+    /// is one. `causal` always means strong session causal consistency.
     pub fn from_guarantee_name(name: &str, conventions: &HistoryFormatAssumptions) -> Option<Model> {
         let model = Model::from_name(name)?;
         if model == Model::Causal {

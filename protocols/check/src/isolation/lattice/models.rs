@@ -327,8 +327,8 @@ impl Model {
         }
     }
 
-    /// The anomalies that Elle lists as directly forbidden, beyond those that weaker models forbid. Every model also
-    /// forbids its own [`Anomaly::NoOrder`].
+    /// The anomalies that the Elle checker lists as directly forbidden by this model, beyond those that weaker models forbid.
+    /// Every model `m` also forbids [`Anomaly::NoOrder`] for `m`, which means that no version order satisfies it.
     pub fn anomalies_forbidden_by_elle(self) -> Vec<Anomaly> {
         use Anomaly::*;
         use ExtraOrderingEdges::*;
@@ -376,7 +376,8 @@ impl Model {
         }
     }
 
-    /// Further anomalies that the model's published definition forbids but Elle's table omits.
+    /// The anomalies that this model's published definition forbids, but that the Elle checker's table
+    /// ([`Self::anomalies_forbidden_by_elle`]) omits.
     pub fn forbidden_anomalies_elle_omits(self) -> Vec<Anomaly> {
         use Anomaly::*;
         use ExtraOrderingEdges::*;

@@ -9,8 +9,9 @@ use super::super::history::{MicroOp, ObservedListHandle, ReadResult, Transaction
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
 
-/// What indexing has learned about each key's [`TransactionHistory::longest_read_list`]: where its first invalid elements are,
-/// who read the most of it, and which reads diverge from it.
+/// Per-key data for finding anomalies in list reads, relative to the key's [`TransactionHistory::longest_read_list`]. It locates
+/// the first element whose writer aborted and the first that nobody wrote. It also records the reader of the longest prefix, and
+/// the reads that are not a prefix.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LongestReadListSummaries {
     /// For each key, the index in its longest read list of the first element whose writer aborted, or [`NO_INDEX`].
@@ -26,8 +27,9 @@ pub(super) struct LongestReadListSummaries {
 }
 
 impl ReadWriteIndexBuilder {
-    /// Scans [`TransactionHistory::longest_read_list`] of the key being indexed. Records each element's index, notes the first
-    /// aborted and the first unwritten element, and reports duplicates, out-of-order appends and dirty updates.
+    /// Indexes and checks the [`TransactionHistory::longest_read_list`] of the key being indexed. It records each element's
+    /// index, the first element whose writer aborted, and the first that nobody wrote. It reports duplicates, out-of-order
+    /// appends and dirty updates.
     pub(super) fn scan_longest_read_list(
         &mut self,
         history: &TransactionHistory,
@@ -84,7 +86,9 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Reports a dirty update if a non-aborted element follows the first aborted one, which is at index `aborted_index`.
+    /// Reports a dirty update if `key`'s longest read list has an element from an aborted transaction followed by one from a
+    /// transaction that did not abort. `aborted_index` is the index of the first aborted element. Only the prefix on which all
+    /// reads agree is examined.
     fn check_dirty_update(
         &self,
         history: &TransactionHistory,
@@ -286,8 +290,9 @@ impl ReadWriteIndexBuilder {
         (!fits).then(|| ExpectedInternalRead::List([base, &own].concat()))
     }
 
-    /// Reports an incompatible order for each list read that diverges from [`TransactionHistory::longest_read_list`], and clears
-    /// the length of every external read that extends past a divergence. Call it after all reads have been collected.
+    /// Reports an incompatible-order anomaly for each list read that diverges from [`TransactionHistory::longest_read_list`]. It
+    /// also sets `observed_list_len` to [`NO_INDEX`] in every external read that is longer than the prefix on which all reads
+    /// agree. Call it after all reads have been collected.
     pub(super) fn report_incompatible_list_orders(&mut self, findings: &mut AnomalyFindings) {
         for (key, txn, index) in std::mem::take(&mut self.longest_read_list_summaries.non_prefix_list_reads) {
             let (length, other) = self.longest_read_list_summaries.longest_prefix_reader_by_key[key as usize];
@@ -312,8 +317,8 @@ impl ReadWriteIndexBuilder {
     }
 }
 
-/// Finds a transaction that read a prefix of [`TransactionHistory::longest_read_list`] of `key` long enough to include the
-/// element at `index`. Returns [`NO_INDEX`] if there is none.
+/// Finds a transaction that read the element at `index` of `key`'s [`TransactionHistory::longest_read_list`]. Only reads that are
+/// a prefix of that list count. Returns [`NO_INDEX`] if there is none.
 fn find_reader_of_element(history: &TransactionHistory, key: u32, index: u32) -> u32 {
     let saw = |txn: &u32| {
         history.micro_ops(*txn).any(|mop| match mop {

@@ -30,7 +30,7 @@ pub(crate) const NO_INDEX: u32 = u32::MAX;
 /// The value in `writer_by_version` for a version that more than one transaction may have written.
 const MULTIPLE_WRITERS: u32 = u32::MAX - 1;
 
-/// A transaction's outcome, refined by whether its writes were read.
+/// Whether a transaction committed. One whose outcome is unknown counts as committed if another transaction read its writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CommitStatus {
     /// The transaction committed, and its client received the acknowledgement.
@@ -49,8 +49,9 @@ pub(crate) struct ExternalRead {
     pub(crate) key_id: u32,
     /// The version read. For a list, its last element, or the initial version if it is empty.
     pub(crate) version_id: u32,
-    /// The length of the list that was read, not counting the reader's own appends. It is [`NO_INDEX`] for a register, or if the
-    /// list goes beyond the prefix that all reads of the key agree on.
+    /// The length of the list that was read, not counting the reader's own appends. It is [`NO_INDEX`] for a register. It is also
+    /// `NO_INDEX` if the list is longer than the prefix on which all reads of the key agree, since its length then says nothing
+    /// reliable about the version order.
     pub(crate) observed_list_len: u32,
 }
 
@@ -62,7 +63,8 @@ pub(crate) struct FinalWrite {
     pub(crate) version_id: u32,
 }
 
-/// Where a version of a key came from: the initial state, one committed transaction, or neither for certain.
+/// Where a version of a key came from: the initial state, exactly one committed transaction, or an origin that cannot be
+/// determined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum VersionSource {
     /// The version is the key's value before any transaction wrote it.
@@ -74,7 +76,8 @@ pub(crate) enum VersionSource {
     Ambiguous,
 }
 
-/// The external reads and final writes of a history, in the same form for lists and registers.
+/// An index of what each transaction of a history read and wrote, in the same form for lists and registers. It holds each
+/// transaction's external reads (of versions that it did not write itself) and its final write to each key.
 #[derive(Clone, Debug)]
 pub(crate) struct ReadWriteIndex {
     pub(crate) commit_status_by_txn: Vec<CommitStatus>,
@@ -97,7 +100,8 @@ pub(crate) struct ReadWriteIndex {
     /// For each key of a list history, the length of the list prefix on which all reads of the key agree. Empty for register
     /// histories.
     agreed_prefix_len_by_key: Vec<u32>,
-    /// A version that was read and has several writers, if there is one.
+    /// The first version found that was read and has several possible writers. If there is one, the anomalies found are still
+    /// real, but a check that relies on knowing each read's writer cannot show that its model holds.
     pub(crate) read_version_with_multiple_writers: Option<u32>,
 }
 
@@ -179,7 +183,8 @@ impl ReadWriteIndex {
         Some(writes[at].version_id)
     }
 
-    /// The external reads of the current transaction so far, latest first.
+    /// The external reads (of versions that it did not write itself) recorded so far for the transaction being indexed, latest
+    /// first.
     fn current_txn_external_reads(&self) -> impl Iterator<Item = &ExternalRead> {
         let start = self.read_offsets_by_txn.last().copied().unwrap_or(0);
         self.external_reads[start as usize..].iter().rev()
@@ -217,7 +222,7 @@ impl ReadWriteIndex {
         }
     }
 
-    /// The version's writer if it has exactly one, whether or not that committed.
+    /// The transaction that wrote `version`, or `None` unless there is exactly one. That transaction need not have committed.
     pub(crate) fn unique_writer(&self, version: u32) -> Option<u32> {
         Some(self.writer_by_version[version as usize]).filter(|writer| *writer < MULTIPLE_WRITERS)
     }
@@ -271,7 +276,7 @@ enum ReadWriteIndexingPass {
     Done,
 }
 
-/// What the current transaction has done to one key so far.
+/// The reads and writes of one key so far by the transaction being indexed.
 #[derive(Clone, Copy, Debug)]
 struct TxnKeyState {
     /// The transaction that this entry describes. Entries are reused, so one left by an earlier transaction is reset on access.
@@ -279,7 +284,8 @@ struct TxnKeyState {
     /// The version that the transaction last wrote to the key, or [`NO_INDEX`]. The pass that collects final writes reuses this
     /// field for the write's index in `final_writes`.
     last_written_version: u32,
-    /// For lists, the index in `current_txn_writes` of the transaction's latest append to this key.
+    /// For lists, the index in `current_txn_writes` of the transaction's latest append to this key, or [`NO_INDEX`] if it has
+    /// made none.
     last_append_index_in_txn: u32,
     /// How many times the transaction has appended to the key since it last read it, or since it began if it has not read it.
     appends_since_last_read: u32,
@@ -288,7 +294,8 @@ struct TxnKeyState {
     last_read_micro_op: u32,
     /// The first version of the key that the transaction read and had not written itself, or [`NO_INDEX`].
     first_external_read_version: u32,
-    /// The length of the longest prefix of the key's list that the transaction has read.
+    /// The length of the transaction's longest read of this key that is a prefix of [`TransactionHistory::longest_read_list`], or
+    /// 0 if there is none. If the transaction later appends an element within that prefix, the read was a future read.
     longest_prefix_len_read: u32,
 }
 
@@ -313,8 +320,8 @@ pub(crate) struct ReadWriteIndexBuilder {
     current_txn_or_key: u32,
     current_txn_state_by_key: Vec<TxnKeyState>,
     /// The writes and appends of the transaction being indexed, in program order, as (version, previous). `previous` is the index
-    /// in this vector of its preceding write to the same key, or [`NO_INDEX`] if there has been none since it last read that
-    /// list.
+    /// in this vector of the transaction's preceding write to the same key. It is [`NO_INDEX`] for the first write to a key, and
+    /// for the first append after each read of a list.
     current_txn_writes: Vec<(u32, u32)>,
     /// For list histories, maps each version to the one that the same transaction appended to the same key just before it, or to
     /// [`NO_INDEX`].

@@ -65,9 +65,9 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Reports an anomaly if the transaction being indexed should not have been able to read `version`, for example because its
-    /// writer aborted. Returns true if the read counts as an external read: of the initial value or of another, non-aborted
-    /// transaction's write.
+    /// Checks a register read of `version` by the transaction being indexed, and reports any anomaly, such as a read of an
+    /// aborted write. Returns true if it is an external read, that is, of the initial value or of a write by another transaction
+    /// that did not abort.
     fn validate_as_external_read(
         &mut self,
         history: &TransactionHistory,

@@ -151,9 +151,9 @@ impl EventNumbering {
         (leaves, enters)
     }
 
-    /// Builds the graph of snapshot and commit events from the dependency graph, keeping only the edges that this level and
-    /// `order` use. Of the nodes in `dependencies` that are not transactions, those numbered below `first_real_time_node` encode
-    /// anti-dependencies and the rest encode real-time order.
+    /// Converts the graph of dependencies between transactions into a graph of their snapshot and commit events. It keeps only
+    /// the edges that `target_level` and `order` require. In `dependencies`, a helper node (one that is not a transaction)
+    /// carries anti-dependencies if its number is below `first_real_time_node`, and real-time order otherwise.
     fn event_graph_from_dependencies(
         self,
         dependencies: &Graph,
@@ -196,7 +196,7 @@ impl EventNumbering {
     }
 }
 
-/// Two writers of a key whose order must be chosen.
+/// Two transactions that wrote the same key, in an order that the solver has to choose.
 #[derive(Clone, Copy, Debug)]
 struct WriteOrderChoice {
     first_writer: u32,
@@ -216,7 +216,8 @@ struct PolygraphConstraint {
     competing_writer: u32,
 }
 
-/// A resumable search for a version order that satisfies one level.
+/// A resumable search for a version order (an order of each key's writes) under which the history satisfies one
+/// [`TargetIsolationLevel`].
 #[derive(Clone, Debug)]
 pub(crate) struct VersionOrderSearch {
     event_numbering: EventNumbering,
@@ -231,10 +232,10 @@ pub(crate) struct VersionOrderSearch {
     /// `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order that was found. At
     /// levels with snapshots, each transaction appears in it twice: at its snapshot and at its commit.
     witness_order_if_finished: Option<Option<Vec<u32>>>,
-    /// How far the check of the candidate order has got. It checks each key's writers and then each transaction's reads, so a
-    /// value below the number of keys is the next key, and any excess over that number is the next transaction.
+    /// A cursor for checking the order that the solver proposes. The check visits each key's writers and then each transaction's
+    /// reads. A value `n` below the number of keys means that key `n` is next; otherwise transaction `n - key_count` is.
     candidate_order_check_progress: u32,
-    /// The conflicts between the candidate order and the history found so far.
+    /// The conflicts found so far while checking the solver's proposed order against the history.
     conflicts: Vec<VersionOrderConflict>,
 }
 
@@ -252,14 +253,14 @@ enum VersionOrderConflict {
     /// before `first_writer` commits.
     OverlappingWriters { key_id: u32, first_writer: u32, second_writer: u32 },
     /// For parallel snapshot isolation: a reader did not see the write of a transaction that precedes it. The second field lists
-    /// the assumed write orders that put that transaction before the reader.
+    /// the orders between writers, as proposed by the solver, that put that transaction before the reader.
     ReaderMissedPrecedingWriter(PolygraphConstraint, AssumedWriterOrderings),
 }
 
 impl VersionOrderSearch {
-    /// Sets up the search for a history in which no forbidden cycle has been found yet. If the known dependencies already form a
-    /// cycle among the snapshot and commit events of `target_level`, returns that cycle as the error, as (edge kind, target
-    /// event) pairs.
+    /// Sets up the search for a version order that satisfies `target_level`. Call it only if no forbidden dependency cycle has
+    /// been found yet. It fails if the known dependencies already form a cycle of snapshot and commit events; the error is that
+    /// cycle, as (edge kind, target event) pairs.
     pub(crate) fn new(
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
@@ -429,9 +430,9 @@ impl VersionOrderSearch {
         ));
     }
 
-    /// Searches backwards from `read.reader`, over known dependencies and the proposed write orders, for another transaction that
-    /// wrote `read.key_id`. Nodes positioned before `min_position` are skipped. Returns that writer and the assumed write orders
-    /// on the path from it to the reader.
+    /// Finds another transaction that wrote `read.key_id` and precedes `read.reader`. It searches backwards over the known
+    /// dependencies and the write orders that the solver proposes, skipping nodes before `min_position` in the topological order.
+    /// Returns that writer, and the proposed write orders on its path to the reader.
     fn find_preceding_writer(
         &self,
         facts: &ReadWriteIndex,
@@ -479,8 +480,8 @@ impl VersionOrderSearch {
         None
     }
 
-    /// Finishes checking the order that the solver proposed. If it had no conflicts, it becomes the search's result. Otherwise
-    /// the solver restarts with constraints that rule those conflicts out.
+    /// Finishes checking the order that the solver proposed. An order with no conflicts becomes the search's result. Otherwise
+    /// the solver restarts with new constraints that rule those conflicts out.
     fn finish_candidate_order_check(&mut self, steps_left: &mut u64) {
         self.candidate_order_check_progress = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
@@ -556,9 +557,10 @@ impl VersionOrderSearch {
         }
     }
 
-    /// For parallel snapshot isolation: adds a solver clause that rules out the write orders under which a reader missed a
-    /// preceding writer. Either one of the (key, earlier writer, later writer) choices in `assumed_write_orders` must be
-    /// reversed, or the missed writer must precede the writer of the version that was read.
+    /// For parallel snapshot isolation: adds a solver clause that rules out one case of a reader missing the write of a
+    /// transaction that precedes it. `assumed_write_orders` lists the (key, earlier writer, later writer) choices that put that
+    /// transaction before the reader. The clause requires one of them to be reversed, or the missed write to be older than the
+    /// version that was read.
     fn add_missed_writer_clause(
         &mut self,
         constraint: PolygraphConstraint,
@@ -583,14 +585,15 @@ impl VersionOrderSearch {
         self.solver.add_clause(&clause);
     }
 
-    /// Starts building the proof that no order exists.
+    /// Starts building the proof that no version order satisfies the isolation level.
     pub(crate) fn start_refutation(&self) -> RefutationBuilder {
         RefutationBuilder::new(self)
     }
 }
 
-/// A sort key for each event, used to pick the first order to try. If the history has real-time information, a snapshot sorts by
-/// its transaction's start and a commit by its end. Otherwise events sort by their order within their session.
+/// Returns a sort key for each snapshot and commit event, used to pick the first order to try. If the history has real-time
+/// information, a snapshot sorts by its transaction's start and a commit by its end. Otherwise events sort by their position
+/// within their session.
 fn initial_event_sort_keys(history: &TransactionHistory, events: EventNumbering) -> Vec<u64> {
     let by_time = history.has_real_time();
     let mut places = vec![0_u64; history.process_count() as usize];
@@ -613,7 +616,7 @@ fn initial_event_sort_keys(history: &TransactionHistory, events: EventNumbering)
     keys
 }
 
-/// Finds a short cycle in a cyclic graph.
+/// Returns a short cycle of `graph` as (edge kind, target) pairs, or an empty vector if it finds none.
 fn find_short_cycle(graph: &Graph) -> Vec<(EdgeKind, u32)> {
     let components = super::graph::StronglyConnectedComponents::compute(graph, EdgeKindSet::ALL);
     let Some(scc) = components.multi_node_components().iter().min_by_key(|scc| scc.len()) else {
@@ -647,8 +650,8 @@ impl EventNumbering {
     }
 }
 
-/// Turns a cycle of snapshot and commit events, as returned by [`VersionOrderSearch::new`] for `target_level`, into explained
-/// dependencies between transactions.
+/// Converts a cycle of snapshot and commit events into dependencies between transactions, each with its reason. `path` is the
+/// error that [`VersionOrderSearch::new`] returns for `target_level` when the known dependencies are already cyclic.
 pub(crate) fn explain_event_cycle(
     explainer: EdgeExplainer<'_>,
     target_level: TargetIsolationLevel,
@@ -658,7 +661,8 @@ pub(crate) fn explain_event_cycle(
     explainer.explain_cycle_as_dependencies(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 
-/// The writer of the version that a read returned, or [`NO_INDEX`] if it is initial or ambiguous.
+/// The committed transaction that wrote the version that `read` returned. Returns [`NO_INDEX`] if that version is the initial one
+/// or has no single committed writer.
 fn writer_of_read(facts: &ReadWriteIndex, read: &ExternalRead) -> u32 {
     match facts.version_source(read.key_id, read.version_id) {
         VersionSource::WrittenBy(writer) => writer,

@@ -107,7 +107,7 @@ impl DynamicTopologicalOrder {
         }
     }
 
-    /// Adds a conditional edge.
+    /// Adds an edge that exists only while the solver's `literal` is true, and updates the topological order.
     ///
     /// # Errors
     /// If it would close a cycle. The edge is not added, and the error lists the cycle's literals, including its own.
@@ -236,8 +236,9 @@ impl DynamicTopologicalOrder {
         }
     }
 
-    /// The solver literals of the cycle that a new edge from `goal` to `start` would close: that edge's `literal`, and those on
-    /// the path from `start` to `goal` that [`Self::reaches_goal_searching_forward`] just found.
+    /// Returns the solver literals of the cycle that a new edge from `goal` to `start` would close. `literal` belongs to the new
+    /// edge and is included. Call it right after [`Self::reaches_goal_searching_forward`] has found the rest of the cycle, the
+    /// path from `start` to `goal`.
     fn edge_literals_on_cycle(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
         let mut literals = vec![literal];
         let mut node = goal;

@@ -25,8 +25,8 @@ const MAX_PROOF_CYCLES: u32 = 24;
 #[derive(Clone, Debug)]
 pub(crate) struct RefutationBuilder {
     event_numbering: EventNumbering,
-    /// The edges that hold under every write order, restricted to the events that can lie on a cycle through one of
-    /// `write_order_choices`.
+    /// The graph of the edges that hold whichever way the writes are ordered. To keep searches short, it has only the snapshot
+    /// and commit events on paths between the transactions in `write_order_choices` and `read_constraints`.
     graph: Graph,
     event_by_subgraph_index: Vec<u32>,
     subgraph_index_by_event: BTreeMap<u32, u32>,
@@ -45,17 +45,19 @@ struct AssumedEdge {
     anti_dependency_read: Option<PolygraphConstraint>,
 }
 
-/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`UNCONDITIONAL_EDGE_LITERAL` for a
-/// known edge) and, for an anti-dependency, the read that causes it.
+/// One edge of a cycle, as (source node, kind, SAT literal, read). The literal is the assumed write order that creates the edge,
+/// or `UNCONDITIONAL_EDGE_LITERAL` if the edge needs no assumption. The read is set for an anti-dependency that a read constraint
+/// adds.
 type RefutationCycleEdge = (u32, EdgeKind, u32, Option<PolygraphConstraint>);
 
-/// A dependency cycle, with the assumed write orders (as SAT literals) that it rules out.
+/// A dependency cycle, with the assumed write orders (as SAT literals) that create it. Those orders cannot all hold together.
 struct RefutingCycle {
     dependencies: Vec<Dependency>,
     assumed_literals: BTreeSet<u32>,
 }
 
-/// A case analysis in which every case ends in a cycle, with the assumed write orders (as SAT literals) that it rules out.
+/// A proof by cases that the write orders in `assumed_literals` (SAT literals) cannot all hold together. Each case orders further
+/// pairs of writers and ends in a dependency cycle.
 struct Subproof {
     case_analysis: VersionOrderCaseAnalysis,
     assumed_literals: BTreeSet<u32>,
@@ -139,8 +141,8 @@ impl RefutationBuilder {
         }
     }
 
-    /// Proves that every way of completing the write orders in `assumed` leads to a cycle. Returns `None` if it finds no proof
-    /// within `max_cycles` cycles and the step budget.
+    /// Proves that the write orders in `assumed` lead to a cycle, however the remaining pairs of writers are ordered. Returns
+    /// `None` if it finds no proof that has at most `max_cycles` cycles, or if the step budget runs out.
     fn refute_assumptions(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -276,8 +278,9 @@ impl RefutationBuilder {
         edges
     }
 
-    /// Finds a cycle in the known and assumed edges. It prefers the shortest cycle through one of `new_edges`; for parallel
-    /// snapshot isolation it then tries each read's anti-dependency.
+    /// Finds a cycle in `self.graph` plus the edges in `assumed`. Returns the shortest cycle through one of `new_edges`, if there
+    /// is one. Failing that, under parallel snapshot isolation, it looks for a cycle that the anti-dependency of one of
+    /// `read_constraints` closes.
     fn find_cycle(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -323,8 +326,8 @@ impl RefutationBuilder {
         best.map(|(_, cycle)| cycle)
     }
 
-    /// Returns the SAT literal that says "the writer of the version read precedes the constraint's other writer". Returns `None`
-    /// if the read saw the initial version, or if that pair of writers is not among the choices.
+    /// Returns the SAT literal that means "`constraint.writer_of_version_read` precedes `constraint.competing_writer`". Returns
+    /// `None` if the read saw the initial version, or if that pair of writers is not in `write_order_choices`.
     fn literal_for_constraint(&self, constraint: PolygraphConstraint) -> Option<u32> {
         if constraint.writer_of_version_read == NO_INDEX {
             return None;
@@ -340,7 +343,7 @@ impl RefutationBuilder {
         Some(2 * variable as u32 + u32::from(constraint.writer_of_version_read != pair.0))
     }
 
-    /// Finds a shortest path over known and assumed edges.
+    /// Finds a shortest path from `start` to `goal` in `self.graph` plus the edges in `assumed`.
     fn shortest_path(
         &mut self,
         assumed: &WriteOrderAssumptions,
@@ -383,8 +386,8 @@ impl RefutationBuilder {
         None
     }
 
-    /// Converts a cycle of graph edges into dependencies between transactions, and collects the assumed literals that it relies
-    /// on. `second_node` is the target of the first edge, and is only used in an assertion.
+    /// Converts a cycle of graph edges into dependencies between transactions. The result also lists the assumed write orders (as
+    /// SAT literals) that those edges rely on. `second_node` is the target of the first edge, and is only used in an assertion.
     fn explain_cycle(
         &self,
         explainer: EdgeExplainer<'_>,

@@ -91,8 +91,8 @@ impl AcyclicitySolver {
             + self.clauses.len() as u64 * BYTES_PER_CLAUSE
     }
 
-    /// Adds a variable and returns its index. `phase_hint` is a pair of nodes: a decision on the variable sets it to true if the
-    /// first then precedes the second in the topological order.
+    /// Adds a variable and returns its index. `phase_hint` is a pair of nodes `(a, b)` that guides decisions. When the solver has
+    /// to guess the variable's value, it picks true if `a` precedes `b` in the current topological order.
     pub(super) fn add_variable(&mut self, phase_hint: (u32, u32)) -> u32 {
         let variable = self.phase_hint_by_variable.len() as u32;
         self.phase_hint_by_variable.push(phase_hint);
@@ -111,7 +111,8 @@ impl AcyclicitySolver {
         variable
     }
 
-    /// An unsatisfiable core: the variables involved in the conflicts. It may not be minimal.
+    /// Returns an unsatisfiable core: variables whose constraints cannot all be met. It holds every variable that took part in a
+    /// conflict while solving, and those that forced their values, so it may not be minimal.
     pub(super) fn unsatisfiable_core(&self) -> Vec<u32> {
         let count = self.phase_hint_by_variable.len() as u32;
         let mut core: Vec<bool> = (0..count as usize)
