@@ -136,7 +136,8 @@ fn draft_step(
     Some(text)
 }
 
-/// The condition that a command was issued, such as `did(crash, n1)`. Words that are not plain identifiers are quoted.
+/// Returns the text of a condition that holds once the learner has issued this command. For example, `crash n1` gives `did(crash,
+/// n1)`. Words that are not plain identifiers are quoted.
 fn condition_matching_issued_command(command_text: &str) -> String {
     let plain = |word: &&str| word.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '@' | '_'));
     let quoted = command_text.split(' ').map(|word| match word {

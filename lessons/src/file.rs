@@ -57,10 +57,10 @@ const MAX_STEPS_PER_LESSON: usize = 60;
 /// The largest `N` allowed in a step's `search N` action, which tests a program in `N` generated runs.
 const MAX_RUNS_PER_SEARCH_ACTION: u64 = 1_000;
 
-/// The UI elements that a step can reveal with `show:`. An element is hidden until the step that reveals it.
+/// The UI elements that a lesson step can reveal with a `show:` line. An element that a step lists stays hidden until that step.
 ///
-/// Two entries are modes. `plain` is for complete beginners: from that step on, the UI shows only the elements that have been
-/// revealed, and nothing that uses technical terms. `lists` displays each node's stored items beside the node.
+/// `plain` and `lists` turn on a display mode instead of revealing an element. `plain` is for complete beginners: it hides
+/// technical terms and every element that has not been revealed. `lists` displays each node's stored items beside the node.
 pub const REVEALABLE_UI_ELEMENTS: &[&str] = &[
     "plain",
     "lists",
@@ -84,7 +84,7 @@ pub struct Lesson {
     pub title: String,
     /// The name of the learning path that it belongs to, such as `write it yourself`.
     pub path: String,
-    /// Its position on the path, from 1.
+    /// The lesson's position in its learning path, counting from 1.
     pub number: u32,
     /// The ID of the lab that it uses.
     pub lab: String,
@@ -102,10 +102,10 @@ pub struct Lesson {
     pub source: String,
     /// The one-sentence takeaway.
     pub say: String,
-    /// The links to offer when the lesson ends. Each is a lesson ID, a failure from the gallery (`failure redis`), or a lab with
-    /// settings (`raft reads=lease`).
+    /// The links to offer when the lesson ends. Each is a lesson ID, an entry in the app's gallery of failures (`failure redis`),
+    /// or a lab ID with settings (`raft reads=lease`).
     pub next: Vec<String>,
-    /// The programs that its steps can load, as name and source code.
+    /// The node programs that the lesson's steps can load into the simulated nodes, as (name, source code).
     pub programs: Vec<(String, String)>,
     /// The steps, in order.
     pub steps: Vec<LessonStep>,
@@ -133,7 +133,7 @@ pub struct LessonStep {
     pub first: Vec<StepAction>,
     /// The `play:` condition. The step begins by playing the run automatically until this holds, and then pauses for the learner.
     pub play: Option<Condition>,
-    /// The text shown while the run plays.
+    /// The status text shown while the step plays the run automatically, until its `play:` condition holds.
     pub meanwhile: String,
     /// The prediction question, if any.
     pub predict: Option<PredictionQuestion>,
@@ -182,8 +182,8 @@ pub struct AnswerChoice {
     pub text: String,
     /// The choice is correct if this condition holds in the learner's run.
     pub when: Option<Condition>,
-    /// Whether this choice is marked as correct with `*`. That is used instead of `when` in a question whose answer does not
-    /// depend on the run.
+    /// Whether the lesson file marks this choice as always correct, with `*`. If the answer depends on what happens in the run, a
+    /// choice has a condition in [`Self::when`] instead.
     pub right: bool,
     /// The feedback for a learner who picks this choice.
     pub reply: Paragraph,
@@ -202,9 +202,9 @@ pub enum StepAction {
     Until(Condition),
     /// Rewind the run to the start of the step with this ID.
     Back(String),
-    /// Jump to the time that this expression evaluates to.
+    /// Move the playback to the time that this expression evaluates to. Written as `look EXPRESSION`.
     Look(Condition),
-    /// Load the lesson's program with this name, and replay the run from the start.
+    /// Make the nodes run the source code that the lesson defines under this name, and replay the run from the start.
     Program(String),
     /// Search this many generated runs of the current program for a guarantee violation. The action succeeds if none has one. See
     /// [`run::Playback::violation_free_search_run_count`].
@@ -315,7 +315,7 @@ fn is_indented(line: &str) -> bool {
     line.starts_with('\t') || line.chars().take_while(|c| c.is_whitespace()).count() >= 2
 }
 
-/// The text after the bullet, if the line is a choice of a question.
+/// Returns the text after the bullet if `line` is an item of a bulleted list, such as one of a question's choices.
 fn strip_bullet(line: &str) -> Option<&str> {
     let rest = line.strip_prefix(crate::markdown::BULLET_CHARS)?;
     rest.starts_with(char::is_whitespace).then(|| rest.trim_start())
@@ -456,7 +456,8 @@ impl LessonParser<'_> {
         Ok(())
     }
 
-    /// Parses a program block if one starts at the current line. Returns whether it did.
+    /// Parses a fenced code block marked `program NAME`, if one starts at the current line, and adds its code to
+    /// `lesson.programs`. Returns whether there was such a block.
     fn parse_program_block(&mut self, lesson: &mut Lesson) -> Result<bool, LessonFileError> {
         let Some(name) = self.current_line().and_then(|line| strip_leading_word(line, "```program")) else {
             return Ok(false);
@@ -804,7 +805,7 @@ impl LessonParser<'_> {
     }
 
     /// Parses the text after `see:` in an answer's feedback, as an expression for the time that "Show me" jumps to. Returns
-    /// `None` for a target such as `lab raft`, which refers to further material instead of a time.
+    /// `None` for text such as `lab raft`, which names a lab instead of a time.
     fn parse_feedback_jump_time(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }
     }

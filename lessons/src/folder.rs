@@ -15,7 +15,7 @@ pub const MAX_COURSE_LESSONS: usize = 100;
 /// The maximum total size of a course, in bytes. It has to fit in a browser's storage.
 pub const MAX_COURSE_BYTES: usize = 5 * MAX_FILE_BYTES;
 
-/// The type of a teacher's file.
+/// The kinds of file that a teacher can write for a course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CourseFileKind {
     /// A lesson.
@@ -172,7 +172,7 @@ impl LessonFolder {
 pub struct CourseManifest {
     /// The course's title.
     pub title: String,
-    /// The line number and file name of each lesson, in order.
+    /// The course's lessons, in order. Each is (number of the line in `course.md` that lists it, file name).
     pub files: Vec<(usize, String)>,
 }
 

@@ -6,8 +6,9 @@ use crate::file::{Lesson, LessonStep};
 use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession};
 
-/// When a correct choice is long enough to give itself away, as `(percent, characters)`. Its length must exceed this percentage
-/// of the longest other choice's, and also exceed that length by more than this many characters.
+/// The two thresholds above which a correct choice is so long that it gives the answer away, as `(percent, characters)`. Both
+/// must be exceeded. For example, `(150, 15)` means over 1.5 times as long as the longest other choice, and over 15 characters
+/// longer.
 const GIVEAWAY_CHOICE_PERCENT_AND_CHARS: (usize, usize) = (150, 15);
 
 /// The order in which to show a step's answer choices, as indices into its list of choices. The shuffle is the same for every

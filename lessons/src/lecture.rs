@@ -19,7 +19,8 @@ pub struct Lecture {
 /// Replays a lesson and builds its presentation.
 ///
 /// # Errors
-/// Fails if a step cannot be completed or undoes what an earlier step showed. A presentation is one continuous run.
+/// Fails if a step cannot be completed. Also fails if a step rewinds the run and changes a part that an earlier step showed,
+/// because a presentation must be one continuous run.
 pub fn build_lecture(lesson: impl Into<LessonHandle>) -> Result<Lecture, String> {
     let (mut session, mut playback) = LessonSession::begin(lesson)?;
     let mut stops: Vec<(Time, String, Run)> = Vec::new();

@@ -196,9 +196,9 @@ pub type LessonTextLookup = fn(&str) -> Option<&'static str>;
 
 static LESSON_TEXT_LOOKUP: OnceLock<LessonTextLookup> = OnceLock::new();
 
-/// Registers the function that supplies the built-in lessons' texts, which a WebAssembly build leaves out. Until this is called,
-/// [`all`] is empty in such a build, and the only built-in lesson that [`find`] finds is the first. Other builds include every
-/// text and do not need this.
+/// Registers the function that supplies the texts of the built-in lessons. Only a WebAssembly build needs this, because it embeds
+/// just the first lesson's text. Until it is called in such a build, [`all`] is empty and [`find`] finds no other built-in
+/// lesson.
 pub fn set_lesson_text_lookup(source: LessonTextLookup) {
     LESSON_TEXT_LOOKUP.get_or_init(|| source);
 }
@@ -220,7 +220,7 @@ pub fn lessons_on_learning_path(path: &str) -> Vec<&'static Lesson> {
     lessons
 }
 
-/// Looks up a built-in or bundled lesson by its ID.
+/// Looks up a lesson by its ID, among the built-in lessons and those added with [`register_lessons`].
 pub fn find(id: &str) -> Option<&'static Lesson> {
     let Some(index) = BUILT_IN_LESSON_TEXTS.iter().position(|(name, _)| *name == id) else {
         return bundled::find_bundled_lesson(id);

@@ -50,7 +50,7 @@ impl Paragraph {
     /// Parses a paragraph.
     ///
     /// # Errors
-    /// Fails if a live value is not closed or its expression is invalid.
+    /// Fails if a computed value, written as `[TEXT](= EXPRESSION)`, lacks its closing parenthesis or has an invalid expression.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut pieces = Vec::new();
         let mut rest = text;

@@ -17,8 +17,8 @@ use std::collections::VecDeque;
 
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
-/// The maximum number of events to simulate while waiting for a condition to become true. Also the event budget for each call to
-/// `Playback::advance_pending_work`.
+/// The maximum number of events to simulate while waiting for a condition to become true. The same number is used as the batch
+/// size when a run is replayed with `Playback::advance_pending_work`.
 const CONDITION_WAIT_EVENT_BUDGET: u64 = 300_000;
 
 /// The learner's phase within a step.
@@ -95,9 +95,11 @@ pub struct LessonSession {
     queued_actions: VecDeque<StepAction>,
     /// The time at which the `wait` action at the front of the queue ends.
     wait_action_ends_at: Option<Time>,
-    /// Whether the learner has asked for this step's solution to be performed, and none of its actions has failed since.
+    /// Whether the learner has asked to have the current step's solution performed. Reset to false if one of the solution's
+    /// actions fails.
     has_learner_requested_solution: bool,
-    /// Whether a recorded `search` passes without being run. See [`LessonSession::skip_solution_program_tests`].
+    /// Whether to skip the `search` actions in a recorded solution, which test a program in many generated runs. A skipped search
+    /// counts as passed. See [`LessonSession::skip_solution_program_tests`].
     skips_solution_program_tests: bool,
 }
 
@@ -157,9 +159,9 @@ impl LessonSession {
         Ok((session, playback))
     }
 
-    /// Makes every later `search` action in a recorded solution count as passed without being run. The UI uses this when it skips
-    /// a step or resumes a lesson after it, because a search could block it for a minute. The searches still run in
-    /// [`crate::check`], and in the UI after [`LessonSession::queue_solution`].
+    /// From now on, skips the `search` actions in recorded solutions and counts them as passed. A search tests a program in many
+    /// generated runs, which could block the UI for a minute. The UI therefore calls this when it skips a step or resumes a
+    /// lesson at a later step. The searches still run in [`crate::check`], and in the UI after [`LessonSession::queue_solution`].
     pub fn skip_solution_program_tests(&mut self) {
         self.skips_solution_program_tests = true;
     }
@@ -195,8 +197,8 @@ impl LessonSession {
     }
 
     /// Whether a UI element, one of [`crate::file::REVEALABLE_UI_ELEMENTS`], is visible in the current step. An element that a
-    /// `show:` line lists is visible from that step on. Any other element is visible until a step turns on beginner mode with
-    /// `show: plain`, except that `plain` and `lists` are off unless listed.
+    /// `show:` line lists is hidden before that step and visible from then on. An element that no step lists is visible until a
+    /// step turns on beginner mode with `show: plain`. The modes `plain` and `lists` are off until a step lists them.
     pub fn is_ui_element_visible(&self, element: &str) -> bool {
         let (before, after) = self.lesson.steps.split_at(self.step_index + 1);
         let brings = |steps: &[LessonStep], element: &str| {
@@ -266,9 +268,10 @@ impl LessonSession {
         };
     }
 
-    /// Queues the step's recorded solution, which [`LessonSession::play_until_phase_change`] then performs as the run plays. If
-    /// the learner has changed the run, this first rewinds to the start of the step and keeps their attempt as a branch, unless
-    /// the step has a `play:` line. Does nothing unless the step is waiting for the learner to act.
+    /// Queues the step's recorded solution, for [`LessonSession::play_until_phase_change`] to perform as the run plays. Does
+    /// nothing unless the step is waiting for the learner to act. If the learner has changed the run, this first rewinds to the
+    /// start of the step and keeps their attempt as a branch. A step that begins by playing automatically (with a `play:` line)
+    /// is never rewound.
     pub fn queue_solution(&mut self, playback: &mut Playback) {
         if self.phase != StepPhase::AwaitingLearnerAction {
             return;
@@ -298,8 +301,9 @@ impl LessonSession {
         self.run_at_step_start() == Some(playback.run())
     }
 
-    /// Whether the learner has asked for the step's solution to be performed and it has not yet completed the step. If the
-    /// solution runs the learner's own program, which may never succeed, this is true only until its last action is done.
+    /// Whether the step's solution is being performed at the learner's request. This normally stays true until the step is
+    /// complete. A solution that runs the learner's own program may never complete the step, so it counts as over after its last
+    /// action.
     pub fn is_solution_playback_in_progress(&self) -> bool {
         // The learner's program may never reach the goal, so the button and the hints return once the actions are done.
         let may_have_failed = self.queued_actions.is_empty() && self.solution_uses_learner_program();
@@ -308,16 +312,17 @@ impl LessonSession {
             && !may_have_failed
     }
 
-    /// Whether the current step carries over the learner's program from an earlier step (with `continue`), and its recorded
-    /// solution runs that program instead of loading another.
+    /// Whether the current step's recorded solution runs the learner's own program. That is so if the step carries over their
+    /// code from an earlier step (with `continue`) and the solution does not load other code.
     fn solution_uses_learner_program(&self) -> bool {
         self.step().step_supplying_starting_program(&self.lesson).is_some()
             && !self.step().is_programming_exercise()
     }
 
-    /// Returns the run from which to search for failures in the learner's program, or `None` unless the step's `until:` condition
-    /// calls `survived()`. The run has no commands, and has the settings that the step began with. Its program, and any setting
-    /// that the step's solution changes, come from `learner_run`.
+    /// Returns the run on which to base the generated runs that test the learner's program. Returns `None` unless the lab runs a
+    /// program and the step's `until:` condition calls `survived()`, which counts the test runs passed. The run has no commands
+    /// and has the settings that the step began with. Only the program, and any setting that the step's solution changes, are
+    /// taken from `learner_run`.
     pub fn base_run_for_testing_program(&self, learner_run: &Run) -> Option<Run> {
         let checkpoint = self.checkpoints.get(self.step_index)?;
         checkpoint.run.lab().code(&checkpoint.parameters)?;
@@ -338,8 +343,8 @@ impl LessonSession {
         Some(run)
     }
 
-    /// Whether the next queued action of the step's solution is a `search`. The session does not run that search itself, but
-    /// waits for the UI to run it.
+    /// Whether the step's solution is waiting at a `search` action, which tests the program in many generated runs. The session
+    /// does not run those tests itself, but waits for the UI to run them.
     pub fn is_waiting_for_program_tests(&self) -> bool {
         matches!(self.queued_actions.front(), Some(StepAction::Search(_)))
     }
@@ -640,8 +645,9 @@ impl LessonSession {
         Ok(())
     }
 
-    /// Performs `actions` in order, and then advances the run until the step's `until:` condition holds. Fails if an action fails
-    /// or the condition is not met in time.
+    /// Performs `actions` in order, and then advances the run until the step's `until:` condition holds. Fails if an action
+    /// fails, or if the condition is still false after [`MAX_CONDITION_WAIT`] of simulated time or
+    /// [`CONDITION_WAIT_EVENT_BUDGET`] events.
     pub(crate) fn perform_actions(
         &mut self,
         actions: &[&StepAction],
@@ -780,8 +786,9 @@ impl LessonSession {
         SolutionReplayError { step: self.step().id.clone(), action, reason: reason.to_owned() }
     }
 
-    /// Evaluates the expression that gives the target time of a "Show me" link or a `look` action. It tries the current step's
-    /// events first, and the whole run if that finds nothing.
+    /// Evaluates the expression that gives the target time of a "Show me" link or a `look` action. It first considers only the
+    /// events that the current step's conditions see. If the event that the expression names is not among them, it considers the
+    /// whole run.
     pub(crate) fn evaluate_jump_time(
         &self,
         time_expression: &Condition,

@@ -14,15 +14,16 @@ pub(crate) fn parse_absolute_or_relative_reference(reference: &str) -> Option<(O
     }
 }
 
-/// If `action` is a `continue` action, returns the step that it refers to as (lesson ID, step ID). The lesson ID is `None` for a
-/// step of the same lesson.
+/// Parses a `continue` action, which carries over the learner's code from an earlier step. Returns that step as (lesson ID, step
+/// ID), where the lesson ID is `None` for the same lesson. Returns `None` for any other action.
 pub(crate) fn parse_continue_command_target(action: &StepAction) -> Option<(Option<&str>, &str)> {
     let StepAction::Command(text) = action else { return None };
     parse_absolute_or_relative_reference(text.strip_prefix("continue ")?)
 }
 
 impl LessonStep {
-    /// The IDs of the lesson and the step whose program this step continues. `lesson` is the lesson that contains this step.
+    /// Returns the earlier step from which this step takes over the learner's code, as (lesson ID, step ID). Returns `None` if
+    /// this step's setup has no `continue` action. `lesson` is the lesson that contains this step.
     pub fn step_supplying_starting_program<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
         let (other, step) = self.first.iter().find_map(parse_continue_command_target)?;
         Some((other.unwrap_or(&lesson.id), step))
@@ -35,7 +36,8 @@ impl LessonStep {
 }
 
 impl Lesson {
-    /// The text of one of this lesson's programs. `LESSON~NAME` names a program of a built-in lesson.
+    /// Returns the source code of the node program that this lesson defines under `name`. A name of the form `LESSON~NAME` refers
+    /// to the program `NAME` of the built-in lesson `LESSON`.
     pub fn node_program_source(&self, name: &str) -> Option<&str> {
         if let Some((_, text)) = self.programs.iter().find(|(known, _)| known == name) {
             return Some(text);

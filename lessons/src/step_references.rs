@@ -18,8 +18,8 @@ pub fn split_lesson_and_step(reference: &str) -> (&str, Option<&str>) {
     }
 }
 
-/// Formats a reference to a lesson's step as `LESSON~STEP`, such as `lost-write~tea`. If the lesson is not built in, returns just
-/// `lesson`.
+/// Formats a reference to a lesson's step as `LESSON~STEP`, such as `lost-write~tea`. Only built-in and registered lessons
+/// support such references, so for any other lesson this returns `lesson` alone.
 pub fn format_step_reference(lesson: &str, step: &str) -> String {
     if crate::lesson_exists(lesson) { format!("{lesson}~{step}") } else { lesson.to_owned() }
 }
@@ -47,7 +47,7 @@ impl LessonStep {
 }
 
 impl Lesson {
-    /// Whether this is the review at the end of a built-in path.
+    /// Whether this is a review lesson, which ends a built-in learning path and revisits its topics.
     pub fn is_review_lesson(&self) -> bool {
         self.id.starts_with("review-") && crate::lesson_exists(&self.id)
     }

@@ -29,8 +29,9 @@ pub(super) fn setting_name_in_param_call(node: &Expression) -> Option<&str> {
     }
 }
 
-/// Whether `word` is an alias of `value`, or its wording in another release. `expression` is the expression that produced
-/// `value`, and determines which aliases apply: a setting's choices for `param(…)`, and role names for `role(…)`.
+/// Whether `word`, as written in a condition, is another spelling of `value`, the result of `expression`. For `param(…)` it may
+/// be an alias of the setting's value, and for `role(…)` an alias of the role. For any other call, the two may be the old and the
+/// current wording of a text that the lab has reworded.
 pub(super) fn is_alias_of_expression_value(
     names: DisplayNames,
     expression: &Expression,
@@ -49,8 +50,8 @@ pub(super) fn is_alias_of_expression_value(
     }
 }
 
-/// All spellings that match `word`, the word at `position` in a `did(…)` condition: the word itself and the IDs for which it may
-/// be an alias. Position 0 is the command's name.
+/// Returns the spellings that one argument of a `did(…)` condition may have in an issued command. These are `word` itself and any
+/// IDs for which it is an alias. `position` is the argument's index, where 0 is the command's name.
 pub(super) fn command_word_spellings(names: DisplayNames, position: usize, word: &str) -> Vec<String> {
     let mut words = vec![word.to_owned()];
     if position == 0 {

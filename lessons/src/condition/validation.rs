@@ -96,7 +96,7 @@ impl<'a> ConditionValidator<'a> {
         Self { run, guarantee_ids: OnceCell::new(), sampled_names: OnceCell::new() }
     }
 
-    /// Checks that an expression is true or false, and that its names exist. See [`Condition::validate_as_boolean`].
+    /// Checks that `condition` is a Boolean expression and that the names in it exist. See [`Condition::validate_as_boolean`].
     pub(crate) fn validate_condition(&self, condition: &Condition) -> Result<(), String> {
         self.validate_boolean(&condition.root)
     }
@@ -354,8 +354,8 @@ fn validate_actor_name(run: &Run, function: &str, actor: &str) -> Result<(), Str
     }
 }
 
-/// The IDs that a condition can pass to `holds(…)` and `broken(…)`: every guarantee that is checked in `run`, even one that does
-/// not apply to it, and the lab's safety invariants.
+/// Returns the IDs that a condition can pass to `holds(…)` and `broken(…)`. These are the lab's safety invariants and all of its
+/// guarantees, including those that it does not promise with the settings of `run`.
 pub(crate) fn guarantee_ids_usable_in_conditions(run: &Run) -> Vec<&'static str> {
     let playback = Playback::new(run.clone());
     let guarantees = playback.guarantee_statuses().iter().map(|promise| promise.guarantee);
@@ -372,7 +372,8 @@ pub(crate) fn guarantee_ids_usable_in_conditions(run: &Run) -> Vec<&'static str>
 /// The simulated length of each run that is played to discover a lab's fact and message names.
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 
-/// Collects the names in two samples of `run`, one with chaos and one without. Rare names may be missing.
+/// Collects the fact, message and field names that the lab of `run` uses. It simulates `run` once without random faults and once
+/// with many, so names that occur rarely may be missing.
 pub fn collect_names_from_sample_runs(run: &Run) -> ObservedProtocolNames {
     let mut seen = ObservedProtocolNames::default();
     for chaos in [ChaosLevel::None, ChaosLevel::High] {

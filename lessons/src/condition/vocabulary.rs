@@ -47,8 +47,8 @@ impl LabNameCategory {
 pub(crate) struct KnownLabNames {
     run: Run,
     known_names: SortedSet<(LabNameCategory, &'static str)>,
-    /// The source code of the user programs that the nodes may run. A program defines its own message, field and role names, so
-    /// any word in it counts as known for those.
+    /// The source code of the user programs that the nodes may run. A program can define its own messages, fields and roles, so
+    /// any word in this text is accepted as the name of one.
     node_program_source_text: String,
     sample_run_count: u64,
 }

@@ -30,21 +30,25 @@ use crate::value::Value;
 
 /// The maximum number of ways to match one key's repeated appends to the values that were read. A key with more is not rewritten.
 const MAX_WRITE_READ_MATCHINGS: usize = 256;
-/// Limits the work of rewriting one key's appends. The key is not rewritten if the number of ways to match its appends to the
-/// values read, multiplied by its number of operations, exceeds this.
+/// The maximum number of operations to rewrite for one key, summed over all attempts. Each way of matching the key's reads to its
+/// appends is one attempt, which rewrites all of its operations. A key that could exceed the limit is left unchanged.
 const MAX_OPERATION_REWRITES_PER_KEY: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
 #[derive(Clone, Debug)]
 pub struct RewrittenAppendHistory {
-    /// The rewritten history, with the same operations. On rewritten keys, values are replaced by numbers.
+    /// The rewritten history, with one operation for each original one. On rewritten keys, appends have become compare-and-sets
+    /// or writes, and each string or list has been replaced by an integer ID.
     pub history: History,
-    /// The keys on which a value was appended more than once, and none of the several ways of matching reads to those appends is
-    /// linearizable. `history` uses only one of the matchings, so a violation in it may not be the whole explanation.
+    /// The keys whose rewrite is only one of several possible ones. If a value was appended to a key more than once, a read could
+    /// have seen any of those appends. A key is listed if there were several ways to match reads to appends and none was
+    /// linearizable. `history` uses the first, so a violation in it may not be the whole explanation.
     pub ambiguous: Vec<Option<Arc<str>>>,
 }
 
-/// Rewrites appends as compare-and-sets and writes on every key that allows it. Returns `None` if no key does.
+/// Rewrites appends as compare-and-sets and writes, so that the history can be checked like one of plain registers. A key is left
+/// unchanged if it has no appends or cannot be rewritten, for example because one appended string is a prefix of another. Returns
+/// `None` if no key was rewritten.
 ///
 /// # Errors
 /// Never in practice: the result is as well formed as the input.
@@ -92,7 +96,7 @@ struct AppendedFragment {
     /// The operations that append or write this fragment, as indexes into the key's operations.
     writing_ops: Vec<u32>,
     is_full_overwrite: bool,
-    /// The trie nodes that end in this fragment, in order of discovery.
+    /// The trie nodes of the values that end with this fragment, in the order in which they were added to the trie.
     nodes_ending_with_fragment: Vec<u32>,
 }
 
@@ -116,7 +120,8 @@ pub(crate) enum AppendFragmentInterner<'a> {
 }
 
 impl<'a> AppendFragmentInterner<'a> {
-    /// Creates an empty dictionary of the right kind for `value`: string fragments or list elements.
+    /// Creates an empty interner for values like `value`: one for strings if `value` is a string, and otherwise one for list
+    /// elements.
     pub(crate) fn empty_for_value(value: &Value) -> Self {
         match value {
             Value::Text(_) => AppendFragmentInterner::Texts(BTreeMap::new()),
@@ -124,8 +129,8 @@ impl<'a> AppendFragmentInterner<'a> {
         }
     }
 
-    /// Returns the ID of a fragment (a value that is appended or written), assigning it `next_id` if it is new. Returns `None`
-    /// for an empty string, and if strings would be mixed with list elements.
+    /// Returns the ID of the appended or written value `piece`, assigning it `next_id` if it is new. Returns `None` if `piece` is
+    /// an empty string or is of the wrong kind: an interner holds either only strings or only non-string list elements.
     pub(crate) fn intern_fragment(&mut self, piece: &'a Value, next_id: u32) -> Option<u32> {
         match (self, piece) {
             (AppendFragmentInterner::Texts(texts), Value::Text(text)) if !text.is_empty() => {
@@ -212,9 +217,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some(Self { fragment_dictionary, fragments, trie_nodes: vec![nothing] })
     }
 
-    /// Rewrites one key's operations, trying each way of matching repeated appends to the values that were read until one is
-    /// linearizable. The returned flag is true if there were several matchings and none was linearizable, in which case the first
-    /// is used. Returns `None` if there are too many to try.
+    /// Rewrites one key's appends as compare-and-sets and writes. If a value was appended more than once, there may be several
+    /// ways to match reads to appends, and the first linearizable one is used. If none of several is linearizable, the first is
+    /// used and the returned flag is true. Returns `None` if there are too many to try.
     fn rewrite_preferring_linearizable_matching(
         mut self,
         operations: &[&Operation],
@@ -245,8 +250,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some((first?, true))
     }
 
-    /// Returns the index of the trie node for a value that a read returned, adding nodes as needed. If no sequence of writes and
-    /// appends could have built the value, it gets a new node that no operation produces.
+    /// Adds a value that a read returned to the trie, and returns the index of its node. A value that no sequence of writes and
+    /// appends could have built gets a new node of its own. No write or append is ever matched to that node.
     fn intern_trie_node(&mut self, value: &Value) -> u32 {
         let Some(parts) = self.fragment_dictionary.split_into_fragments(value) else {
             return self.add_trie_node(0);
@@ -276,8 +281,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         self.trie_nodes.len() as u32 - 1
     }
 
-    /// Lists the ways of matching the writes and appends to the values that were read. Each matching has one entry per operation:
-    /// the trie node of the value that it produced, if any. Returns `None` if there are more than [`MAX_WRITE_READ_MATCHINGS`].
+    /// Lists every way to decide which write or append produced each value that was read. Each such matching has one entry per
+    /// operation: the index in `trie_nodes` of the value that the operation produced, or `None` if no read saw it. Returns `None`
+    /// if there are more than [`MAX_WRITE_READ_MATCHINGS`] matchings.
     fn candidate_write_read_matchings(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
         let mut assignments = vec![vec![None; operations.len()]];
         for AppendedFragment { writing_ops, nodes_ending_with_fragment, .. } in &self.fragments {
@@ -321,9 +327,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some(assignments)
     }
 
-    /// Whether it is impossible for both appends to have produced their values. Each is given as (index in `operations`, trie
-    /// node of the value). It is impossible if the append that produced the longer value finished before the one that produced
-    /// its prefix began.
+    /// Whether matching these two appends to these values would contradict real-time order. `one` and `other` are each (the
+    /// append's index in `operations`, trie node of the value that it would produce). They contradict it if one value is a prefix
+    /// of the other, but the append of the longer value finished before the other append began.
     fn append_order_contradicts_real_time(
         &self,
         operations: &[&Operation],
@@ -337,7 +343,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
         contradicts(one, other) || contradicts(other, one)
     }
 
-    /// Whether the value of `ancestor` is a prefix of the value of `node`.
+    /// Whether the string or list at `ancestor` is a prefix of, or equal to, the one at `node`. Both are indexes into
+    /// `trie_nodes`.
     fn is_trie_ancestor_or_self(&self, ancestor: u32, mut node: u32) -> bool {
         while self.trie_nodes[node as usize].depth > self.trie_nodes[ancestor as usize].depth {
             node = self.trie_nodes[node as usize].parent;
@@ -345,8 +352,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         node == ancestor
     }
 
-    /// Rewrites one key's operations as reads, writes and compare-and-sets of trie nodes. For each operation, `observed_nodes`
-    /// gives the node of the value that it read, and `produced_nodes` that of the value that it produced.
+    /// Rewrites one key's operations as register reads, writes and compare-and-sets. Each string or list is replaced by its index
+    /// in the trie of values read. Both slices have one entry per operation: `observed_nodes` holds the index of the value that
+    /// it read, and `produced_nodes` the index of the value that it left in the key.
     fn rewrite_with_matching(
         &self,
         operations: &[&Operation],
@@ -376,7 +384,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 }
 
-/// The value that stands for a trie node in the rewritten history: nil for the root, and otherwise the node's index.
+/// Returns the register value that replaces a string or list in the rewritten history. `node` is that string's or list's index in
+/// the trie of values read. The root (the empty value) becomes nil, and any other node becomes its index as an integer.
 fn trie_node_value(node: u32) -> Value {
     match node {
         0 => Value::Nil,

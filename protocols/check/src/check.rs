@@ -78,8 +78,8 @@ pub struct HistoryCheckOptions {
     pub memory: Option<u64>,
     /// The limit for bounded staleness. Without one, staleness is only measured.
     pub bound: StalenessBound,
-    /// How long after the last write reads may still disagree without violating convergence. This time and `bound`
-    /// are in nanoseconds if the history has timestamps.
+    /// How long after the last write reads may still disagree without violating convergence. Like the time limit in
+    /// [`Self::bound`], it is in nanoseconds if the history has timestamps, and otherwise in history events.
     pub settle: u64,
 }
 
@@ -89,7 +89,7 @@ pub const DEFAULT_MEMORY_LIMIT_BYTES: u64 = 2_000_000_000;
 /// How many steps each job may run in its first turn. Jobs take turns, and the turns double in length each round.
 const INITIAL_STEPS_PER_TIME_SLICE: u64 = 250_000;
 
-/// The default step budget, which amounts to minutes of work.
+/// The default limit on the work of a whole check, in the steps that [`HistoryCheck::advance`] counts. Using it up takes minutes.
 pub const DEFAULT_STEP_BUDGET: u64 = 2_000_000_000;
 
 /// Why a history cannot be checked as requested.
@@ -97,16 +97,18 @@ pub const DEFAULT_STEP_BUDGET: u64 = 2_000_000_000;
 #[non_exhaustive]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum HistoryCheckError {
-    /// The guarantee does not apply to the history's model.
+    /// The guarantee does not apply to the history's data model, such as a register or a queue. `known` lists the guarantees that
+    /// do.
     #[error("{guarantee} does not apply to the {model} model; choose from {known}")]
     NotOfModel { guarantee: Guarantee, model: DataModelName, known: String },
     /// The history lacks the information that the guarantee needs.
     #[error("cannot check {guarantee} on this history, because {because}")]
     NotOfHistory { guarantee: Guarantee, because: &'static str },
-    /// The model does not support one of the operations.
+    /// The history's data model, such as a register or a queue, does not support one of the operations. `line` is the operation's
+    /// line in the file, if known.
     #[error("{}{error}", error_line_prefix(*.line))]
     Model { line: Option<u64>, error: ModelError },
-    /// The transactions recorded by a run do not form a valid history.
+    /// The `txn` operations that a simulated run recorded could not be converted into a transaction history. `because` says why.
     #[error("{because}")]
     NoTransactions { because: String },
 }
@@ -149,8 +151,9 @@ impl GuaranteeResult {
         Self { guarantee, holds: None, witness: None, evidence: None, undecided: Some(reason.into()) }
     }
 
-    /// Renumbers the operations to match the file, by dropping the first `synthetic_count` synthetic ones that set initial
-    /// values: see [`ImportedHistory::made_up`].
+    /// Renumbers the operations in the witness and the counterexample to match the history file. The checked history starts with
+    /// `synthetic_count` operations that only set initial values and are not in the file (see [`ImportedHistory::made_up`]). They
+    /// are removed, and later indexes shift down.
     pub fn renumbered_to_match_file(mut self, synthetic_count: u32) -> Self {
         let synthetic_count = u64::from(synthetic_count);
         if synthetic_count == 0 {
@@ -177,11 +180,12 @@ impl GuaranteeResult {
 /// The justification for a guarantee that holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct GuaranteeWitness {
-    /// A sentence that says why the guarantee holds: an order, a measurement or a stronger guarantee.
+    /// A sentence that says why the guarantee holds. For example, it may say that a valid order of the operations exists, report
+    /// a measurement, or name a stronger guarantee that holds.
     pub sentence: String,
-    /// The witness order, if there is one, as zero-based operation indexes. Operations that need not have taken
-    /// effect are omitted. In an order of snapshots, each transaction appears twice: at its snapshot and at its
-    /// commit.
+    /// An order of the operations that satisfies the guarantee, as zero-based operation indexes. Empty if there is no such order
+    /// to show. Operations that need not have taken effect are omitted. For a model such as snapshot isolation, the order may
+    /// list each transaction twice: where it takes its snapshot and where it commits.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub order: Vec<u64>,
 }
@@ -203,7 +207,8 @@ pub struct Counterexample {
     pub sentence: String,
     /// The operations involved.
     pub operations: Vec<CounterexampleOperation>,
-    /// The steps of the argument. In a case analysis, the steps of each case are indented by two spaces.
+    /// The reasoning that shows why these operations violate the guarantee, one step per entry. Where the reasoning splits into
+    /// cases, the steps of each case are indented by two spaces.
     pub because: Vec<String>,
 }
 
@@ -230,7 +235,8 @@ pub struct CounterexampleOperation {
     pub invoked: Option<i64>,
     /// When the operation completed, in nanoseconds by the file's clock. `None` if its outcome is unknown.
     pub answered: Option<i64>,
-    /// Whether the counterexample includes this operation only because it wrote a value that another of its operations read.
+    /// Whether this operation is included only as the source of a value: it wrote what another operation in the counterexample
+    /// read.
     pub source: bool,
 }
 
@@ -265,8 +271,8 @@ impl CounterexampleOperation {
     }
 }
 
-/// Converts a run's `txn` operations into a transaction history, as the file reader would. Other histories are
-/// returned unchanged.
+/// Converts a history of `txn` operations, as a simulated run records it, into the transaction history that reading it from a
+/// file would give. Other histories are returned unchanged.
 fn into_transactions(imported: ImportedHistory) -> Result<ImportedHistory, HistoryCheckError> {
     let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
     if !imported.model.is_transactional() {
@@ -345,7 +351,7 @@ pub struct HistoryCheck {
     steps_used_in_time_slice: u64,
     /// How many steps a job may use before the next job gets a turn.
     steps_per_time_slice: u64,
-    /// How many turns have ended so far.
+    /// The number of time slices that have ended so far. A time slice is one job's turn in the round-robin schedule.
     elapsed_time_slice_count: usize,
     /// Whether jobs take turns. Transaction jobs do not, because each builds on the previous one.
     runs_jobs_round_robin: bool,
@@ -355,7 +361,8 @@ pub struct HistoryCheck {
     model_results_of_finished_jobs: Vec<CheckedModelResult>,
     /// Whether the history has no response that could have revealed a violation.
     is_history_vacuous: bool,
-    /// Whether no read could have revealed a lost write.
+    /// Whether the history's reads are too uninformative to detect a lost write. If so, a guarantee against lost writes is
+    /// reported as undecided instead of holding.
     reads_cannot_reveal_lost_write: bool,
 }
 
@@ -430,7 +437,8 @@ impl HistoryCheck {
         self.unfinished_jobs.is_empty()
     }
 
-    /// Moves on to the next job, so that a slow job does not starve the fast ones. Turns double in length each round.
+    /// Ends the running job's time slice and switches to the next job, so that a slow job does not starve the fast ones. The
+    /// length of a time slice doubles after each round.
     fn rotate_to_next_job(&mut self) {
         self.unfinished_jobs.rotate_left(1);
         self.steps_used_in_time_slice = 0;
@@ -723,8 +731,9 @@ fn validate_guarantee_applies(
     Ok(())
 }
 
-/// Whether `stronger` implies `weaker`, by the hierarchy or by the rules for sets, counters and banks. A bank that allows
-/// overdrafts can be linearizable, so nothing implies `no-negative-balance`.
+/// Whether every history that satisfies `stronger` also satisfies `weaker`. This follows the hierarchy of consistency models,
+/// plus a few special cases for sets, counters and banks. Nothing implies `no-negative-balance`, because even a linearizable bank
+/// may allow overdrafts.
 fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
     use Guarantee as G;
     let is_above = |scope: OperationGranularity| {

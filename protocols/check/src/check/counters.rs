@@ -14,8 +14,8 @@ use crate::read::{ImportedHistory, OperationFileMetadata};
 
 use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness};
 
-/// The total number of range merges allowed while listing the sums that a counter's reads may return. The limit is needed because
-/// this is the subset sum problem, which is NP-complete.
+/// The work limit for computing which values a counter's reads may return, counted roughly in merges of two ranges of sums. A
+/// limit is needed because this is the subset sum problem, which is NP-complete.
 const MAX_SUBSET_SUM_MERGES: usize = 4_000_000;
 /// The maximum number of ranges of valid sums that the counterexample for a counter lists.
 const MAX_SUM_RANGES_IN_MESSAGE: usize = 6;
@@ -137,7 +137,8 @@ impl<'h> CounterOperations<'h> {
         last.into_values().collect()
     }
 
-    /// The values that a read may return, as sorted inclusive ranges. `None` if `merges_left` runs out.
+    /// Returns the counter values that `read` could correctly return, as sorted inclusive ranges. The work done is deducted from
+    /// the budget `merges_left`, and the result is `None` if that runs out.
     fn possible_sums(&self, read: &Operation, merges_left: &mut usize) -> Option<Vec<(i128, i128)>> {
         *merges_left = merges_left.checked_sub(self.additions_with_amounts.len() / 16)?;
         let (mut certain, mut optional) = (0, Vec::new());

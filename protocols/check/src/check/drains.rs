@@ -5,10 +5,10 @@ use smallvec::smallvec;
 use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::value::{Value, Values};
 
-/// Replaces each `drain` of a queue with a series of dequeues. Returns the new history and a scale factor, or `None` if there is
-/// no drain. All IDs and positions are multiplied by that factor, which leaves room to number a drain's dequeues upwards from the
-/// drain's own ID. With `respects_real_time`, each dequeue spans the whole drain. Otherwise only session order matters, and they
-/// run one after another.
+/// Replaces each `drain` operation, which empties a queue, with a series of dequeues. Returns the new history and a scale factor,
+/// or `None` if there is no drain. All operation IDs and event positions are multiplied by that factor, so that a drain's
+/// dequeues can be numbered upwards from the drain's own ID. If `respects_real_time` is true, each dequeue spans the whole drain.
+/// Otherwise only session order matters, and the dequeues run one after another.
 ///
 /// # Errors
 /// Never in practice: the result is as well formed as the input.

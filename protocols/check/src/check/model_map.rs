@@ -33,7 +33,7 @@ use crate::isolation::lattice::{
     Model, ModelHierarchyDiagram, ModelSet, ModelStatuses, OperationGranularity, PartitionAvailability,
 };
 
-/// The result of checking one model directly.
+/// The result of running a checker for one consistency model, as opposed to inferring its status from other models.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckedModelResult {
     /// The consistency model that was checked.
@@ -55,7 +55,8 @@ pub struct ConsistencyModelWithStatus {
     pub title: String,
     /// Whether the model holds, is violated or is undecided.
     pub standing: ModelStatus,
-    /// A sentence that gives the direct result, the implication, or why the model is undecided.
+    /// A sentence that explains the status. It gives the result of the model's own check, names the other model whose result
+    /// implies this status, or says why the model is undecided.
     pub reason: String,
     /// If the model is violated, its own counterexample or that of a weaker model.
     pub evidence: Option<Arc<Counterexample>>,
@@ -83,8 +84,8 @@ fn models_in_display_order() -> &'static [Model] {
 }
 
 impl ModelStatusMap {
-    /// Builds the map from the direct results. `scope` says whether the history consists of operations or
-    /// transactions.
+    /// Builds the map from the results of the consistency models that were checked, and infers the status of the others. `scope`
+    /// says whether the history consists of single-object operations or of transactions.
     pub fn new(
         direct_results: impl IntoIterator<Item = CheckedModelResult>,
         scope: OperationGranularity,
@@ -107,8 +108,8 @@ impl ModelStatusMap {
         Self { nodes: models_in_display_order().iter().map(node).collect() }
     }
 
-    /// Builds the map of a run from the names of its guarantees and whether each holds (`None` if undecided). Names
-    /// that are not in the hierarchy, such as `progress`, are ignored.
+    /// Builds the map from the verdicts on a simulated run's guarantees. Each is given as (name, whether it holds), with `None`
+    /// for undecided. Guarantees that are not consistency models, such as `progress`, are ignored.
     pub fn from_guarantees<'a>(
         guarantees: impl IntoIterator<Item = (&'a str, Option<bool>)>,
         scope: OperationGranularity,
@@ -136,7 +137,7 @@ impl ModelStatusMap {
         self.models_with_status(ModelStatus::Holds).strongest_models().iter().collect()
     }
 
-    /// The weakest violated models. Every other violated model implies one of them.
+    /// Returns the weakest consistency models that are violated. Every other violated model is stronger than one of them.
     pub fn weakest_violated(&self) -> Vec<Model> {
         self.models_with_status(ModelStatus::Violated).weakest_models().iter().collect()
     }
@@ -146,7 +147,9 @@ impl ModelStatusMap {
     }
 }
 
-/// The consistency model that the guarantee called `name` refers to in this kind of history, if any.
+/// Returns the consistency model that the guarantee called `name` stands for, if any. The answer depends on whether the history
+/// consists of single-object operations or of transactions (`scope`). For transactions, it also depends on what the file format
+/// assumes (`conventions`).
 pub(super) fn model_for_guarantee_name(
     name: &str,
     scope: OperationGranularity,
@@ -158,7 +161,8 @@ pub(super) fn model_for_guarantee_name(
     }
 }
 
-/// Pairs of single-object and transactional models that are equivalent: see the module documentation.
+/// Pairs of equivalent consistency models, as (single-object model, transactional model). They are equivalent when each operation
+/// counts as a transaction of its own, or when the whole database counts as one object.
 const EQUIVALENT_MODEL_PAIRS: [(Model, Model); 2] =
     [(Model::Linearizable, Model::StrictSerializable), (Model::Sequential, Model::StrongSessionSerializable)];
 
@@ -172,7 +176,8 @@ fn transactional_or_single_object_equivalent(model: Model) -> Option<Model> {
     })
 }
 
-/// The results of the consistency models that were checked directly, and the status that they imply for every model.
+/// Infers the status of every consistency model from the results of the ones that were checked. If a model holds, so does every
+/// weaker one, and if it is violated, so is every stronger one.
 struct ModelStatusInference {
     history_kind: OperationGranularity,
     /// The results of the models that were checked directly.
@@ -235,8 +240,9 @@ impl ModelStatusInference {
         (status, self.undecided_reason(model), None)
     }
 
-    /// Among the directly checked models that have this `status` and pass it on to `model` according to `decides_model`, finds
-    /// the one closest to `model` in the hierarchy. Returns a sentence that explains the inference, and that model's result.
+    /// Finds the checked model whose result implies that `model` has `status`. If there are several, picks the one closest to
+    /// `model` in strength. `decides_model(other)` says whether `other` having `status` implies that `model` has it too. Returns
+    /// a sentence that explains the inference, and the checked model's result.
     fn closest_result_implying_status(
         &self,
         model: Model,

@@ -205,8 +205,8 @@ fn add_read_before_write_hint(
     explanation.headline = headline;
 }
 
-/// For each append in `proof`, adds a read that returned the appended value unless the proof already has one, because such reads
-/// determined how the append was rewritten as a compare-and-set. Returns true if any read was added.
+/// Adds to `proof` the reads that show where its appends took effect. An append is rewritten as a compare-and-set based on a read
+/// that returned its value, so the proof needs one such read for each append. Returns true if any read was added.
 pub(super) fn complete_proof_with_append_readers(history: &History, proof: &mut ViolationProof) -> bool {
     let value = |one: &Operation| match SingleValueModel::KeyValue.call(one) {
         Ok(Some(RegisterCall::Read(Some(value)))) if one.outcome == Outcome::Ok => Some(value),
@@ -237,10 +237,11 @@ pub(super) fn complete_proof_with_append_readers(history: &History, proof: &mut 
 /// The job that checks some of the guarantees weaker than linearizability.
 struct WeakConsistencyCheckJob {
     requested_guarantees: Vec<Guarantee>,
-    /// The options of the whole check, with the memory limit reduced to this job's share.
+    /// The caller's options, except that the memory limit is only this job's share of the total for all jobs.
     request: HistoryCheckOptions,
     consistency_check: Option<Box<ConsistencyCheck>>,
-    /// The history with its drains expanded, if it has any, and the factor by which its IDs are scaled.
+    /// The history with each of a queue's `drain` operations replaced by dequeues, and the factor by which its operation IDs were
+    /// multiplied to make room for them. `None` if there is no `drain`.
     history_with_drains_as_dequeues: Option<(History, u64)>,
 }
 

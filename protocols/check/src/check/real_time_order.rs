@@ -29,8 +29,8 @@ use super::{
     counterexample_from_explanation, objects,
 };
 
-/// Finding a counterexample may use at most 1/`STEP_BUDGET_TO_COUNTEREXAMPLE_RATIO` of the step budget, so that it does not delay the
-/// verdict.
+/// The step budget is divided by this number to give the limit for finding a counterexample. The limit keeps that search from
+/// delaying the verdict.
 const STEP_BUDGET_TO_COUNTEREXAMPLE_RATIO: u64 = 400;
 
 /// The steps that the search for a linearization has left, and its memory limit.
@@ -40,21 +40,24 @@ struct RemainingSearchBudget {
     verdict_steps_left: u64,
     /// The steps left for finding a counterexample after a violation.
     counterexample_steps_left: u64,
-    /// The memory limit that the user gave, in bytes. The search gets a part of it if it has to share.
+    /// The memory limit for the whole check, in bytes. This search gets only half of it if other guarantees are checked at the
+    /// same time.
     memory_limit_bytes: u64,
 }
 
 /// The job that checks linearizability or strict serializability.
 pub(super) struct RealTimeOrderCheckJob {
-    /// The history that is actually checked, if appends, drains or transactions had to be rewritten.
+    /// The history that the checker sees, if it differs from the original. Appends become compare-and-sets or writes, a queue's
+    /// `drain` becomes a series of dequeues, and each transaction becomes one operation.
     history_rewritten_for_search: Option<History>,
-    /// The factor by which operation IDs and history positions were multiplied to make room for the dequeues that replace a
-    /// queue's drains. It is 1 if there are no drains.
+    /// The factor by which the rewritten history's operation IDs and event positions were multiplied. A queue's `drain` operation
+    /// is rewritten as many dequeues, and multiplying leaves unused numbers for them. It is 1 if the history has no `drain`.
     drain_expansion_id_multiplier: u64,
-    /// The keys on which no matching of repeated appends to reads was linearizable, so that one of several had to be picked: see
+    /// The keys whose appends could be rewritten in several ways, none of them linearizable, so that the first was picked. See
     /// [`crate::append_rewrite`]. It is `None` if no appends were rewritten.
     keys_with_ambiguous_appends: Option<Vec<Option<Arc<str>>>>,
-    /// The events to replay, each as (position, operation index, whether it is a completion).
+    /// The invocations and completions to feed to the checker, in history order. Each is (position among the history's events,
+    /// operation index, `true` for a completion).
     events_to_replay: Vec<(u64, u32, bool)>,
     replayed_event_count: usize,
     checker: Box<dyn LinearizabilityChecker>,
@@ -64,9 +67,10 @@ pub(super) struct RealTimeOrderCheckJob {
 }
 
 impl RealTimeOrderCheckJob {
-    /// Creates the job for single objects. It gets only part of the budget if other guarantees are requested too.
-    /// Returns `None` if linearizability does not apply or was not requested. Either way, every operation is first
-    /// validated against the model.
+    /// Creates the job that checks a history of single-object operations for linearizability. If other guarantees are requested
+    /// too, the job gets half of the step and memory budgets. Returns `None` if the data model has no linearizability checker or
+    /// linearizability was not requested. If there is a checker, an operation that the data model does not support is an error,
+    /// whatever was requested.
     pub(super) fn for_single_object_history(
         imported: &ImportedHistory,
         history: &History,
@@ -119,7 +123,9 @@ impl RealTimeOrderCheckJob {
         }))
     }
 
-    /// Creates the job for register transactions. Returns `None` if their timing does not form a valid history.
+    /// Creates the job that checks transactions on read-write registers for strict serializability. It treats each transaction as
+    /// one operation on the whole database. Returns `None` if those operations, with their start and end positions, do not form a
+    /// valid [`History`].
     pub(super) fn for_transactions(
         history: &TransactionHistory,
         request: &HistoryCheckOptions,
@@ -163,7 +169,8 @@ impl RealTimeOrderCheckJob {
         }
     }
 
-    /// Explains a counterexample in terms of the file's operations.
+    /// Converts the checker's proof of a violation into a counterexample for display. The proof may refer to the rewritten
+    /// history, but the counterexample refers to the original operations.
     fn counterexample_from_proof(
         &self,
         imported: &ImportedHistory,
@@ -198,8 +205,9 @@ impl RealTimeOrderCheckJob {
         evidence
     }
 
-    /// Builds a counterexample that contains only the operation that completed at `violation_position`. It is used when the
-    /// search for a minimal counterexample ran out of time.
+    /// Builds a fallback counterexample that contains only the operation whose response violated the guarantee.
+    /// `violation_position` is the position of that response among the history's events. It is used when the search for a minimal
+    /// counterexample has not found one within its step budget.
     fn counterexample_of_violating_operation(
         &self,
         imported: &ImportedHistory,

@@ -59,8 +59,8 @@ struct IsolationJob {
 }
 
 impl IsolationJob {
-    /// The evidence that `model` holds. If it follows from the transaction order of another requested model, the evidence names
-    /// that model instead of repeating the order.
+    /// Returns the evidence that `model` holds, usually an order of the transactions. If that order was found for a stronger
+    /// model that was also requested and holds, the evidence just names that model.
     fn witness_for_model(&self, report: &IsolationReport, model: Model) -> GuaranteeWitness {
         let Some((by, found)) = report.witness_for(model) else { return GuaranteeWitness::default() };
         let mut witness = witness_from_order(found, by);
@@ -103,8 +103,7 @@ fn witness_from_order(witness_order: &Found, model: Model) -> GuaranteeWitness {
     }
 }
 
-/// Whether the consistency model is a form of serializability, so that the order which shows it to hold is a serial order of the
-/// transactions.
+/// Whether `model` is a form of serializability. The witness for such a model is a serial order of the transactions.
 fn requires_serial_order(model: Model) -> bool {
     model.is_at_least_as_strong_as(Model::ViewSerializable)
         || model.is_at_least_as_strong_as(Model::OneCopySerializable)

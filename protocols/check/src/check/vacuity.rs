@@ -8,7 +8,8 @@ use crate::names::DataModelName;
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-/// Whether any response could have revealed a violation.
+/// Whether any response in the history reveals something about the stored data, as a successful read does. If none does, the
+/// history satisfies consistency guarantees only vacuously.
 pub(super) fn responses_could_reveal_violation(imported: &ImportedHistory) -> bool {
     match &imported.subject {
         HistoryContents::Objects(history) => history
@@ -24,15 +25,17 @@ pub(super) fn responses_could_reveal_violation(imported: &ImportedHistory) -> bo
     }
 }
 
-/// Whether the history has successful additions and does not even try to read. Jepsen's counter checker accepts that.
+/// Whether a counter's history has a successful addition but no read at all, not even a failed one. Jepsen's counter checker
+/// accepts such a history.
 pub(super) fn has_counter_updates_without_reads(imported: &ImportedHistory) -> bool {
     let HistoryContents::Objects(history) = &imported.subject else { return false };
     history.operations().iter().any(|operation| operation.outcome == Outcome::Ok)
         && !history.operations().iter().any(is_read)
 }
 
-/// Whether there are writes, but no read that could have shown the loss of one: every read came back empty, and began
-/// before the first acknowledgement.
+/// Whether the history has writes, but its reads are too uninformative to detect a lost one. That is the case if every read
+/// returned nothing (such as nil or an empty list) and began before any write was acknowledged. Always false unless the history
+/// is of sets or registers.
 pub(super) fn reads_cannot_reveal_lost_write(imported: &ImportedHistory) -> bool {
     let HistoryContents::Objects(history) = &imported.subject else { return false };
     if imported.model != DataModelName::Set && !imported.model.is_register_like() {

@@ -38,8 +38,8 @@ pub(super) fn has_appends(history: &History, model: DataModelName) -> bool {
     model == DataModelName::Kv && history.operations().iter().any(|one| one.function == "append")
 }
 
-/// The maximum length of a history, in operations, for which PRAM is checked by a search when the incremental checker cannot tell
-/// which write a read observed.
+/// The maximum number of operations in a history for the fallback PRAM check, which searches for a legal order. The fallback is
+/// needed when the incremental checker cannot tell which write a read observed.
 pub(super) const MAX_PRAM_SEARCH_OPERATIONS: usize = 20_000;
 
 /// Checks PRAM by searching, one session at a time, for a legal order of that session's reads and all updates. It is used when
@@ -55,8 +55,8 @@ pub(super) struct PramOrderSearch {
 }
 
 impl PramOrderSearch {
-    /// Prepares the search for a register history. Compare-and-sets are unsupported, because their effect depends on
-    /// what they found.
+    /// Prepares the search for a register history. If the history contains a compare-and-set, the search starts with the status
+    /// `Unsupported`, because that operation's effect depends on the register's previous value.
     pub(super) fn new(history: &History, options: &ConsistencyOptions) -> Self {
         let is_swap = |one: &Operation| {
             let call = to_call_ignoring_outcome(&SingleValueModel::KeyValue, one);
@@ -131,7 +131,7 @@ impl Decider for PramOrderSearch {
 
 /// The violations of the four session guarantees that were found in a history with appends.
 pub(super) struct AppendSessionViolations {
-    /// The violated guarantees, each with its counterexample.
+    /// The violated guarantees, each with the operations from which to search for a minimal counterexample.
     pub violations: Vec<(Guarantee, CounterexampleCandidates)>,
 }
 
@@ -154,21 +154,23 @@ struct AppendedFragment {
 
 type ObjectKey = Option<Arc<str>>;
 
-/// Records when a session first appended or read each fragment. The key is (fragment ID, `true` for a read or `false` for an
-/// append), and the value is the operation's (sequence number in the session, index in the history).
+/// Records when a session first appended, and first read, each appended string or list element. The key is (ID of the string or
+/// element, `true` for a read or `false` for an append). The value is (the operation's sequence number in the session, its index
+/// in the history).
 type FirstAccessByFragment = BTreeMap<(u32, bool), (u32, u32)>;
 
-/// The fragments that a session has appended and read.
+/// One session's progress through the history, and the strings or list elements that it has appended or read so far.
 #[derive(Default)]
 struct SessionAppendState<'a> {
     operation_count: u32,
-    /// The position at which the session's last operation completed, or `None` if its outcome is unknown.
+    /// The position, among the history's events, of the completion of the session's last operation. `None` if that operation's
+    /// outcome is unknown.
     last_completed_at: Option<u64>,
     /// The fragments that the session has appended or read, by key.
     known_fragments_by_key: BTreeMap<&'a ObjectKey, FirstAccessByFragment>,
 }
 
-/// A read and the fragments that it returned, in order.
+/// A read, and the IDs of the appended strings or list elements that make up its result, in order.
 struct ReadOfAppendedFragments<'a> {
     op_index: u32,
     process: u64,
@@ -177,8 +179,8 @@ struct ReadOfAppendedFragments<'a> {
     returned_fragments: Vec<u32>,
 }
 
-/// Maps each writing process to the latest of its appends that one reader has seen, as (fragment ID, the append's sequence number
-/// in its session, history index of the read that returned it).
+/// The latest append by each writer that one reader has seen. The key is the writer's process ID. The value is (ID of the
+/// appended string or list element, the append's sequence number in the writer's session, history index of the read that saw it).
 type LatestObservedFragmentByWriter = BTreeMap<u64, (u32, u32, u32)>;
 
 /// The session guarantees that can be checked on a history with appends, by comparing which appends each read saw.
@@ -190,8 +192,9 @@ pub(super) const SESSION_GUARANTEES_CHECKABLE_ON_APPENDS: [Guarantee; 4] = [
 ];
 
 impl AppendSessionViolations {
-    /// Checks the four session guarantees on a history with appends. Returns `None` if it is unclear which appends a read saw, if
-    /// a process's operations have no session order, or if the check would be too expensive.
+    /// Checks the four session guarantees on a history with appends. Returns `None` if it is unclear which appends a read saw, or
+    /// if the check would be too expensive. Also returns `None` if a process's operations are not sequential: two overlap, or one
+    /// follows an operation whose outcome is unknown.
     pub(super) fn check_history(history: &History) -> Option<Self> {
         let appended = AppendedFragmentIndex::from_history(history)?;
         let mut visible = Self { violations: Vec::new() };
@@ -322,8 +325,8 @@ impl AppendSessionViolations {
     }
 }
 
-/// An index of all appended fragments, by operation and by key. It can only be built for a history in which appends are the only
-/// updates.
+/// An index of all the strings and list elements (fragments) that a history appends, by operation and by key. It can only be
+/// built for a history in which appends are the only updates.
 struct AppendedFragmentIndex<'a> {
     fragments: Vec<AppendedFragment>,
     fragment_by_op_index: BTreeMap<u32, u32>,
