@@ -11,8 +11,8 @@ use crate::models::{MultiRegisterModel, RegisterCall, to_call_ignoring_outcome, 
 use crate::names::DataModelName;
 use crate::value::Value;
 
-/// Converts a history in which each transaction is one `txn` operation, as [`MultiRegisterModel`] defines it, into the isolation
-/// checker's input. Keys hold lists if `model` is `ListAppend`, and registers otherwise.
+/// Converts a history of `txn` operations into the isolation checker's input. Each operation is one whole transaction, as
+/// [`MultiRegisterModel`] defines it. Keys hold lists if `model` is `ListAppend`, and registers otherwise.
 pub(crate) fn to_transaction_history(
     history: &History,
     model: DataModelName,

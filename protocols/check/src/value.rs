@@ -21,8 +21,8 @@ pub enum Value {
     Text(Arc<str>),
     /// A list of values, such as the result of a series of `append` operations.
     List(Arc<[Value]>),
-    /// Any other literal of the source format, kept verbatim: `:x`, `true`, `1/2`, `0.5`, or a number too large for
-    /// [`Value::Int`]. It equals only itself.
+    /// Any other literal of the source format, kept as text: `:x`, `true`, `1/2`, `0.5`, or a number too large for
+    /// [`Value::Int`]. It equals only a `Word` with the same text, so `true` differs from the string `"true"`.
     Word(Arc<str>),
     /// A map with sorted, unique keys, such as account balances. Build it with [`Value::map`].
     Map(Arc<[(Value, Value)]>),
@@ -38,7 +38,7 @@ impl Value {
         Value::Map(pairs.into())
     }
 
-    /// The shallow size in bytes, excluding heap data owned by its elements.
+    /// The bytes that this value and its own heap buffer occupy. Heap data owned by the elements of a list or map is not counted.
     pub fn shallow_size_bytes(&self) -> u64 {
         let more = match self {
             Value::Nil | Value::Int(_) => 0,
@@ -57,7 +57,7 @@ impl Value {
     }
 }
 
-/// The arguments or the results of one operation: mostly none, one or two.
+/// The arguments or the results of one operation. There are rarely more than two, so two are stored without a heap allocation.
 pub type Values = SmallVec<[Value; 2]>;
 
 /// Whether a string can be shown without quotes: it is one word that cannot be mistaken for a number or

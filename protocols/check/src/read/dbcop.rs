@@ -115,8 +115,8 @@ impl DbcopJsonParser {
         Ok(())
     }
 
-    /// Parses one read or write of a dbcop transaction. Returns `None` if it is malformed, and `Some(None)` if it is valid but
-    /// had no effect.
+    /// Parses one read or write of a dbcop transaction. Returns `None` if it is malformed, and `Some(None)` if the file marks it
+    /// with `"success": false`.
     fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<MicroOpInput>> {
         if let Some([name, key, value]) = event.as_fixed_list::<3>() {
             let is_write = match name.as_text()? {

@@ -65,7 +65,7 @@ pub(crate) fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum ReadErrorCause {
     // Errors in the file as a whole
-    /// An I/O error.
+    /// Reading the file failed. The string is the I/O error's message.
     #[error("cannot read the file: {0}")]
     Unreadable(String),
     /// The file has no operations.
@@ -110,10 +110,10 @@ pub enum ReadErrorCause {
     /// A map has a key without a value.
     #[error("the map that ends here has a key without a value")]
     MapKeyWithoutValue,
-    /// A token is not a valid value.
+    /// A token is not a valid EDN or JSON value. The string shows the token.
     #[error("{0} is not a valid value")]
     BadValue(String),
-    /// A string has an unknown escape sequence.
+    /// A string has a backslash followed by this character, which is not a known escape sequence.
     #[error("`\\{0}` is not a valid escape sequence")]
     BadEscape(char),
     /// A `\u` escape is an unpaired surrogate.
@@ -130,21 +130,21 @@ pub enum ReadErrorCause {
     EventTooLong(u64),
 
     // Errors in events
-    /// A top-level value is not an event map.
+    /// A top-level value is not a map, so it cannot be an event. The string is an excerpt of the value.
     #[error(
         "expected an event, which is a map such as {{:type :invoke, :process 0, :f :read}}, but found {0}"
     )]
     NotAnEvent(String),
-    /// An event has no type.
+    /// An event has no `:type` field to say whether it is an invocation or a completion.
     #[error("this event has no :type; use invoke, ok, fail or info")]
     MissingEventType,
-    /// An event has a duplicate field.
+    /// An event has more than one field with this name.
     #[error("this event has more than one `{0}` field")]
     SaidTwice(String),
-    /// An event has an unknown type.
+    /// An event's `:type` field, whose text is given, is not `invoke`, `ok`, `fail` or `info`.
     #[error("{0} is not a valid event type; use invoke, ok, fail or info")]
     BadType(String),
-    /// A process is neither a number nor a name.
+    /// An event's `:process` field, whose text is given, is neither a number nor a name.
     #[error("{0} is not a valid process; use a number or a name")]
     BadProcess(String),
     /// An event's `:f` field, whose text is given, is not a function name such as `:read`.
@@ -165,8 +165,8 @@ pub enum ReadErrorCause {
          line {since}"
     )]
     CompletedTwice { process: String, since: u64 },
-    /// `process` invokes an operation, although its completion at line `since` had no invocation. A history must record all of a
-    /// process's invocations or none.
+    /// `process` has an invocation here, but its earlier completion at line `since` had none. A file must record either all of a
+    /// process's invocations or none of them.
     #[error(
         "process {process} invokes an operation here, but its completion at line {since} had no invocation; a \
          history must record all of a process's invocations or none, so check the order of the lines"
@@ -188,10 +188,11 @@ pub enum ReadErrorCause {
     /// got.
     #[error("{function} expects {takes}, but got {found}")]
     BadArguments { function: String, takes: &'static str, found: String },
-    /// A transaction step is not a valid micro-operation.
+    /// Part of a transaction is not a valid read, write or append. The string is an excerpt of that part.
     #[error("{0} is not a valid transaction step; use [:r key value], [:w key value] or [:append key value]")]
     BadMop(String),
-    /// A transaction is inconsistent with the earlier ones.
+    /// A transaction cannot be added to the history, for example because it overlaps an earlier one of the same process. The
+    /// string is the error message.
     #[error("{0}")]
     BadTransaction(String),
     /// The file mixes transactions with other operations. `found` describes this operation, and `before` the earlier ones.
@@ -200,32 +201,33 @@ pub enum ReadErrorCause {
          which you can specify with --model"
     )]
     Mixed { found: &'static str, before: &'static str },
-    /// The model expects transactions, but an operation is not one.
+    /// The requested data model, `model`, expects transactions, but an operation's value is not one. `found` is an excerpt of
+    /// that value.
     #[error(
         "the {model} model expects transactions such as [[:r :x nil] [:append :x 1]] or [[:w :x 1]], but found \
          {found}; use --model to choose another model"
     )]
     NoTransaction { model: &'static str, found: String },
-    /// The requested `model` does not support the history's operations. `found` describes those operations, and `known` describes
-    /// what the model supports.
+    /// The requested data model, such as `register` or `queue`, does not support the history's operations. `found` describes
+    /// those operations, and `known` describes the ones that `model` supports.
     #[error("the {model} model does not support {found}; it supports {known}")]
     NotOfModel { model: &'static str, found: String, known: &'static str },
-    /// The model cannot be inferred from the history's `functions`. `known` lists the models that support all of them, and may be
-    /// empty.
+    /// The data model cannot be inferred from the history. `functions` lists the operation names that occur in it, such as
+    /// `read`. `known` lists the models that support all of them, and may be empty.
     #[error("{}", cannot_infer_model_message(functions, known))]
     NoModel { functions: String, known: String },
 
     // Errors in text and document formats
-    /// A line does not match the format.
+    /// A line of a text format has the wrong syntax. `expected` describes the valid syntax, and `found` shows the line.
     #[error("expected {expected}, found {found}")]
     BadLine { expected: &'static str, found: String },
-    /// Any other problem with the document, described by the message.
+    /// The file has a problem that no other variant covers. The string is the error message.
     #[error("{0}")]
     BadDocument(String),
 }
 
-/// Builds the error message for a history whose model cannot be inferred from its `functions`. It suggests `--model` only if
-/// `fitting_models`, the list of models that support all of them, is not empty.
+/// Builds the error message for a history whose data model cannot be inferred. `functions` lists the history's operation names,
+/// and `fitting_models` lists the models that support all of them. The message suggests `--model` only if there is such a model.
 fn cannot_infer_model_message(functions: &str, fitting_models: &str) -> String {
     if !fitting_models.is_empty() {
         return format!(

@@ -28,7 +28,7 @@ impl EventType {
         })
     }
 
-    /// The operation's outcome after an event of this type.
+    /// The status of an operation whose latest event has this type. After an invocation, it is [`Outcome::Pending`].
     pub(crate) fn outcome(self) -> Outcome {
         match self {
             EventType::Invoke => Outcome::Pending,
@@ -60,7 +60,7 @@ pub(crate) struct RawEvent<'t> {
     /// The event's `client` field: the name under which the client appears on the timeline (a Potholes extension).
     pub client: Option<ParsedValueRef<'t>>,
     pub function: Option<&'t str>,
-    /// The object's key (Porcupine and Potholes formats).
+    /// The event's `key` field, which says which key the operation accesses. The Porcupine and Potholes formats have it.
     pub key: Option<ParsedValueRef<'t>>,
     pub value: Option<ParsedValueRef<'t>>,
     /// The event's `input` field: the operation's full argument list, for when `value` cannot express it (a Potholes extension).
@@ -73,7 +73,8 @@ pub(crate) struct RawEvent<'t> {
     pub kafka_rebalance_or_seek: Option<ParsedValueRef<'t>>,
     /// Whether Jepsen marked the operation as final: it ran after the faults had healed and the cluster had settled.
     pub ran_after_faults_healed: bool,
-    /// The guarantees that were expected to hold, in formats without a header line (a Potholes extension).
+    /// The event's `potholes-asked` field, which lists the consistency guarantees that the history should satisfy. Potholes
+    /// writes it in formats that have no header line.
     pub expected_guarantees: Option<ParsedValueRef<'t>>,
     pub index_in_file: Option<i64>,
     pub timestamp_nanos: Option<i64>,

@@ -36,9 +36,9 @@ enum HistoryCollector {
 pub(super) struct EventListReader<'o> {
     format: Format,
     options: &'o HistoryReadOptions,
-    /// The model named in the header.
+    /// The data model, such as `register` or `set`, that the file's header line specifies, if any.
     model_named_in_header: Option<DataModelName>,
-    /// The guarantees that the file expects to hold.
+    /// The consistency guarantees that the file says its history should satisfy. Empty if it lists none.
     expected_guarantees: Vec<Guarantee>,
     /// What to assume about transactions: the initial value of keys, and which isolation levels require session order. The file's
     /// header may override the defaults.
@@ -108,7 +108,8 @@ impl<'o> EventListReader<'o> {
         }
     }
 
-    /// Processes one top-level value: a header, a message or an event.
+    /// Adds one top-level value of the file to the history being read. The value is the file's header, a recorded network message
+    /// or an event.
     fn process_top_level_value(
         &mut self,
         root: ParsedValueRef<'_>,
@@ -230,7 +231,8 @@ impl<'o> EventListReader<'o> {
         Ok(())
     }
 
-    /// Reads the list of guarantees that were expected to hold.
+    /// Parses the file's list of the consistency guarantees that its history should satisfy, and adds them to
+    /// `self.expected_guarantees`. Fails on an unknown guarantee name.
     fn read_expected_guarantees(
         &mut self,
         list: ParsedValueRef<'_>,
@@ -273,8 +275,9 @@ impl<'o> EventListReader<'o> {
         Ok(())
     }
 
-    /// Creates the collector for the history's operations: one for transactions or one for single-object operations. The model
-    /// decides if the options or the header name one. Otherwise `event`, the first client event, does.
+    /// Creates a collector either for transactions or for single-object operations. The choice follows the data model if the
+    /// options or the file's header specify one. Otherwise it depends on whether `event`, the first client event, looks like a
+    /// transaction.
     fn choose_collector(&self, event: &RawEvent<'_>) -> HistoryCollector {
         let named = self.options.model.or(self.model_named_in_header);
         let transactional = match named {

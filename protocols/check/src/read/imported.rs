@@ -49,7 +49,7 @@ pub struct NetworkMessage {
 pub struct ImportedHistory {
     /// The file's format.
     pub format: Format,
-    /// The type of object under test.
+    /// The data model that the history is checked against, such as a register, set or queue.
     pub model: DataModelName,
     /// Whether the model was inferred from the operations.
     pub guessed: bool,
@@ -63,21 +63,22 @@ pub struct ImportedHistory {
     pub marks: Vec<NemesisEvent>,
     /// The network messages in send order, if the file has any.
     pub messages: Vec<NetworkMessage>,
-    /// Notes for the user about the assumptions made while reading.
+    /// Messages that tell the user what was assumed while reading the file, such as `every key is assumed to have the initial
+    /// value 0`.
     pub notes: Vec<String>,
     /// The number of synthetic operations that were prepended to the history to set initial values. They are not in the file.
     pub made_up: u32,
     /// Whether at least one event lacks a `:process` field. Each such operation is treated as having a process of its own.
     pub nameless: bool,
-    /// The guarantees that the file expects to hold, if it lists any. The others are still checked, but are not
-    /// required.
+    /// The consistency guarantees that the file says its history should satisfy. Other guarantees are still checked, but the
+    /// history is not expected to satisfy them. An empty list means that all are expected.
     pub asked: Vec<Guarantee>,
 }
 
 /// The contents of a history: single-object operations or transactions.
 #[derive(Clone, Debug)]
 pub enum HistoryContents {
-    /// Operations on single objects.
+    /// Operations that are not transactions, such as the reads and writes of a register.
     Objects(History),
     /// Multi-step transactions.
     Transactions(Arc<TransactionHistory>),
@@ -161,7 +162,8 @@ impl ImportedHistory {
         self.asked.is_empty() || self.asked.contains(&guarantee)
     }
 
-    /// Builds a history of single-object operations.
+    /// Builds a history from operations that are not transactions. `requested_model` is the data model that the user or the file
+    /// specified; if it is `None`, `model` is marked as inferred. `origins` holds each operation's location in the file.
     ///
     /// # Errors
     /// If `model` is transactional, or the operations do not form a valid history.
@@ -194,10 +196,11 @@ impl ImportedHistory {
         ))
     }
 
-    /// Builds a history of transactions.
+    /// Builds an imported history from transactions. Its data model is `ListAppend` if the keys hold lists, and `RwRegister` if
+    /// they hold registers.
     ///
     /// # Errors
-    /// If a different model was requested.
+    /// If `requested_model` names any other model.
     pub(super) fn from_transactions(
         format: Format,
         requested_model: Option<DataModelName>,

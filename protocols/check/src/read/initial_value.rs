@@ -18,8 +18,8 @@ use super::error::{ReadError, ReadErrorCause};
 use super::imported::{HistoryContents, ImportedHistory};
 use super::origin::OperationFileMetadata;
 
-/// Applies `initial`, the value that the user gave with `--initial`, to every key of the history. If there is none, adds a note
-/// that suggests the option when the reads seem to call for it.
+/// Makes every key start with `initial`, the value of the `--initial` option, by prepending writes to a non-transactional
+/// history. Without that option, it adds a note that suggests it if some reads returned a value that nothing wrote.
 ///
 /// # Errors
 /// If the model cannot take an initial value.
@@ -41,12 +41,12 @@ pub(super) fn apply_initial_value(
 /// One read or update of a single key by an operation. A compare-and-set is both.
 struct KeyAccess {
     key: Option<Arc<str>>,
-    /// The value that the access found in the key, if it read one and the result is known.
+    /// The value that the operation read from the key. `None` if it did not read the key or the result is unknown.
     observed_value: Option<Value>,
-    /// Whether the access may have changed the key's value.
+    /// Whether the operation may have changed the key's value. False for a plain read.
     may_modify: bool,
-    /// The value that the access stored. `None` for a read, and for an update such as an append whose result depends on the
-    /// previous value.
+    /// The value that the operation wrote to the key. `None` for a read, and for an update whose result depends on the previous
+    /// value, such as an append.
     newly_stored_value: Option<Value>,
 }
 
@@ -90,7 +90,7 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
     }
 }
 
-/// Prepends to the history one synthetic operation per key that sets it to `value`, attributed to an extra client called
+/// Prepends one synthetic operation per key that sets the key to `value`. These operations belong to an extra client called
 /// `initially`. A history of transactions is returned unchanged, because its parser has already applied the initial value.
 fn prepend_initial_value_writes(
     mut imported: ImportedHistory,
@@ -183,8 +183,9 @@ fn suggest_initial_value_flag(imported: &ImportedHistory) -> Option<String> {
     ))
 }
 
-/// Finds the reads that can only have returned a non-nil initial value, as `(value, operation index)` pairs. A read qualifies if
-/// no write to its key had been acknowledged when it began, and no write invoked before it ended could have produced its value.
+/// Finds the reads that show that a key started with a non-nil value, and returns `(value read, operation index)` pairs. Such a
+/// read began before any write to its key was acknowledged. Its value also cannot have come from any write that was invoked
+/// before the read ended.
 fn find_reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
@@ -219,8 +220,8 @@ fn find_reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(
     reads.into_iter().map(|(_, value, op_index, _)| (value, op_index)).collect()
 }
 
-/// Finds the reads of non-nil register values that no transaction writes, as `(value, transaction index)` pairs. Returns none for
-/// list histories, or if keys are not assumed to start empty.
+/// Finds the reads that returned a non-nil value that no transaction writes, as `(value, transaction index)` pairs. The result is
+/// empty if keys hold lists, or if the history already allows for non-nil initial values.
 fn find_reads_of_unwritten_values(history: &TransactionHistory) -> Vec<(Value, u32)> {
     if history.data_type() != KeyDataType::Registers || history.conventions().initial != InitialValue::Empty {
         return Vec::new();

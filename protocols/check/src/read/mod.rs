@@ -79,7 +79,7 @@ pub const MAX_NESTING_DEPTH: u32 = 64;
 pub const MAX_TOKEN_BYTES: usize = 16 << 20;
 /// The maximum length of a line in line-based formats, in bytes.
 pub const MAX_LINE_BYTES: usize = 64 << 20;
-/// The maximum number of values in one event.
+/// The maximum number of parsed values in one event, including those nested in lists and maps.
 pub const MAX_VALUES_PER_EVENT: usize = 16_000_000;
 /// The maximum number of operations in a history.
 pub const MAX_OPERATIONS: u64 = 500_000_000;
@@ -87,13 +87,14 @@ pub const MAX_OPERATIONS: u64 = 500_000_000;
 /// Options that override what would be inferred from the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistoryReadOptions {
-    /// The file's format.
+    /// The file's format, or `None` to detect it.
     pub format: Option<Format>,
-    /// The type of object under test.
+    /// The data model to check the history against, such as a register, set or queue. If it is `None`, the model comes from the
+    /// file's header or is inferred from the operations.
     pub model: Option<DataModelName>,
     /// Whether to split each event's value as a `[key value]` pair, so that every key is checked as an independent object.
     pub independent: IndependentKeysMode,
-    /// How to interpret a register read that returns nil.
+    /// How to interpret a register read that returns nil, or `None` to follow the convention of the file's format.
     pub nil_reads: Option<NilReadMeaning>,
     /// The initial value of every object, if it is not nil.
     pub initial: Option<Value>,

@@ -38,8 +38,8 @@ pub(crate) struct ResultInterpretationRules {
     /// Whether a failed compare-and-set implies that the register did not hold the expected value. If false, the failure alone
     /// says nothing about the register.
     pub failed_cas_means_value_mismatch: bool,
-    /// Whether the completion of a failed compare-and-set reports the value that the register held. This applies only if its
-    /// `:value` is not an `[expected new]` pair.
+    /// Whether a failed compare-and-set reports the register's actual value in its completion's `:value` field. A `:value` that
+    /// is an `[expected new]` pair is never interpreted this way.
     pub failed_cas_reports_found_value: bool,
     /// An empty string means that the key is absent.
     pub empty_string_is_absent: bool,
@@ -56,7 +56,8 @@ struct ModelInferenceCounts {
     keyed_operation_count: u64,
 }
 
-/// Groups `operations` by function name, and counts the result types and keyed operations in each group.
+/// Returns the statistics used to infer the data model, for each operation name such as `read`. They count the operations that
+/// have a key, and the successful ones that returned an integer, list, map or text.
 fn inference_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, ModelInferenceCounts> {
     let mut functions: BTreeMap<&str, ModelInferenceCounts> = BTreeMap::new();
     for operation in operations {
@@ -76,7 +77,7 @@ fn inference_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, Mode
     functions
 }
 
-/// Infers the model from the operations.
+/// Infers the data model, such as register, set or queue, from the operations' names and values.
 ///
 /// # Errors
 /// If no model fits, or the choice is ambiguous.
@@ -146,7 +147,7 @@ pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, Rea
     })
 }
 
-/// The functions that a file may use for a model, including alternative names.
+/// The operation names that a file may use with this data model, including synonyms such as `read` and `get`.
 fn functions_of_model(model: DataModelName) -> &'static [&'static str] {
     match model {
         DataModelName::Register => &["read", "get", "r", "write", "put", "w"],
@@ -170,15 +171,15 @@ fn functions_of_model(model: DataModelName) -> &'static [&'static str] {
     }
 }
 
-/// Whether every `append` has a string argument. A key-value store would concatenate strings, so if reads return lists instead,
-/// the object must be a log.
+/// Whether every `append` has a string argument. This helps to tell a log from a key-value store: the store concatenates appended
+/// strings, so its reads would not return lists.
 fn are_all_appends_strings(operations: &[Operation]) -> bool {
     let mut appends = operations.iter().filter(|operation| operation.function == "append");
     appends.all(|append| matches!(append.input.first(), Some(Value::Text(_))))
 }
 
-/// Whether there is at least one write and no write stores a list. If so, a read that returns a list must be returning a
-/// collection of written elements.
+/// Whether there is at least one write and no write's argument is a list. This helps to tell a set from a register: if reads
+/// still return lists, each write must be adding one element.
 fn writes_only_single_elements(operations: &[Operation]) -> bool {
     let mut writes = operations.iter().filter(|operation| operation.function == "write").peekable();
     writes.peek().is_some() && writes.all(|write| !matches!(write.input.first(), Some(Value::List(_))))
@@ -235,10 +236,11 @@ pub(crate) fn has_key_value_tuples(operations: &[Operation], origins: &[Operatio
     with > without && pairs >= others
 }
 
-/// Splits every `[key value]` into the operation's key and value. Returns notes about responses that omit the key.
+/// Splits the `[key value]` pairs of a `jepsen.independent` history into each operation's key and value. Returns notes for the
+/// user about completions that omit the key.
 ///
 /// # Errors
-/// If a value is not such a pair, or a response has a different key than its request.
+/// If a value is not such a pair, or a completion has a different key than its invocation.
 pub(crate) fn split_independent_keys(
     operations: &mut [Operation],
     origins: &[OperationFileMetadata],
@@ -348,8 +350,8 @@ pub(crate) fn has_reads_with_unknown_result(operations: &[Operation], model: Dat
         })
 }
 
-/// Renames the operation's function if it is an alias that `model` does not accept itself. For example, `insert` on a set becomes
-/// `add`.
+/// Replaces an alternative name for the operation with the name that `model` uses. For example, `insert` on a set becomes `add`.
+/// Names that the model already understands are left alone.
 fn resolve_function_alias(operation: &mut Operation, model: DataModelName) {
     let name: &'static str = match (model, &*operation.function) {
         (DataModelName::Set, "write" | "insert" | "broadcast") => "add",
@@ -436,9 +438,9 @@ fn normalize_read_result(operation: &mut Operation, conventions: ResultInterpret
     }
 }
 
-/// Sets the argument of an operation that returns nothing, such as a write. Jepsen repeats the argument in the completion, and
-/// that copy is used if it is a non-nil value of a successful operation, or if the invocation had none. Explicit `input` and
-/// `output` fields are left alone.
+/// Clears the `output` of an operation that returns nothing, such as a write, because Jepsen's completion only repeats the
+/// argument. That copy replaces `input` if the operation succeeded and the copy is not nil, or if the invocation had no argument.
+/// Values from the file's explicit `input` and `output` fields are left alone.
 fn use_echoed_value_as_argument(operation: &mut Operation, origin: &OperationFileMetadata) {
     if !origin.has_output_field {
         let output = std::mem::take(&mut operation.output);

@@ -41,7 +41,8 @@ impl EventPayload {
     }
 }
 
-/// One event with its position and interned fields.
+/// A parsed event whose key, client name and values have been converted to shared (interned) values. It also holds the event's
+/// index in the history.
 #[derive(Clone, Debug)]
 pub(crate) struct InternedEvent<'t> {
     pub event: RawEvent<'t>,
@@ -176,7 +177,7 @@ impl OperationCollector {
         Ok(())
     }
 
-    /// Checks that every operation has a function.
+    /// Checks that every operation has a function name such as `read`, from the `:f` field of its invocation or completion.
     ///
     /// # Errors
     /// At the first operation that has none.
@@ -190,9 +191,9 @@ impl OperationCollector {
         })
     }
 
-    /// Gives an invocation to each operation for which the file has only a completion, placing it right after its process's
-    /// previous completion. Then renumbers all event positions, including those of `nemesis_events`, and sorts the operations by
-    /// invocation.
+    /// Adds an invocation to each operation for which the file has only a completion. The invocation goes right after the same
+    /// process's previous completion. All events, including `nemesis_events`, are then renumbered in their new order, and the
+    /// operations are sorted by invocation.
     pub(crate) fn insert_missing_invocations(&mut self, nemesis_events: &mut [NemesisEvent]) {
         if self.completions_without_invocation.is_empty() {
             return;

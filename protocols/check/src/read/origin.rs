@@ -27,7 +27,7 @@ impl OperationFileMetadata {
         }
     }
 
-    /// Creates the source information for an operation whose invocation and completion are both on `line`, without timestamps.
+    /// Creates the metadata of an operation whose invocation and completion are both on `line` and have no timestamps.
     pub(crate) fn on_line(line: u64) -> Self {
         let mut origin = Self::new(line, None, None);
         origin.record_completion(line, None);

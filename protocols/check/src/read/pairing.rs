@@ -38,7 +38,7 @@ impl ProcessIdInFile {
 struct ProcessInvocationState {
     /// The index of this process's pending operation, and the line on which it was invoked.
     pending_index_and_line: Option<(u32, u64)>,
-    /// The line in the file, and the position in the history's event order, of this process's last completion.
+    /// Where this process's last completion is, as `(line in the file, index among the history's events)`.
     last_completion_location: Option<(u64, u64)>,
     /// Whether the file has no invocation for this process's last completion.
     last_completion_lacked_invocation: bool,
@@ -55,7 +55,8 @@ pub(crate) struct ProcessIndices {
 /// A function name and a value, used to pair a completion with its invocation when the events name no process.
 pub(crate) type ProcesslessPairingKey = (Arc<str>, Value);
 
-/// Tracks the processes of a file and their pending operations.
+/// Pairs each completion event in a file with its invocation, by tracking every process's pending operation. It also assigns each
+/// process an index and a timeline row (lane).
 #[derive(Debug, Default)]
 pub(crate) struct InvocationMatcher {
     processes: Vec<ProcessInvocationState>,
@@ -72,8 +73,8 @@ impl InvocationMatcher {
         self.lane_names
     }
 
-    /// Returns the indices of the process `process_id` and of its timeline lane, allocating them on first use. `client` is the
-    /// lane's name, if the file gives one.
+    /// Returns the index of a process and of the timeline row (lane) that shows its operations, allocating both on first use.
+    /// `client` is the row's name, if the file gives one.
     pub(crate) fn assign_process_indices(
         &mut self,
         process_id: &ProcessIdInFile,
@@ -114,8 +115,8 @@ impl InvocationMatcher {
         ProcessIndices { process_index: new, lane_index }
     }
 
-    /// Records that process `process_id` invoked operation `op_index` on `line`. `match_key` is called only for an anonymous
-    /// process, whose events are paired by function and value.
+    /// Records that `process_id` invoked operation `op_index` on `line`, so that its completion can be paired with it. Events
+    /// that name no process are paired by function name and value instead, which `match_key` supplies.
     ///
     /// # Errors
     /// If the process already has a pending operation, or has had a completion without an invocation.
@@ -150,11 +151,12 @@ impl InvocationMatcher {
         Ok(())
     }
 
-    /// Records a completion by process `process_id`, at `position` in the history's event order. Returns the `op_index` of the
-    /// matching invocation, or `None` if the file has none.
+    /// Pairs a completion event with the pending invocation of its process. Returns the `op_index` that was passed to
+    /// [`Self::record_invocation`], or `None` if the file has no such invocation. `position` is the completion's index among the
+    /// history's events.
     ///
     /// # Errors
-    /// If the process has no pending operation, although its earlier operations had invocations.
+    /// If the process completes an operation twice: nothing is pending, and its previous completion had an invocation.
     pub(crate) fn match_completion(
         &mut self,
         process_id: &ProcessIdInFile,

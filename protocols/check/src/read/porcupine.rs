@@ -188,7 +188,8 @@ fn parse_operation(
     Ok((client, operation))
 }
 
-/// Looks up the first field with one of `names`, ignoring case because Go's tags vary.
+/// Returns the value of the first field of `map` whose name is in `names`. Case is ignored, because Go programs capitalise their
+/// JSON field names in different ways.
 fn find_field<'t>(map: ParsedValueRef<'t>, names: &[&str]) -> Option<ParsedValueRef<'t>> {
     let is = |name: ParsedValueRef<'t>| {
         name.as_text().is_some_and(|text| names.iter().any(|one| text.eq_ignore_ascii_case(one)))

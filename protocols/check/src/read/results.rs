@@ -13,9 +13,10 @@ use crate::value::{Value, as_pair};
 
 use super::origin::OperationFileMetadata;
 
-/// Rewrites the `input` and `output` of an operation whose Jepsen `:value` holds an argument in the invocation but a result in
-/// the completion, such as a log append that returns an offset. Returns false, and changes nothing, for any other operation.
-/// `nil_is_absent` says whether a transaction's read of nil means an absent key rather than an unknown result.
+/// Extracts the argument and the result of an operation whose Jepsen `:value` means different things in its two events. For
+/// example, a log append is invoked with an element but completes with an offset. Returns true if it rewrote the operation's
+/// `input` and `output`; any other operation is left unchanged. `nil_is_absent` says whether a transaction's read of nil means an
+/// absent key rather than an unknown result.
 pub(super) fn try_split_jepsen_value(
     operation: &mut Operation,
     origin: &OperationFileMetadata,
@@ -112,7 +113,8 @@ fn is_read_micro_op(step: &Value) -> bool {
     matches!(list_items(step).first().and_then(keyword_text), Some("r" | "read"))
 }
 
-/// Whether a value is the steps of a transaction, such as `[[:read :x nil] [:write :y 2]]`.
+/// Whether a value is a non-empty list of a transaction's reads, writes and appends (micro-operations), such as `[[:read :x nil]
+/// [:write :y 2]]`.
 pub(super) fn is_micro_op_list(value: &Value) -> bool {
     let is_step = |step: &Value| {
         let writes =
@@ -135,9 +137,9 @@ fn differs_only_in_read_values(result: &Value, argument: &Value) -> bool {
         && list_items(result).iter().zip(list_items(argument)).all(same)
 }
 
-/// Rewrites a transaction's steps for the multi-register model. If the transaction ran on one of several independent objects,
-/// each register is renamed to `object/register`. Unless `nil_is_absent` is set, a read of nil loses its value, which marks its
-/// result as unknown.
+/// Converts a transaction's list of reads and writes to the form that the multi-register model expects. If the transaction ran on
+/// one of several independent objects, each register is renamed to `object/register`. Unless `nil_is_absent` is set, `[:read :x
+/// nil]` becomes `[:read :x]`, which means that the result is unknown.
 fn normalize_micro_ops(steps: &Value, object: Option<&str>, nil_is_absent: bool) -> Value {
     let step = |step: &Value| {
         let mut parts = list_items(step).to_vec();

@@ -49,7 +49,7 @@ enum ParseValueOutcome {
     CollectionClosed,
 }
 
-/// Parses a file into a stream of events.
+/// Parses an EDN or JSON history one event at a time, without loading the whole file.
 pub(crate) struct StreamingParser<'s, 'a> {
     source: &'s mut ByteSource<'a>,
     dialect: InputSyntax,
@@ -383,8 +383,9 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(())
     }
 
-    /// Adds the current token to the arena as a bare word, with `prefix` prepended. Decimal numbers are normalised, so that
-    /// `1.50` equals `1.5`.
+    /// Stores the current token, with `prefix` prepended, as an unquoted scalar ([`ParsedValueKind::BareWord`]). Decimals of up
+    /// to 15 digits are normalised, so that `1.50` equals `1.5`. In JSON, a whole number such as `2.0` is stored as an integer
+    /// instead.
     fn push_token_as_bare_word(&mut self, location: LineColumn, prefix: &str) -> Result<(), ReadError> {
         let Ok(token) = std::str::from_utf8(&self.token_buffer) else {
             return Err(ReadError::at_location(location, ReadErrorCause::InvalidUtf8));
@@ -522,7 +523,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
     }
 }
 
-/// Whether this byte is a token delimiter.
+/// Whether `byte` ends an unquoted token: a space, a control character below it in ASCII, or one of `,"[]{}();`.
 #[inline]
 fn is_token_delimiter(byte: u8) -> bool {
     const IS_DELIMITER_BY_BYTE: [bool; 256] = {

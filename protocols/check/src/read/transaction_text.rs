@@ -40,7 +40,7 @@ pub(super) fn build_history_without_timestamps(
     ImportedHistory::from_transactions(format, options.model, history, origins, lanes)
 }
 
-/// Overrides a format's initial value with the one in `options`, if any.
+/// Returns `conventions` with the keys' initial value replaced by `options.initial`, if that is set.
 pub(super) fn override_initial_value(
     mut conventions: HistoryFormatAssumptions,
     options: &HistoryReadOptions,
@@ -53,8 +53,8 @@ pub(super) fn override_initial_value(
     conventions
 }
 
-/// Reads AWDIT's test format: one step per line, with `---` after a transaction and `===` after a session. A value
-/// that is read but never written is taken as the initial one.
+/// Reads the test format of the AWDIT isolation checker. Each line is `r KEY VALUE`, `w KEY VALUE`, `---` to end a transaction,
+/// or `===` to end a session. A value that is read but never written is taken as the key's initial value.
 pub(super) fn read_awdit_format_history(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
@@ -96,7 +96,8 @@ pub(super) fn read_awdit_format_history(
     build_history_without_timestamps(Format::Awdit, options, transactions, session + 1)
 }
 
-/// Adds the current transaction to the history as committed, unless it is empty.
+/// Moves `draft` into `transactions` as a committed transaction of `session` that began on `line`. Does nothing if `draft` has no
+/// reads or writes.
 fn end_transaction(
     transactions: &mut TransactionCollector,
     draft: &mut TransactionInput,
@@ -120,8 +121,8 @@ fn parse_integer_or_name(interner: &mut ValueInterner, word: &str) -> Value {
     }
 }
 
-/// Whether a token is an integer or an identifier. Anything else, such as `1E+0`, `#N/A` or an empty field, is assumed to be a
-/// number mangled by a spreadsheet, which would wrongly count as a different value.
+/// Whether a token is an integer or an identifier. Anything else, such as `1E+0`, `#N/A` or an empty field, is probably a number
+/// mangled by a spreadsheet. Accepting it would make `1E+0` and `1` count as different values.
 fn is_integer_or_name(word: &str) -> bool {
     let digits = word.strip_prefix('-').unwrap_or(word);
     let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
@@ -131,9 +132,9 @@ fn is_integer_or_name(word: &str) -> bool {
     is_number || is_name
 }
 
-/// Reads the text format of the Plume and PolySI checkers: one read or write per line, such as
-/// `w(key,value,session,transaction)`. Every key is initially 0, unless the file itself writes a 0. A transaction ID of -1 marks
-/// a step of an aborted transaction.
+/// Reads the text format of the Plume and PolySI isolation checkers. Each line is one read or write, such as
+/// `w(key,value,session,transaction)`; a transaction ID of -1 means that the transaction aborted. Every key is initially 0,
+/// unless the file itself writes a 0.
 pub(super) fn read_plume(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,

@@ -23,7 +23,8 @@ use super::pairing::{InvocationMatcher, ProcessIdInFile, ProcesslessPairingKey};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
-/// Assembles a transaction history from the events or complete transactions read from a file.
+/// Builds a transaction history while a file is read. It accepts either whole transactions, or invocation and completion events,
+/// which it pairs up.
 #[derive(Debug)]
 pub(crate) struct TransactionCollector {
     format_assumptions: HistoryFormatAssumptions,
@@ -31,14 +32,14 @@ pub(crate) struct TransactionCollector {
     /// Transactions that are held back until it is known whether keys hold lists or registers.
     transactions_awaiting_data_type: Vec<(TransactionInput, OperationFileMetadata)>,
     pending_transaction_slots: Vec<(TransactionInput, OperationFileMetadata)>,
-    /// The unused slots of `pending_transaction_slots`.
+    /// The indices in `pending_transaction_slots` that can be reused, because their transactions have completed.
     free_pending_slot_indices: Vec<u32>,
     source_locations: Vec<OperationFileMetadata>,
-    /// Whether transaction steps are spelled `:read` and `:write`, as in Knossos's multi-register tests. Those tests start with
-    /// values that no transaction wrote, so all transactions are held back until the end of the file, when the initial value can
-    /// be inferred.
+    /// Whether transactions use `:read` and `:write` instead of `:r` and `:w`, as in Knossos's multi-register tests. Keys in
+    /// those tests start with a value that no transaction wrote. All transactions are therefore buffered until the end of the
+    /// file, when that value can be inferred.
     uses_knossos_micro_op_names: bool,
-    /// The names of the processes that have a name instead of a number.
+    /// The display names of the processes that have no usable number in the file, by the ID that [`assign_process_id`] gave them.
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
@@ -60,10 +61,11 @@ impl TransactionCollector {
         }
     }
 
-    /// Adds an event, whose value lists the transaction's steps.
+    /// Records a transaction's invocation or completion, whose `:value` lists its reads, writes and appends. `position` is the
+    /// event's index in the history.
     ///
     /// # Errors
-    /// If it contradicts an earlier event, or its value is not a list of steps.
+    /// If the event contradicts an earlier one, or its `:value` is not such a list.
     pub(crate) fn add_event(
         &mut self,
         matcher: &mut InvocationMatcher,
@@ -188,10 +190,11 @@ impl TransactionCollector {
         Ok(())
     }
 
-    /// Returns the history and the source location of each transaction.
+    /// Finishes the history, including the transactions that never completed. Returns it with each transaction's location in the
+    /// file.
     ///
     /// # Errors
-    /// If a pending transaction is inconsistent with the others.
+    /// If a transaction that was still buffered is invalid, for example because it overlaps another of the same process.
     pub(crate) fn into_history_and_sources(
         mut self,
     ) -> Result<(History, Vec<OperationFileMetadata>), ReadError> {
@@ -217,8 +220,8 @@ impl TransactionCollector {
     }
 }
 
-/// Infers the initial value that all keys share, from the reads that completed before any write to their key began. Returns
-/// `InferredFromReads` if there are no such reads or they disagree.
+/// Infers one initial value for all keys, from the reads that completed before any write to their key began. If there are no such
+/// reads or they disagree, returns [`InitialValue::InferredFromReads`], which lets each key have its own initial value.
 fn infer_initial_value(drafts: &[(TransactionInput, OperationFileMetadata)]) -> InitialValue {
     let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
     let mut written: BTreeMap<&Value, u64> = BTreeMap::new();
@@ -253,8 +256,9 @@ fn bad_transaction_error(error: TransactionHistoryError, origin: OperationFileMe
     ReadError::on_line(origin.invocation_line(), ReadErrorCause::BadTransaction(error.to_string()))
 }
 
-/// Returns the history's ID for a process. This is its number in the file if that is in `0..FIRST_ID_FOR_UNNUMBERED_PROCESSES`.
-/// Otherwise the ID is derived from `process_index`, and the process's name, if it has one, is recorded in `names`.
+/// Returns the numeric ID that a process has in the transaction history. A process keeps its number from the file if that is in
+/// `0..FIRST_ID_FOR_UNNUMBERED_PROCESSES`. Any other process gets an ID above that range, and its display name, if it has one, is
+/// added to `names`.
 fn assign_process_id(
     names: &mut BTreeMap<u64, Arc<str>>,
     id_in_file: &ProcessIdInFile,
@@ -308,7 +312,7 @@ fn check_response_matches_request(
     Ok(())
 }
 
-/// Formats a step for an error message.
+/// Formats one read, write or append of a transaction for an error message, such as `write 2 to x`.
 fn describe_micro_op(step: &MicroOpInput) -> String {
     let said = match step {
         MicroOpInput::Read { key, .. } => format!("`read {key}`"),
@@ -330,8 +334,8 @@ fn match_key_for_anonymous_txn(draft: &TransactionInput) -> ProcesslessPairingKe
     (Arc::from(""), Value::from(written.collect::<Vec<_>>()))
 }
 
-/// Whether a transaction step shows that keys hold lists or registers. Returns `None` for a read of nil or of an unknown value,
-/// which fits both.
+/// Infers from one read, write or append whether the history's keys hold lists or registers. Returns `None` for a read of nil or
+/// of an unknown value, which fits both.
 fn implied_data_type(step: &MicroOpInput) -> Option<KeyDataType> {
     match step {
         MicroOpInput::Append { .. } => Some(KeyDataType::Lists),
@@ -342,7 +346,8 @@ fn implied_data_type(step: &MicroOpInput) -> Option<KeyDataType> {
     }
 }
 
-/// Whether a value is a list of transaction steps.
+/// Whether a value is a list of a transaction's reads, writes and appends (micro-operations), such as `[[:r :x nil] [:w :y 2]]`.
+/// An empty list qualifies.
 pub(crate) fn is_micro_op_list(value: ParsedValueRef<'_>) -> bool {
     value.kind() == ParsedValueKind::List
         && value.children().all(|part| {

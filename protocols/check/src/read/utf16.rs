@@ -56,7 +56,8 @@ struct Utf16Decoder<'a> {
 }
 
 impl Utf16Decoder<'_> {
-    /// Decodes input until there is some text or the file ends.
+    /// Replaces `decoded_text` with the next chunk of input, converted to UTF-8. The result has at least one character, unless
+    /// the file has ended.
     fn decode_next_chunk(&mut self) -> io::Result<()> {
         self.decoded_text.clear();
         self.returned_byte_count = 0;

@@ -114,7 +114,7 @@ impl<'t> ParsedValueRef<'t> {
         self.kind() == ParsedValueKind::Nil
     }
 
-    /// The value of an integer.
+    /// Returns the value as an `i64`, or `None` if it is not an integer.
     pub(crate) fn as_int(self) -> Option<i64> {
         let node = self.arena_node();
         (node.kind == ParsedValueKind::Int).then_some(node.int_value_or_packed_span as i64)

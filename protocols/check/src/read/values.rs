@@ -8,7 +8,7 @@ use crate::value::Value;
 
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 
-/// Interns strings and lists.
+/// Converts parsed EDN or JSON to [`Value`]s, sharing one allocation among equal strings and among equal lists.
 #[derive(Debug, Default)]
 pub(crate) struct ValueInterner {
     interned_texts: InternSet<Arc<str>>,

@@ -19,7 +19,8 @@ pub(super) enum OutputSyntax {
     Json,
 }
 
-/// The process of an event.
+/// Who performed an event, as written to its `process` field: a client with a number, a name or neither, or the fault injector
+/// (the nemesis).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum EventProcess<'a> {
     Numbered(u64),
@@ -39,13 +40,15 @@ pub(super) struct OutputEvent<'a> {
     pub client: Option<&'a str>,
     pub function: Cow<'a, str>,
     pub key: Option<&'a str>,
-    /// Whether JSON should have a `key` field even if it is null.
+    /// Whether to write `"key": null` in JSON when `key` is `None`, instead of omitting the field. This is set for operations
+    /// that are not transactions.
     pub emits_key_even_if_null: bool,
     pub value: Option<Value>,
     pub explicit_arguments: Option<Values>,
     pub explicit_results: Option<Values>,
     pub ran_after_faults_healed: bool,
-    /// The guarantees that were expected to hold; only the first event lists them.
+    /// The consistency guarantees that the history should satisfy, written as the `potholes-asked` field. Only the first event
+    /// has them, and only in formats without a header line.
     pub expected_guarantees: &'a [Guarantee],
 }
 
@@ -107,8 +110,9 @@ pub(super) fn for_each_output_event(
     }
 }
 
-/// Passes the operations' events and the history's nemesis (fault) events to `on_event`, numbered in order of position. Each
-/// entry of `events` is a position, an operation index and an event kind; `make_event` builds the event from the last two.
+/// Calls `on_event` with every operation event and fault injection (nemesis) event, in history order and numbered from 0. Each
+/// entry of `events` is `(position in the history, operation index, event kind)`. `make_event` builds the event from the index
+/// and the kind.
 fn emit_events_in_history_order<'a>(
     history: &'a ImportedHistory,
     mut events: Vec<(u64, u32, OperationEventKind)>,
@@ -294,7 +298,8 @@ fn transaction_event(
     }
 }
 
-/// Encodes a step as `[function key value]`.
+/// Encodes one read, write or append of a transaction as a list, such as `["append" key value]`. A read's value is nil if `phase`
+/// is the invocation, and is otherwise omitted if it is unknown.
 fn encode_micro_op(history: &TransactionHistory, mop: MicroOp, phase: OperationEventKind) -> Value {
     let key = history.key_name(mop.key()).clone();
     let of = |version: u32| history.version_value(version).clone();

@@ -8,7 +8,7 @@ use crate::value::Value;
 
 use super::events::{EventProcess, OutputEvent, OutputSyntax};
 
-/// Appends EDN or JSON to a string.
+/// Formats a history's events and network messages as EDN or JSON, and appends the text to `output`.
 pub(super) struct EventPrinter<'t> {
     pub output: &'t mut String,
     pub syntax: OutputSyntax,

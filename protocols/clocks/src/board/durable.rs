@@ -8,10 +8,10 @@ use sim::prelude::*;
 /// An entry in the durable log of a board server or of the time server.
 #[derive(Clone, Debug, Serialize)]
 pub enum LogEntry {
-    /// This server timestamped a post. The post is not revealed until this entry is durable.
+    /// This server accepted and timestamped a post. No client or other server sees the post until this entry is durable.
     Post(Arc<Post>),
-    /// This server has published its own posts up to this sequence number. The entry need not be synced, because receivers ignore
-    /// a post that is published again after a crash.
+    /// This server has acknowledged and broadcast the posts that it accepted, up to this sequence number. The entry need not be
+    /// synced, because receivers ignore a post that is broadcast again after a crash.
     Told(u32),
     /// A client's post was rejected, and a retry of the request must be rejected too.
     Refused {
@@ -48,9 +48,9 @@ impl PostRequestOutcome {
 /// The state produced by applying a node's log entries.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableState {
-    /// The node's own posts.
+    /// The most recent posts that this server accepted from clients. Posts received from other servers are not stored.
     pub posts: PostBuffer,
-    /// The sequence number of the last of its own posts that this server has published, or 0 if there is none.
+    /// The sequence number of the last post that this server has acknowledged to its client and broadcast, or 0 if there is none.
     pub told: u32,
     /// The outcome of each client's last request to post.
     pub requests: SortedMap<ActorId, PostRequestOutcome>,

@@ -34,7 +34,7 @@ impl ClockCorrection {
 pub(super) const TIME_SERVER_ROLE: Role = Role::new(RoleCategory::Learner, "time server", 0);
 pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Follower, "server", 0);
 
-/// The role of the server that holds lease `epoch`.
+/// The role that a server reports while it holds the lease with this `epoch`. It counts as a leader role.
 pub(super) const fn leaseholder_role(epoch: u64) -> Role {
     Role::new(RoleCategory::Leader, "holder", epoch)
 }
@@ -46,7 +46,8 @@ pub enum Fact {
     #[minor]
     #[named("keeps")]
     TimeServerStarted,
-    /// A server started, with `posts` of its own posts in its log.
+    /// A message board server started or restarted. `posts` is how many posts it had accepted from clients before, according to
+    /// its log.
     #[says("{me} starts as a message board server{}", match posts {
         0 => String::new(),
         _ => format!(" and recovers {} from its log", pluralize(u64::from(*posts), "post")),
@@ -54,8 +55,8 @@ pub enum Fact {
     #[role(SERVER_ROLE)]
     #[minor]
     Serves { posts: u32 },
-    /// A server's clock uncertainty (ε, half of the interval), and its estimate of how many nanoseconds its
-    /// wall clock is behind. A negative value means ahead.
+    /// A server reports how accurate its clock is. `doubt` is the uncertainty ε, half the width of its TrueTime interval.
+    /// `behind` is its estimate of how many nanoseconds its wall clock lags the time server's, and is negative if it is ahead.
     #[says("{me} has a clock uncertainty of ±{}", format_nanos(to_signed_nanos(*doubt)))]
     #[values(to_signed_nanos(*doubt) / 1_000, behind / 1_000)]
     Doubts { doubt: Span, behind: i64 },
@@ -68,8 +69,8 @@ pub enum Fact {
     #[says("{me} gives the post “{}” the commit timestamp {}", post.text, post.stamps.commit)]
     #[values(post.text, to_signed_nanos(post.stamps.interval.uncertainty()) / 1_000)]
     Posted { post: Arc<Post>, order: PostSortOrder },
-    /// A post was acknowledged and published, after it became durable and, if `waited` is set, after commit
-    /// wait.
+    /// A server acknowledged a durable post to its client and broadcast it to the other servers. `commit` is the post's commit
+    /// timestamp. `waited` says whether the server first waited for that time to pass (commit wait).
     #[says("{}", describe_post_published(me, text, *commit, *waited))]
     #[values(text, to_signed_nanos(Span(commit.0)) / 1_000)]
     #[matters]
@@ -115,8 +116,8 @@ pub enum Fact {
     Asked { number: u64, text: Arc<str>, node: ActorId },
     #[says("{me} retries, asking {node} to {}", describe_request(text))]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received a response from `node` to the request labelled `text`. `post` is the post that the response carried, if
-    /// any.
+    /// A client received a response from the server `node`. `text` describes the request, such as `post milk`, and `post` is the
+    /// post in the response, if any.
     #[says("{me} receives {node}'s response to its request to {}", describe_request(text))]
     #[values(text, node)]
     #[matters]

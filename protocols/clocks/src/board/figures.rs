@@ -90,8 +90,8 @@ fn single_server_experiment() -> Experiment {
         .set("servers=1 drift=0 skew=0s work=0s sync_min=0s sync_max=0s doubt_rate=200")
 }
 
-/// Runs the lab and returns the corners of the sawtooth figure: a server's clock uncertainty (ms) against time (s), just before
-/// and just after each synchronisation.
+/// Simulates one server and returns points of its clock uncertainty (ms) against time (s). There is a point just before and just
+/// after each clock synchronisation, so they form a sawtooth.
 fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     let experiment = single_server_experiment().set("load=off poll=30s latency_min=1ms latency_max=1ms");
     let trace = experiment.run(Span::secs(91));
@@ -103,9 +103,9 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     corners.skip(2).collect()
 }
 
-/// Runs the lab to compute one point of the commit-wait figure; `latency_index` (0 to 3) selects the message latency. The point's x is the
-/// mean clock uncertainty when a post is timestamped, and its y is the mean time until the post is published, both in
-/// milliseconds.
+/// Simulates one server and returns a single point for the plot of commit wait against clock uncertainty. `latency_index` (0 to
+/// 3) selects the message latency. The point's x is the mean uncertainty of a post's timestamp and its y is the mean time until
+/// the post is published, both in milliseconds.
 fn commit_wait_curve_points(latency_index: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][latency_index as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
@@ -127,8 +127,9 @@ const MAX_CLOCK_SKEW_TICKS: u64 = 10;
 /// The number of nodes simulated for the figure of how far a hybrid clock runs ahead.
 const CLOCK_LEAD_FIGURE_NODE_COUNT: usize = 4;
 
-/// Simulates a small cluster and returns, every 250 ticks, the furthest that any node's logical clock has been ahead of its wall
-/// clock. `algorithm_index` is 0 for the hybrid logical clock and 1 for the naive algorithm of Kulkarni et al.
+/// Returns the curve of how far logical clocks get ahead of wall clocks in a small simulated cluster. There is a point every 250
+/// time steps (ticks), which gives the largest lead so far on any node. `algorithm_index` is 0 for the hybrid logical clock, and
+/// 1 for the naive `max(l + 1, wall clock)` rule from Kulkarni et al.
 fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
     let mut draw = KeyedRng::new(1, RandomPurpose::Workload, 0, 0, 0);
     let mut clocks = [HybridClock::default(); CLOCK_LEAD_FIGURE_NODE_COUNT];

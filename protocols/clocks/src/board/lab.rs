@@ -32,14 +32,15 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that this lab's guarantees tolerate, and that chaos mode injects: the standard ones, with clock drift limited to
-/// `settings.drift_limit`.
+/// The faults that the message board tolerates, which are also those that random fault injection uses. They are those of
+/// [`ToleratedFaults::standard`], with clock drift limited to `settings.drift_limit`.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit)
 }
 
-/// The guarantees that the lab claims. Only external consistency and lease exclusivity depend on the drift
-/// bound, and none depends on accurate wall clocks. Progress requires clients to wait long enough.
+/// The guarantees that the message board should provide despite the faults in [`fault_model`]. None needs accurate wall clocks,
+/// and only external consistency and lease exclusivity need bounded clock drift. Liveness is included only if the clients'
+/// timeout is long enough for a post to complete.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let tolerated = fault_model(settings);

@@ -30,8 +30,8 @@ pub struct LeaseState {
 }
 
 impl LeaseState {
-    /// Starts without a lease. Request numbers are unique across restarts, so a response to an earlier
-    /// incarnation is ignored.
+    /// Creates the state of a server that has just started and holds no lease, and schedules its first lease request. `recovery`
+    /// supplies request numbers that are unique across restarts, so responses to requests from before a crash are ignored.
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         Self::schedule_lease_request(false, context);
         Self {
@@ -47,7 +47,8 @@ impl LeaseState {
         self.held_lease.as_ref()
     }
 
-    /// The server last reported to hold the lease, if that is another one.
+    /// The server that held the lease when this server's request was last refused. `None` if there has been no refusal since this
+    /// server started or was last granted the lease.
     pub fn known_leaseholder(&self) -> Option<ActorId> {
         self.known_leaseholder
     }
@@ -77,7 +78,9 @@ impl LeaseState {
         Self::schedule_lease_request(self.held_lease.is_some(), context);
     }
 
-    /// Handles a grant from the time server.
+    /// Takes or renews the lease that the time server granted in response to request `number`. `until_wall` is its expiry time on
+    /// the time server's wall clock. The grant is ignored if it answers an older request, or arrives so late that it may have
+    /// expired.
     pub fn on_lease_granted(&mut self, number: u64, epoch: u64, until_wall: Time, context: &mut Context<'_>) {
         if number != self.last_lease_request_number {
             return context.note_decision(|| {

@@ -28,7 +28,7 @@ pub enum Response {
     /// The last post in the board's sort order, if there is one.
     #[says("{}", it.as_ref().map_or("empty", |post| &*post.text))]
     Last(Option<Arc<Post>>),
-    /// The post was pinned under the lease with this epoch.
+    /// The leaseholder pinned the text to the top of the message board. The number is the epoch of its lease.
     #[says("ok")]
     Pinned(u64),
     /// The server does not hold the lease. It names the likely holder, if it knows one.
@@ -72,8 +72,8 @@ pub enum Message {
     #[asks]
     #[routine]
     AskLease { number: u64 },
-    /// Grants the lease. `epoch` increases with each new holder, and `until` is on the time server's wall
-    /// clock.
+    /// The time server grants the lease, in response to the `AskLease` with the same `number`. `epoch` increases with each new
+    /// holder. `until` is the expiry time on the time server's wall clock.
     #[says("lease {epoch}")]
     #[detail("grants lease {epoch} until {until} by the time server's wall clock")]
     #[routine]
@@ -82,8 +82,8 @@ pub enum Message {
     #[detail("the lease is refused because {holder} holds it")]
     #[routine]
     Taken { holder: ActorId },
-    /// A client's request. `number` identifies it and `ask` is the operation. For a post, `told` holds the highest timestamps
-    /// that the client has seen, if any.
+    /// A client asks a server to perform `ask`; `number` is the client's request number. In a request to post, `told` holds the
+    /// highest timestamps of the posts that the client has seen, if it has seen any.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
     #[detail("request {number}: {}{}", ask.label(), told.as_deref().map(describe_seen_timestamps).unwrap_or_default())]

@@ -89,7 +89,7 @@ pub enum Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// Polls the time server.
+    /// It is time for a server to ask the time server for the current time.
     #[named("poll")]
     PollTimeServer,
     /// A post's commit wait has ended.

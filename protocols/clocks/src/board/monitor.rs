@@ -17,7 +17,8 @@ use sim::prelude::*;
 use std::cmp::Ordering;
 use std::fmt::Display;
 
-/// Every sort order. All are tracked, because a bug that changes the order can be toggled during a run.
+/// Every order in which the message board can sort its posts. The monitor tracks all of them, because the user can switch on a
+/// bug that changes the order in the middle of a run.
 const ALL_SORT_ORDERS: [PostSortOrder; 4] =
     [HybridTimestamp, LamportTimestamp, CommitTimestamp, WallClockTime];
 
@@ -29,7 +30,7 @@ struct CausalPast {
     /// Whether posts may be missing from this summary, because it depends on a post or request that the monitor was no longer
     /// tracking.
     may_be_incomplete: bool,
-    /// The highest sort key under each of [`ALL_SORT_ORDERS`].
+    /// For each order in [`ALL_SORT_ORDERS`], the sort key of the post in this causal past that the board would list last.
     max_sort_keys: [Option<SortKey>; ALL_SORT_ORDERS.len()],
     max_lamport_timestamp: Option<LamportClock>,
     max_hybrid_timestamp: Option<HybridClock>,
@@ -41,7 +42,7 @@ impl CausalPast {
         Self { post_counts: VectorClock::new(servers), ..Self::default() }
     }
 
-    /// Raises the highest timestamps and sort keys of this causal past to at least those of `post`.
+    /// Updates this summary's maximum timestamps, and its maximum key under each sort order, to account for `post`.
     fn raise_max_timestamps(&mut self, post: &Post) {
         for (key, order) in self.max_sort_keys.iter_mut().zip(ALL_SORT_ORDERS) {
             *key = (*key).max(Some(Settings::sort_key_for_order(order, post)));
@@ -51,13 +52,13 @@ impl CausalPast {
         self.max_wall_time = self.max_wall_time.max(Some(post.stamps.wall));
     }
 
-    /// The highest sort key under `order`.
+    /// The sort key of the post in this causal past that the board lists last under `order`, or `None` if there are no posts.
     fn max_sort_key(&self, order: PostSortOrder) -> Option<SortKey> {
         self.max_sort_keys[ALL_SORT_ORDERS.iter().position(|by| *by == order)?]
     }
 
-    /// Merges another causal past into this one. `None` stands for a past that the monitor has discarded, and marks this one as
-    /// possibly incomplete.
+    /// Adds the posts summarised by `other` to this summary. Pass `None` if the monitor has already discarded the other summary;
+    /// this one is then marked as possibly incomplete.
     fn merge(&mut self, other: Option<&Self>) {
         self.may_be_incomplete |= other.is_none_or(|other| other.may_be_incomplete);
         let Some(other) = other else { return };
@@ -87,15 +88,16 @@ struct TrackedClient {
     causal_past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
 }
 
-/// The number of requests tracked per client. A post may be accepted long after its client gave up.
+/// The number of recent requests per client whose causal past the monitor remembers. The latest one is not enough, because a
+/// server may accept a post long after its client gave up.
 const MAX_TRACKED_REQUESTS: usize = 32;
 
 /// What the monitor knows about a server.
 #[derive(Clone, Debug, Default)]
 struct TrackedServer {
     causal_past: CausalPast,
-    /// The server's newest posts: enough to cover those that a crash may lose and those that others may
-    /// receive late.
+    /// The last [`MAX_TRACKED_POSTS`] posts that this server accepted, oldest first. The monitor needs their causal pasts when a
+    /// crash loses the newest posts, or when another actor receives a post late.
     recent_posts: VecDeque<TrackedPost>,
     /// The highest wall-clock reading that the server has reported.
     max_wall_clock_reading: Time,
@@ -183,7 +185,7 @@ impl Monitor {
         self.clients.entry(client).or_insert_with(new)
     }
 
-    /// Records the client's causal past at the moment of a request.
+    /// Remembers which posts happened before `client` sent the request with the sequence number `number`.
     fn on_request(&mut self, client: ActorId, number: u64) {
         let TrackedClient { causal_past, causal_past_by_request } = self.client_state(client);
         push_bounded(causal_past_by_request, (number, Arc::clone(causal_past)), MAX_TRACKED_REQUESTS);
@@ -201,7 +203,8 @@ impl Monitor {
         node.recent_posts.iter().find(|seen| seen.post.id == post).map(|seen| Arc::clone(&seen.causal_past))
     }
 
-    /// Checks a new post's timestamps against its causal past and against true time.
+    /// Checks the timestamps of a post that a server has just accepted, and starts tracking the post. They must agree with real
+    /// time, and must come after those of every post that happened before it. `order` says which timestamp the board sorts by.
     fn on_posted(&mut self, at: Time, post: &Arc<Post>, order: PostSortOrder, report: &mut MonitorReport) {
         let key = Settings::sort_key_for_order(order, post);
         Self::check_truetime_interval(at, post, report);
@@ -275,7 +278,8 @@ impl Monitor {
         }
     }
 
-    /// Checks that the post's TrueTime interval contains the time server's reading.
+    /// Checks that the post's TrueTime interval contains the current time on the time server's clock. `at` is when the post was
+    /// timestamped, and is used only in the violation message.
     fn check_truetime_interval(at: Time, post: &Post, report: &mut MonitorReport) {
         let (id, interval) = (post.id, post.stamps.interval);
         let Some(time) = report.reference_clock_time() else { return };
@@ -288,7 +292,8 @@ impl Monitor {
         });
     }
 
-    /// Checks external consistency: every post already published must have a smaller commit timestamp.
+    /// Checks external consistency: the new `post` must have a higher commit timestamp than every post that has already been
+    /// published.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         let Post { id, text, stamps, .. } = post;
         let published = self.max_published_commit_timestamp.as_ref();
@@ -304,8 +309,8 @@ impl Monitor {
         report.goal_reached_if(is_inverted, SometimesHybridRealTimeInversion);
     }
 
-    /// Compares a new post with the recent posts that are concurrent with it, and reports coverage goals for how the clocks order
-    /// them. Then adds it to the recent posts.
+    /// Reports the test coverage goals that a new post reaches together with recent concurrent posts. One such goal is that two
+    /// concurrent posts have overlapping TrueTime intervals. The post then joins the recent posts.
     fn report_concurrent_post_coverage(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
         let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
         for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {
