@@ -165,8 +165,8 @@ pub(crate) trait LinearizabilityChecker: Send {
     fn explain(&self, history: &History) -> Option<Box<dyn Explains>>;
 }
 
-/// Creates a linearizability checker for the named model. Returns `None` if the model has no per-operation
-/// specification.
+/// Creates a linearizability checker for the named model. Returns `None` for the Kafka model, which has no sequential
+/// specification. `offline` is `Some` to check a complete history, and `None` to check events as they happen.
 pub(crate) fn checker_for_model_name(
     model: DataModelName,
     offline: Option<OfflineCheckOptions>,
@@ -229,7 +229,8 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     model: M,
     /// The subhistory and checker of each key.
     partitions_by_key: InternMap<Option<Arc<str>>, KeyPartition<M>>,
-    /// For each operation of the history, its partition and its number within that partition.
+    /// Where each operation of the history is checked: the index of its key's [`KeyPartition`], and its index among that key's
+    /// operations.
     partition_and_local_index_by_op: Vec<(u32, u32)>,
     /// The indexes of the key partitions whose search still has events to check.
     unfinished_partitions: BTreeSet<u32>,

@@ -43,8 +43,10 @@ use crate::read::origin::OperationFileMetadata;
 use crate::value::Value;
 
 /// Returns the guarantees to check on a Kafka history. Unless `include_optional` is set, it omits those that Jepsen would not
-/// check. These are the guarantees between polls if any consumer subscribes, since its position may then change, and that every
-/// message is polled if the history has per-key operations.
+/// check.
+///
+/// If any consumer subscribes, its position may change between polls, so successive polls may skip messages or go backwards. If
+/// any operation has its own key, messages need not all be polled.
 pub(crate) fn applicable_guarantees(history: &History, include_optional: bool) -> Vec<G> {
     let any = |is: &dyn Fn(&Operation) -> bool| !include_optional && history.operations().iter().any(is);
     let (subscribes, singly) = (any(&|one| one.function == "subscribe"), any(&|one| one.key.is_some()));
@@ -273,7 +275,8 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// Records each message at its observed offsets, and discards sends that may not have taken effect.
+    /// Records the offsets at which the send and poll operations in `steps` reported each message. It first clears an operation's
+    /// `sends` unless they definitely took effect.
     fn record_observed_offsets(&mut self, steps: &mut [SendOrPollOperation]) {
         for step in steps {
             if !self.sends_definitely_took_effect(step) {
@@ -463,9 +466,9 @@ impl KafkaChecker<'_> {
         attempted_send_ops.first().copied().into_iter().chain(*first_poll_op).collect()
     }
 
-    /// Reports a sent message as lost if no poll returned it, `offset` is the highest offset at which it appears, and a later
-    /// offset was polled. `highest_polled` is the highest polled offset and the history index of that poll. Returns whether the
-    /// message is lost.
+    /// Reports a message as lost, and returns true, if it was definitely sent but never polled although a later offset was. It
+    /// does so only if `offset` is the highest offset at which the message appears. `highest_polled` is the log's highest polled
+    /// offset and the history index of that poll.
     fn report_if_lost(
         &mut self,
         message_index: usize,

@@ -42,9 +42,11 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// Checks two messages of one log that a client sent or polled in succession, each given with its operation's index. Reports
-    /// `monotonic_guarantee` as violated unless `to` has a higher offset than `from`, and `skip_guarantee`, if given, if a known
-    /// message lies between them.
+    /// Checks that two messages that a client sent or polled in succession from one log are in order. Each comes with the history
+    /// index of its operation.
+    ///
+    /// `monotonic_guarantee` is reported as violated unless `to` has a higher offset than `from`. `skip_guarantee`, when present,
+    /// is reported if a known message lies between them.
     fn check_successive_offsets(
         &mut self,
         skip_guarantee: Option<G>,

@@ -51,7 +51,7 @@ struct ZoneCheckedOperation {
     completed_at: u64,
     /// The index of the cluster for the value that this operation writes, or `NO_INDEX` if it writes none.
     written_value_cluster_index: u32,
-    /// The index of the cluster for the value that this operation read, or `NO_INDEX` if it read none.
+    /// The index in `clusters_by_value` of the value that this operation read, or `NO_INDEX` if it read none.
     read_value_cluster_index: u32,
 }
 
@@ -62,9 +62,10 @@ struct SameValueOpCluster {
     writer_op: u32,
     /// The expected value, if the writer is a compare-and-set.
     cas_expected_value: Option<Value>,
-    /// The index of the zone that contains this cluster, or `NO_INDEX` until its write is known to have taken effect.
+    /// The index of this value's zone, the chain of compare-and-sets that it belongs to. It is `NO_INDEX` until the value's write
+    /// is known to have taken effect.
     cas_chain_zone_index: u32,
-    /// This cluster's index in its zone's chain of compare-and-sets.
+    /// This value's index in its chain of compare-and-sets. The value that starts the chain has index 0.
     index_in_cas_chain: u32,
     /// The cluster of the value that replaced this one through a compare-and-set, or `NO_INDEX` if none is known to have done so.
     cas_successor_cluster: u32,
@@ -80,12 +81,14 @@ struct CasChainZone {
     earliest_completed_op: u32,
     latest_invocation: u64,
     latest_invoked_op: u32,
-    /// This zone's index in `zones_by_earliest_completion`, or `NO_INDEX` while none of its operations has completed.
+    /// This zone's index in [`RegisterZoneChecker::zones_by_earliest_completion`], or `NO_INDEX` while none of its operations has
+    /// completed. A zone holds the operations on one chain of values linked by compare-and-sets.
     rank_by_earliest_completion: u32,
     /// The indexes of this zone's clusters, in the order in which compare-and-sets replaced their values.
     cluster_ids_in_chain_order: SmallVec<[u32; 1]>,
-    /// The clusters whose earliest completion precedes that of every later cluster in the chain (the suffix minima), in chain
-    /// order. The first entry after a given cluster therefore has the earliest completion in the rest of the chain.
+    /// An index for finding the earliest completion in any suffix of this chain of compare-and-sets. It lists, in chain order,
+    /// each value whose earliest completion precedes that of every later value. The first entry after a given value therefore has
+    /// the earliest completion in the rest of the chain.
     suffix_minimum_clusters: SmallVec<[u32; 1]>,
 }
 
@@ -179,8 +182,8 @@ impl RegisterZoneChecker {
     /// result, and is `None` if it definitely did not take effect.
     ///
     /// # Errors
-    /// [`ZoneCheckUnsupported`] for the first outcome that zones cannot check and all later ones. Later violations cannot be
-    /// relied on.
+    /// [`ZoneCheckUnsupported`] if the zone algorithm cannot check this outcome or an earlier one. Any violation that the checker
+    /// reports after that is unreliable.
     pub fn record_completion(
         &mut self,
         op_number: u32,
@@ -365,8 +368,12 @@ impl RegisterZoneChecker {
         self.check_cas_chain_order(cluster)
     }
 
-    /// Records that the write of `cluster`'s value took effect, as did the chain of writes and compare-and-sets that led to it.
-    /// Returns true if the zone's `latest_invocation` grew. If that chain is impossible, the error lists the operations involved.
+    /// Records that the value at index `cluster` was in the register, as the completion of operation `op_number` shows. So its
+    /// write took effect, as did the chain of writes and compare-and-sets that led to it. Returns true if the `latest_invocation`
+    /// of that chain's zone grew.
+    ///
+    /// # Errors
+    /// If the chain is impossible. The error lists the operations involved.
     fn confirm_value_written(&mut self, cluster: u32, op_number: u32) -> Result<bool, SmallVec<[u32; 4]>> {
         if self.clusters_by_value[cluster as usize].cas_chain_zone_index != NO_INDEX {
             return Ok(false);
@@ -403,8 +410,8 @@ impl RegisterZoneChecker {
         Ok(grown)
     }
 
-    /// Starts a new zone that contains only `cluster`. `writer` is the operation that wrote the cluster's value, and `invoked` is
-    /// its invocation time.
+    /// Starts a new zone (a chain of values linked by compare-and-sets) with the value at index `cluster` as its only member.
+    /// `writer` is the operation that wrote that value, and `invoked` is its invocation time.
     fn start_cas_chain_zone(&mut self, cluster: u32, writer: u32, invoked: u64) {
         let at = &mut self.clusters_by_value[cluster as usize];
         at.cas_chain_zone_index = self.cas_chain_zones.len() as u32;
@@ -421,9 +428,12 @@ impl RegisterZoneChecker {
         });
     }
 
-    /// Appends `cluster`, whose compare-and-set is now known to have taken effect, to the chain that ends in cluster `chain_end`.
-    /// Returns true if the zone's `latest_invocation` grew. If `chain_end` already has a successor, the error lists the
-    /// conflicting operations.
+    /// Records that a compare-and-set replaced the value at index `chain_end` with the value at index `cluster`. The new value
+    /// joins the old one's zone (its chain of compare-and-sets), and the result is true if that zone's `latest_invocation` grew.
+    ///
+    /// # Errors
+    /// If the old value had already been replaced. The error lists the conflicting operations, including `op_number`, whose
+    /// completion showed that the compare-and-set took effect.
     fn extend_cas_chain(
         &mut self,
         chain_end: u32,
@@ -463,8 +473,8 @@ impl RegisterZoneChecker {
         true
     }
 
-    /// Records that `op_number` is the first operation of a zone to complete, at time `now`. This puts the zone last in the order
-    /// by earliest completion.
+    /// Records that `op_number`, which completed at time `now`, is the first operation in `zone` to complete. A zone holds the
+    /// operations on one chain of values linked by compare-and-sets. The zone is appended to `zones_by_earliest_completion`.
     fn record_zone_first_completion(&mut self, zone: u32, op_number: u32, now: u64) {
         let at = &mut self.cas_chain_zones[zone as usize];
         at.earliest_completion = now;

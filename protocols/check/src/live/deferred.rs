@@ -49,8 +49,9 @@ pub(super) struct DeferredGuaranteeCheck {
 }
 
 impl DeferredGuaranteeCheck {
-    /// Creates a deferred check of `guarantee`. Returns `None` unless it is one of the guarantees that are deferred for `model`:
-    /// an isolation level for transactions, sequential consistency for other models, and also serializability for a bank.
+    /// Creates a periodic check of `guarantee`, or returns `None` if that guarantee is not checked this way for `model`.
+    /// Transactional models support isolation levels, and all other models support sequential consistency. A bank also supports
+    /// serializability, with or without session order.
     pub(super) fn new(model: DataModelName, guarantee: Guarantee) -> Option<Self> {
         let is_known = match model {
             _ if model.is_transactional() => isolation_level_for(guarantee).is_some(),

@@ -46,7 +46,8 @@ pub struct LogState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct EmptyRead {
     offset: i64,
-    /// None of the log's first `log_prefix_len_without_offset` entries can have this offset. An entry that was appended after the read still can.
+    /// How many entries at the start of the log are known not to be at `offset`, because the read would have found them. An entry
+    /// that was appended after the read can still have that offset.
     log_prefix_len_without_offset: usize,
 }
 
@@ -74,8 +75,9 @@ impl LogState {
         found.is_ok_and(|at| index < self.empty_reads[at].log_prefix_len_without_offset)
     }
 
-    /// Whether the entries at `indexes` can be given increasing offsets strictly between `previous_offset` and `offset`. If
-    /// `previous_offset` is `None`, there is no lower bound.
+    /// Whether there are enough free offsets for the entries at `indexes`, whose own offsets are unknown. They need increasing
+    /// offsets strictly between `previous_offset` and `offset`, avoiding any that an empty read rules out. If `previous_offset`
+    /// is `None`, there is no lower bound.
     fn entries_fit_between_offsets(
         &self,
         previous_offset: Option<i64>,

@@ -193,14 +193,15 @@ pub trait Model: Clone + Send + 'static {
         None
     }
 
-    /// Whether the call invalidates the token that it [needs](Self::needs), as a compare-and-set does by replacing the value that
-    /// it expected. Calls that need the same token are then illegal until it is offered again.
+    /// Whether the call destroys the state that it [needs](Self::needs), as a compare-and-set does by replacing the value that it
+    /// expected. Other calls with the same need are then illegal until some call [offers](Self::offers) that state again.
     fn uses_up(&self, _call: &Self::Call) -> bool {
         false
     }
 
-    /// Returns which other calls this call may help make legal. For example, a write offers its value's token to the reads that
-    /// [need](Self::needs) it. A pending call must offer at least what it will offer once its outcome is known.
+    /// Returns which other calls this call may help make legal. For example, a write returns the hash of its value, which matches
+    /// what [`Self::needs`] returns for the reads of that value. For a pending call, the result must cover every call that it
+    /// could help once its outcome is known.
     fn offers(&self, call: &Self::Call) -> CallsMadeLegal {
         if self.is_pure(call) {
             CallsMadeLegal::MakesNoCallLegal
@@ -209,8 +210,9 @@ pub trait Model: Clone + Send + 'static {
         }
     }
 
-    /// For a FIFO queue, identifies the element that the call dequeues by the token that its enqueue [offers](Self::offers).
-    /// Returns `MayMakeAnyCallLegal` if the element is unknown, and `MakesNoCallLegal` if the call dequeues nothing.
+    /// Returns which element the call removes from a FIFO queue. A known element is given as the [`CallsMadeLegal::Token`] that
+    /// [`Self::offers`] returns for its enqueue. `MayMakeAnyCallLegal` here means that the element is unknown, and
+    /// `MakesNoCallLegal` that the call dequeues nothing.
     fn takes(&self, _call: &Self::Call) -> CallsMadeLegal {
         CallsMadeLegal::MakesNoCallLegal
     }
@@ -231,8 +233,9 @@ pub trait Model: Clone + Send + 'static {
         false
     }
 
-    /// Whether some sequence of calls that [only add](Self::only_adds) to `state` could make the call `goal` legal. False
-    /// positives are allowed, but false negatives are not.
+    /// Whether the call `goal` could become legal if calls [only add](Self::only_adds) to `state`. For example, no additions to a
+    /// set can make a read legal if it lacks an element that is already there. False positives are allowed, but false negatives
+    /// are not.
     fn leads_to(&self, _state: &Self::State, _goal: &Self::Call) -> bool {
         true
     }

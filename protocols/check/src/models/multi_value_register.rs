@@ -13,9 +13,11 @@ use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
 
-/// An initially empty multi-value register with `read` (or `get`), `write` (or `put`) and `delete`. A write or delete
-/// may carry two lists: the values that the client had read, and those that it had written itself. Without them, it
-/// replaces all values.
+/// An initially empty register that keeps the values of concurrent writes side by side. It supports `read` (or `get`), `write`
+/// (or `put`) and `delete`.
+///
+/// A write or delete may name the values that it replaces in two lists: those that the client had read, and those that it had
+/// written itself. Without the lists, it replaces all values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct MultiValueRegisterModel;
 
@@ -45,7 +47,8 @@ impl WriteCausalContext {
             || *writer == writing_process && self.written.binary_search(value).is_ok()
     }
 
-    /// Whether this context lists a value that is not in the sorted `read_values`, so that the write could remove that value.
+    /// Whether the write could remove a value that a read did not return, and so help to explain that read. This holds if the
+    /// context lists any value that is missing from `read_values`, the read's sorted result.
     fn replaces_value_not_in(&self, read_values: &[Value]) -> bool {
         self.read.iter().chain(&*self.written).any(|value| read_values.binary_search(value).is_err())
     }

@@ -31,8 +31,9 @@ pub enum QueueCall {
     Dequeue(Option<Value>),
     /// A dequeue that found the queue empty.
     DequeueEmpty,
-    /// One dequeue within the drain whose ID is `drain`, which has already removed `taken` values. `seen` is the value removed,
-    /// [`Value::Nil`] if the queue was empty, or `None` if the result is unknown.
+    /// One dequeue within a drain, an operation that dequeues until the queue is empty. `drain` is the drain's ID, and `taken`
+    /// counts the values that it removed before this dequeue. `seen` is the value removed, [`Value::Nil`] if the queue was empty,
+    /// or `None` if the result is unknown.
     Drain { drain: i64, taken: i64, seen: Option<Value> },
 }
 

@@ -233,7 +233,8 @@ fn is_reachable_by_appends(state: &Value, observed: &Value) -> bool {
     }
 }
 
-/// Whether `added` could be a part of `observed`, either as an appended piece or as the base that was appended to.
+/// Whether the string or list `observed` contains `added`, as a substring or an element respectively. Every string and list
+/// counts as containing nil, because appends may have started from it.
 fn contains_appended_value(observed: &Value, added: &Value) -> bool {
     match (observed, added) {
         (Value::Text(observed), Value::Text(added)) => observed.contains(&**added),

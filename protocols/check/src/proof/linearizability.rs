@@ -26,9 +26,9 @@ const MAX_PROOF_OPS_WITHOUT_RETRY: usize = 3;
 /// suffix that is not linearizable.
 const MAX_OPS_TO_SHRINK_DIRECTLY: usize = 32;
 
-/// The total number of search steps that may be spent on shrinking one counterexample. Steps count for more in larger histories.
-/// A trial is abandoned once it has used an eighth of the remaining budget, so that hard trials neither keep the user waiting nor
-/// starve the easy ones.
+/// The total number of search steps that may be spent on shrinking one counterexample. Each step is charged with a weight that
+/// grows with the number of candidate operations, up to a limit. A trial is abandoned once it has used an eighth of the remaining
+/// budget, so that hard trials neither keep the user waiting nor starve the easy ones.
 const SHRINK_STEP_BUDGET: u64 = 2_400_000;
 
 /// The default and maximum memory limit, in bytes, of each linearizability check that is run while shrinking a counterexample.
@@ -45,9 +45,11 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     /// values that they read.
     candidate_operations: ProofCandidateOperations<M>,
     shrinker: ProofShrinker,
-    /// The state of the search for the shortest non-linearizable suffix, or `None` if that search is not running. It holds the
-    /// start index of a suffix known to violate linearizability, the start index of one not found to, and the most by which the
-    /// next trial starts before the latter.
+    /// The state of the search for the shortest non-linearizable suffix, or `None` if that search is not running.
+    ///
+    /// The tuple is `(violating_start, linearizable_start, step)`. The suffix from operation index `violating_start` is known to
+    /// violate linearizability, and no violation was found in the one from `linearizable_start`. The next trial starts at most
+    /// `step` operations before `linearizable_start`.
     shortest_violating_suffix_search: Option<(usize, usize, usize)>,
     running_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
     /// The number of search steps that remain of [`SHRINK_STEP_BUDGET`].
@@ -169,15 +171,15 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         explain
     }
 
-    /// Limits the memory of each trial (a linearizability check of a subset of the operations) to `bytes`, or to
-    /// [`MAX_SHRINK_TRIAL_MEMORY_BYTES`] if that is lower.
+    /// Sets the memory limit of each trial to `bytes`, capped at [`MAX_SHRINK_TRIAL_MEMORY_BYTES`]. A trial is a linearizability
+    /// check of a subset of the operations.
     pub(crate) fn with_memory_limit(self, bytes: u64) -> Self {
         Self { max_trial_memory_bytes: bytes.min(MAX_SHRINK_TRIAL_MEMORY_BYTES), ..self }
     }
 
-    /// Returns the states that the register could be in when the operation at `op_index` is invoked, or `None` if an earlier
-    /// update's result depends on the previous state. Of the written values that no later operation observes, only one is
-    /// included, because they are interchangeable.
+    /// Returns the states that the register could be in when the operation at `op_index` is invoked. Written values that no later
+    /// operation observes are interchangeable, so only one of them is included. Returns `None` if the state after some earlier
+    /// update depends on the state before it, as with an append.
     fn possible_states_before(&self, op_index: usize) -> Option<Vec<M::State>> {
         let ProofCandidateOperations { model, operations, calls_with_results, calls_without_results, .. } =
             &self.candidate_operations;
@@ -209,9 +211,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         self.shrinker = ProofShrinker::new(keep, |at| self.candidate_operations.is_read_only(at));
     }
 
-    /// Takes the next step in the search for the shortest suffix of the history that is not linearizable. It starts checking a
-    /// suffix that begins between the operation indexes `violating_start` and `linearizable_start`, at most `step` before the
-    /// latter. Once the two are adjacent, it moves on to shrinking instead.
+    /// Starts the next trial in the search for the shortest non-linearizable suffix of the history. The trial's suffix starts
+    /// `step` operations before index `linearizable_start`, but no more than halfway back to `violating_start`. Once those two
+    /// indexes are adjacent, the search is over and shrinking starts instead.
     fn start_suffix_trial(&mut self, (violating_start, linearizable_start, step): (usize, usize, usize)) {
         if linearizable_start - violating_start <= 1 {
             self.shortest_violating_suffix_search = None;
@@ -224,9 +226,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
     }
 
-    /// Narrows the search for the shortest non-linearizable suffix after one suffix has been checked. If `is_violated`, that
-    /// suffix's start index becomes the new `violating_start`. Otherwise it becomes the new `linearizable_start`, and `step`
-    /// doubles.
+    /// Narrows the search for the shortest non-linearizable suffix after one suffix has been checked. The tuple is the current
+    /// value of `shortest_violating_suffix_search`. The suffix's start index replaces `violating_start` if `is_violated`;
+    /// otherwise it replaces `linearizable_start`, and `step` doubles.
     fn record_suffix_trial_result(
         &mut self,
         (violating_start, linearizable_start, step): (usize, usize, usize),
@@ -337,9 +339,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         whys
     }
 
-    /// Explains the result of the operation at index `reader`: it observed a write among `op_indexes`, the initial value or a
-    /// value that was never written, or it failed. Returns `None` if it depends on no particular value, or if none of these
-    /// applies.
+    /// Explains where the operation at index `reader` got its result. The explanation is that it observed a write among
+    /// `op_indexes`, observed the initial value, observed a value that was never written, or failed. Returns `None` if the
+    /// operation depends on no particular value, or if none of these applies.
     fn explain_source_of_observed_value(
         &self,
         op_indexes: &[usize],

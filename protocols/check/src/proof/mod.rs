@@ -119,9 +119,9 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// The maximum number of operation pairs that [`ProofCandidateOperations::find_ops_justifying_kept_ops`] compares, so that it stays
-/// fast on a long history. Past this limit, it assumes that an operation is enabling unless the model rules that out for every
-/// call.
+/// The maximum number of operation pairs that [`ProofCandidateOperations::find_ops_justifying_kept_ops`] compares, so that it
+/// stays fast on a long history. Past this limit, it assumes that an operation helps to make a kept one legal, unless the model
+/// says that it never helps any call.
 const MAX_OPERATION_PAIRS_COMPARED: usize = 10_000_000;
 
 /// The shrinker makes a second pass, in a different order, only if it started with at most this many operations.
@@ -311,9 +311,9 @@ impl<M: Model> ProofCandidateOperations<M> {
         self.calls_without_results[op_index].as_ref().is_none_or(|call| self.model.is_pure(call))
     }
 
-    /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively,
-    /// such as the writes of a value that a kept read returned. With `also_if_result_ignored`, it also covers those that could
-    /// help if a kept operation's result were ignored.
+    /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively.
+    /// An example is a write of the value that a kept read returned. If `also_if_result_ignored` is set, each kept operation is
+    /// considered twice: with its result and without it.
     pub(crate) fn find_ops_justifying_kept_ops(
         &self,
         is_kept: &[bool],

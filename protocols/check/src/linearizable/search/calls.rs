@@ -12,57 +12,67 @@ use crate::models::{CallsMadeLegal, Model};
 /// Approximate overhead of one hash table entry, in bytes.
 pub(super) const HASH_ENTRY_OVERHEAD_BYTES: usize = 3 * size_of::<usize>();
 
-/// The dependency token of a call that may provide any token, or that dequeues an unknown element.
+/// A wildcard that takes the place of a precondition ID. As what a call provides, it means that the call may make any other call
+/// legal. As what a call dequeues, it means that the element is unknown.
 const ANY_PRECONDITION_ID: u32 = u32::MAX - 1;
 
 #[derive(Clone, Debug)]
 pub(super) struct CallClassProperties {
     pub is_read_only: bool,
     pub is_blind_write: bool,
-    /// Whether the call is legal in every state and commutes with itself.
+    /// Whether [`Model::commute`] holds for this call paired with itself, as it does for an enqueue on an unordered queue. Such a
+    /// call is legal in every state.
     pub commutes_with_itself: bool,
     /// Whether the call only adds to the state: see [`Model::only_adds`].
     pub only_adds_to_state: bool,
-    /// The token that some call must provide before this one can become legal, or [`NO_INDEX`] for none: see [`Model::needs`].
+    /// The ID of this call's precondition, such as the value that a read returned, or [`NO_INDEX`] for none: see
+    /// [`Model::needs`]. If the call is illegal, it stays so until another call satisfies that precondition.
     pub required_precondition_id: u32,
-    /// The token that the call provides to other calls: see [`Model::offers`].
+    /// The ID of the precondition that this call satisfies for other calls, as a write does for the reads of its value: see
+    /// [`Model::offers`]. It is [`NO_INDEX`] for none, or [`ANY_PRECONDITION_ID`] if the call may satisfy any.
     pub provided_precondition_id: u32,
-    /// The token of the queue element that the call dequeues, or [`NO_INDEX`] if it is not a dequeue: see [`Model::takes`].
+    /// The ID of the value that the call removes from a FIFO queue: see [`Model::takes`]. It is [`ANY_PRECONDITION_ID`] if the
+    /// value is unknown, and [`NO_INDEX`] if the call dequeues nothing.
     pub dequeued_element_id: u32,
-    /// The numbers of this class's operations that may or may not have taken effect, in invocation order. Read-only ones are
-    /// omitted because they have no effect.
+    /// The operations that make this call and may or may not have taken effect, as operation numbers in invocation order.
+    /// Read-only ones are omitted because they have no effect, as are those that make no other call legal.
     pub indeterminate_ops: Vec<u32>,
 }
 
-/// The operations that provide or dequeue one dependency token. A token identifies a precondition: something that a call
-/// needs in order to be legal, such as the value that a read returns.
+/// The operations that satisfy one precondition. A precondition is something that a call needs in order to be legal, such as a
+/// write of the value that a read returned. For a FIFO queue it stands for an element's value, and the dequeues of that value are
+/// recorded too.
 #[derive(Clone, Debug, Default)]
 struct PreconditionUsage {
-    /// The sorted invocation times of the completed operations that provide this token.
+    /// The sorted invocation times of the completed operations that satisfy this precondition, such as the writes of one value. A
+    /// time is the number of responses so far.
     provider_invocation_times: Vec<u32>,
-    /// The call classes that provide this token and have indeterminate operations.
+    /// The IDs of the calls that satisfy this precondition and have operations whose outcome is unknown.
     indeterminate_provider_classes: Vec<u32>,
-    /// How many invoked operations could provide this token.
+    /// How many of the operations invoked so far could satisfy this precondition, for example by writing the value that a read
+    /// needs.
     invoked_provider_count: u32,
-    /// The response indexes of the operations that provided this token.
+    /// The response indexes of the completed operations that satisfy this precondition, such as the writes of one value.
     provider_response_indexes: Vec<u32>,
-    /// The response indexes of the operations that dequeued this token.
+    /// The response indexes of the completed dequeues that returned this queue element.
     dequeue_response_indexes: Vec<u32>,
-    /// The sorted invocation times of the operations that dequeued this token.
+    /// The sorted invocation times of the completed dequeues that returned this queue element. A time is the number of responses
+    /// so far.
     dequeue_invocation_times: Vec<u32>,
 }
 
 /// Bounds on when an element of a FIFO queue is dequeued, derived from the dequeues in the history.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DequeueTimeWindow {
-    /// The earliest time, counted in responses, at which the element can be dequeued, or [`NO_INDEX`] if it never is.
+    /// The earliest time at which this queue element can be dequeued, or [`NO_INDEX`] if it is never dequeued. A time is the
+    /// number of responses so far.
     pub earliest_dequeue_time: u32,
-    /// The index of the last response that may belong to the element's dequeue, or [`NO_INDEX`] if no completed dequeue accounts
-    /// for the element.
+    /// The index of the last response that could be this element's dequeue. It is [`NO_INDEX`] if too few completed dequeues
+    /// returned the element's value for one of them to be sure to have removed it.
     pub latest_dequeue_response: u32,
     /// Whether no other enqueued element has the same value.
     pub is_element_unique: bool,
-    /// Whether it is ruled out that a dequeue with an unknown result removed the element.
+    /// Whether the element is known not to have been removed by a dequeue with an unknown result.
     pub is_unknown_dequeue_ruled_out: bool,
 }
 
@@ -79,11 +89,13 @@ pub(super) struct InternedCallTable<M: Model> {
     /// The properties of each call class, cached from the model.
     properties_by_call_class: Vec<CallClassProperties>,
     usage_by_precondition: InternMap<u64, PreconditionUsage>,
-    /// All call classes that have indeterminate operations.
+    /// The IDs of all calls that have at least one operation in their `indeterminate_ops`, that is, an update whose outcome is
+    /// unknown.
     classes_with_indeterminate_ops: Vec<u32>,
-    /// The operations that may provide any dependency token, and so could make any call legal.
+    /// The operations that could make any call legal, rather than only the calls with one particular precondition.
     providers_of_any_precondition: PreconditionUsage,
-    /// The sorted invocation times of the completed operations that do more than add to the state.
+    /// The sorted invocation times of the completed operations that may remove or overwrite part of the state. A time is the
+    /// number of responses so far.
     non_additive_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
     read_response_indexes: Vec<u32>,
@@ -92,11 +104,11 @@ pub(super) struct InternedCallTable<M: Model> {
     interned_states: InternSet<M::State>,
     /// Memory used by the states, in bytes.
     total_interned_state_bytes: u64,
-    /// Whether any update only adds to the state.
+    /// Whether any call changes the state without removing or overwriting anything, as adding an element to a set does.
     pub has_add_only_updates: bool,
     /// Whether some updates that only add to the state do not commute, as with appends to a list.
     pub order_of_adds_affects_state: bool,
-    /// Whether any call that changes the state also depends on a token, as a compare-and-set does: see [`Model::needs`].
+    /// Whether any call that changes the state has a precondition, as a compare-and-set does: see [`Model::needs`].
     pub has_updates_with_preconditions: bool,
     /// Whether the object is a FIFO queue.
     pub is_fifo_queue: bool,
@@ -196,7 +208,8 @@ impl<M: Model> InternedCallTable<M> {
         number
     }
 
-    /// Whether `token` identifies one particular dependency token, rather than being [`NO_INDEX`] (no token) or the wildcard.
+    /// Whether `token` is the ID of one particular precondition, rather than [`NO_INDEX`] (none) or the wildcard
+    /// [`ANY_PRECONDITION_ID`].
     pub(super) fn is_specific_precondition(&self, token: u32) -> bool {
         (token as usize) < self.usage_by_precondition.len()
     }
@@ -205,7 +218,7 @@ impl<M: Model> InternedCallTable<M> {
         &self.properties_by_call_class[class as usize]
     }
 
-    /// The call shared by the operations of a class.
+    /// Returns the call with ID `class`. All operations with equal calls share that ID.
     pub(super) fn call_of_class(&self, class: u32) -> &M::Call {
         &self.interned_calls[class as usize]
     }
@@ -232,8 +245,8 @@ impl<M: Model> InternedCallTable<M> {
         self.model.leads_to(&self.interned_states[state as usize], self.call_of_class(class))
     }
 
-    /// Whether the call of `class` may provide dependency token `token`: see [`Model::offers`]. If `token` is [`NO_INDEX`],
-    /// returns whether it provides any token.
+    /// Whether the call with ID `class` may satisfy the precondition with ID `token`: see [`Model::offers`]. If `token` is
+    /// [`NO_INDEX`], returns whether the call may satisfy any precondition at all.
     pub(super) fn may_provide_precondition(&self, class: u32, token: u32) -> bool {
         match self.class_properties(class).provided_precondition_id {
             NO_INDEX => false,
@@ -242,14 +255,14 @@ impl<M: Model> InternedCallTable<M> {
         }
     }
 
-    /// Whether the calls of two classes commute.
+    /// Whether the calls with these two IDs are always legal and give the same state in either order.
     pub(super) fn classes_commute(&self, first_class: u32, second_class: u32) -> bool {
         self.class_properties(first_class).commutes_with_itself
             && self.model.commute(self.call_of_class(first_class), self.call_of_class(second_class))
     }
 
-    /// Whether two calls give the same final state in either order, starting from state `before`. `after` is the state that
-    /// `first_class` produces from `before`.
+    /// Whether two calls lead from state `before` to the same state in either order. `first_class` and `second_class` are the
+    /// calls' IDs in this table. `after` must be the state that the first call produces from `before`.
     pub(super) fn calls_commute_in_state(
         &self,
         (before, after): (u32, u32),
@@ -279,8 +292,8 @@ impl<M: Model> InternedCallTable<M> {
         }
     }
 
-    /// The call classes that have indeterminate operations and may provide dependency token `token`. Passing [`NO_INDEX`] selects
-    /// every class with indeterminate operations.
+    /// The IDs of the calls that may satisfy precondition `token` and have operations whose outcome is unknown. If `token` is
+    /// [`NO_INDEX`], it returns every call that has such operations.
     pub(super) fn indeterminate_providers_of_precondition(&self, token: u32) -> impl Iterator<Item = u32> {
         let (own, others) = match self.usage_by_precondition.get_index(token as usize).map(|(_, token)| token)
         {
@@ -293,8 +306,8 @@ impl<M: Model> InternedCallTable<M> {
         own.iter().chain(others).copied()
     }
 
-    /// Whether some completed operation that does more than add to the state was invoked after time `after` and no later than
-    /// `before`. Times are counted in responses.
+    /// Whether a completed operation that may remove or overwrite part of the state was invoked after time `after` and no later
+    /// than `before`. A time is the number of responses so far.
     pub(super) fn has_non_additive_op_between(&self, after: u32, before: u32) -> bool {
         contains_time_in_range(&self.non_additive_invocation_times, after, before)
     }
@@ -306,8 +319,8 @@ impl<M: Model> InternedCallTable<M> {
             .copied()
     }
 
-    /// Whether some completed operation that may provide dependency token `token` was invoked after time `after` and no later
-    /// than `before`. Times are counted in responses.
+    /// Whether a completed operation that may satisfy the precondition with ID `token` was invoked after time `after` and no
+    /// later than `before`. An example is a write of the value that a read needs. A time is the number of responses so far.
     pub(super) fn has_precondition_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
         [&self.usage_by_precondition[token as usize], &self.providers_of_any_precondition]
             .into_iter()
@@ -321,15 +334,17 @@ impl<M: Model> InternedCallTable<M> {
         }
     }
 
-    /// Counts a newly invoked operation of call class `class` as a possible provider of that class's dependency token.
+    /// Counts a newly invoked operation among those that could satisfy a precondition, such as the writes of one value. `class`
+    /// is the ID of its call, which determines the precondition.
     pub(super) fn record_invocation(&mut self, class: u32) {
         if let Some(token) = self.provided_precondition_usage_mut(class) {
             token.invoked_provider_count += 1;
         }
     }
 
-    /// Whether a completed call of `class` returned a result that nothing could have produced: it needs a value that no initial
-    /// state has and no operation invoked so far provides, or it dequeues an element more often than it was enqueued.
+    /// Whether a completed call returned a result that nothing could have produced. Either it needs a value that is in no initial
+    /// state and that no operation invoked so far provides, or it dequeues an element more often than it was enqueued. `class` is
+    /// the call's ID in this table.
     pub(super) fn is_thin_air_result(&self, class: u32, initial_state_ids: &[u32]) -> bool {
         let CallClassProperties { required_precondition_id, dequeued_element_id, .. } =
             *self.class_properties(class);
@@ -349,8 +364,8 @@ impl<M: Model> InternedCallTable<M> {
         taken || lacks && !initial_state_ids.iter().any(|start| self.is_call_legal(*start, class))
     }
 
-    /// Returns the window in which a queue element is dequeued. `token` identifies the element's value, and
-    /// `earlier_enqueue_count` is the number of equal elements enqueued before it.
+    /// Returns the earliest and latest times at which an element of a FIFO queue can be dequeued. `token` is the ID of the
+    /// element's value, and `earlier_enqueue_count` is the number of equal elements enqueued before it.
     pub(super) fn dequeue_time_bounds(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
         let token = &self.usage_by_precondition[token as usize];
         let lost = token
@@ -378,20 +393,21 @@ impl<M: Model> InternedCallTable<M> {
         }
     }
 
-    /// Whether the class dequeues an unknown element.
+    /// Whether the call with ID `class` is a FIFO dequeue whose result is unknown.
     pub(super) fn dequeues_unknown_element(&self, class: u32) -> bool {
         self.class_properties(class).dequeued_element_id == ANY_PRECONDITION_ID
     }
 
-    /// The number of operations that provide dependency token `token` and completed before response `response_index`.
+    /// Counts the operations that satisfy a precondition and completed before response `response_index`, such as the enqueues of
+    /// one value. `token` is the precondition's ID.
     pub(super) fn count_precondition_providers_before(&self, token: u32, response_index: u32) -> usize {
         self.usage_by_precondition[token as usize]
             .provider_response_indexes
             .partition_point(|other| *other < response_index)
     }
 
-    /// Records that an operation of call class `class`, invoked at time `invoked_at`, completed as response number
-    /// `response_index`.
+    /// Records that an operation completed as response number `response_index`. `class` is the ID of its call, and `invoked_at`
+    /// is the number of responses that came before its invocation.
     pub(super) fn record_response(&mut self, class: u32, invoked_at: u32, response_index: u32) {
         let insert =
             |list: &mut Vec<u32>| list.insert(list.partition_point(|other| *other <= invoked_at), invoked_at);
@@ -418,7 +434,8 @@ impl<M: Model> InternedCallTable<M> {
         }
     }
 
-    /// Records an operation that has no response yet. Within a class, operations must be added in invocation order.
+    /// Records that operation `op` has no response, so it may or may not take effect. `class` is the ID of its call. Operations
+    /// with the same call must be added in invocation order.
     pub(super) fn add_indeterminate_op(&mut self, class: u32, op: u32) {
         let CallClassProperties {
             is_read_only,

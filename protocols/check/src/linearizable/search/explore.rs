@@ -15,7 +15,8 @@ const LOOKAHEAD_RESPONSE_COUNT: usize = 16;
 /// How many candidate operations the search tries while always expanding the configuration that got furthest. After that, it
 /// alternates this strategy with one that also favours using few indeterminate operations.
 const CANDIDATES_BEFORE_ALTERNATING_STRATEGIES: u64 = 4_096;
-/// How many candidate operations the search tries before it switches strategy, once it has begun to alternate.
+/// How many candidate operations a long search tries before it switches to its other strategy. One strategy expands the
+/// configuration that got furthest, and the other also favours using few indeterminate operations.
 const CANDIDATES_PER_STRATEGY: u64 = 256;
 
 /// How much a configuration's score drops for each indeterminate operation that it linearizes. Each response that it gets past
@@ -26,8 +27,8 @@ const PROGRESS_PENALTY_PER_INDETERMINATE_OP: i64 = 8;
 /// the previous state), no matter which.
 const LAST_OP_ANY_BLIND_WRITE: u32 = NO_INDEX - 1;
 
-/// A cursor over the responses. It lists the operations that were invoked before the current response and complete at or after
-/// it, by sorted response index.
+/// A position in the list of responses, together with the operations that are pending there. An operation is pending if it was
+/// invoked before that response and completes at or after it. The pending operations are stored as sorted response indexes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingOpsCursor {
     /// The number of responses up to and including the one that the cursor is at.
@@ -316,10 +317,12 @@ impl<M: Model> LinearizabilitySearch<M> {
         found
     }
 
-    /// Works out what could enable the pending calls. `goal_class` is the call that completes next. Returns two lists. The first
-    /// has the dependency tokens that the calls need ([`NO_INDEX`] for no specific token), each with whether it must be provided
-    /// now; a token that only reads need can wait until they complete. The second has the classes of the indeterminate operations
-    /// that could provide them. Other indeterminate operations need not take effect.
+    /// Returns the preconditions of the pending calls, and the indeterminate calls that could satisfy them. The arguments are
+    /// call IDs: the call that completes next, the pending updates and the pending reads.
+    ///
+    /// The first list holds precondition IDs ([`NO_INDEX`] for no specific one), each with whether it must be satisfied now. A
+    /// precondition that only reads have can wait until they complete. The second list holds call IDs. Indeterminate operations
+    /// whose calls are not in it need not take effect.
     fn pending_preconditions_with_providers(
         &self,
         goal_class: u32,
@@ -360,9 +363,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         (wanted, helping)
     }
 
-    /// Whether linearizing `candidate` right after `node`'s last operation would only repeat another order. This applies while no
-    /// read has observed that operation: either `candidate` overwrites its effect, or the two commute and `candidate` completes
-    /// earlier.
+    /// Whether the search can skip linearizing `candidate` next in `node`, because it explores an equivalent order anyway. This
+    /// requires that no read has observed `node`'s last operation. In addition, either `candidate` overwrites that operation's
+    /// effect, or the two commute and `candidate` completes earlier.
     fn is_redundant_successor(&self, candidate: &LinearizationCandidate, node: &SearchConfiguration) -> bool {
         let Some(last) = self.invoked_ops.get(node.last_op_not_yet_read as usize) else {
             return node.last_op_not_yet_read == LAST_OP_ANY_BLIND_WRITE
@@ -377,8 +380,9 @@ impl<M: Model> LinearizabilitySearch<M> {
             )
     }
 
-    /// Whether applying the call of `class` to configuration `node_id` suits the upcoming reads: one of them is legal after the
-    /// call, and comes before any that is legal now. If so, the call should not be treated as already overwritten.
+    /// Whether an upcoming read needs the effect of the call with ID `class` in configuration `node_id`. This holds if, among the
+    /// next few reads, one that only the call makes legal comes before any that is legal already. The call should then not be
+    /// treated as already overwritten.
     fn is_observed_by_upcoming_read(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
@@ -503,10 +507,12 @@ impl<M: Model> LinearizabilitySearch<M> {
         )
     }
 
-    /// Completes the new configuration `node` and adds it to the tree, after linearizing the reads that have become legal and
-    /// moving past all linearized responses. Returns its ID, or `None` if it is pruned. The operation just linearized is given by
-    /// `response_index` if it has completed and by `indeterminate_class` if not; an unused one is [`NO_INDEX`]. If it is a write
-    /// placed just before the last blind write, `overwritten_state` is the state between the two.
+    /// Adds the new configuration `node` to the tree and returns its ID, or `None` if it is pruned. It first linearizes the reads
+    /// that have become legal and moves past all linearized responses.
+    ///
+    /// The other arguments describe the operation just linearized. If it has completed, `response_index` is its response;
+    /// otherwise `indeterminate_class` is the ID of its call. An unused one of these is [`NO_INDEX`]. If the operation is a write
+    /// placed just before the last blind write, `overwritten_state` is the state between the two writes.
     fn add_successor_configuration(
         &mut self,
         mut node: SearchConfiguration,

@@ -7,8 +7,9 @@ use super::{LinearizabilitySearch, NO_INDEX};
 use crate::models::Model;
 
 impl DequeueTimeWindow {
-    /// Whether the element that `op` enqueues could equally have gone before the element that `node` enqueued last, because that
-    /// one is dequeued later or neither has a known dequeue. Only one of the two orders needs exploring.
+    /// Whether the search can skip enqueuing `op`'s element next in `node`, because it explores an equivalent order anyway. That
+    /// order puts the element before the one that `node` enqueued last. It is possible if that last element is dequeued later, or
+    /// if neither has a known dequeue.
     pub(super) fn is_enqueue_order_redundant(
         &self,
         op: u32,
@@ -31,8 +32,9 @@ impl DequeueTimeWindow {
 }
 
 impl<M: Model> LinearizabilitySearch<M> {
-    /// Returns the window in which an element would be dequeued if the call of `class` enqueued it next in configuration `node`.
-    /// Returns `None` unless that call enqueues a known element in a FIFO queue.
+    /// Returns the earliest and latest times at which an element would be dequeued if it were enqueued next in configuration
+    /// `node`. `class` is the ID of the enqueuing call, and `linearized_ahead` lists the responses that `node` has linearized out
+    /// of order. Returns `None` unless that call enqueues a known element in a FIFO queue.
     pub(super) fn dequeue_window_if_enqueued(
         &self,
         class: u32,
@@ -57,8 +59,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         ))
     }
 
-    /// Finds a pending enqueue that `node` has left too late: its element must be dequeued before the elements ahead of it can
-    /// be. Returns the response index of that dequeue.
+    /// Finds a dequeue that FIFO order makes impossible in configuration `node`, and returns its response index. Its element's
+    /// enqueue is still pending, yet the dequeue completes before the elements already enqueued can leave the queue.
+    /// `linearized_ahead` lists the responses that `node` has linearized out of order.
     pub(super) fn find_dequeue_violating_fifo_order(
         &self,
         node: &SearchConfiguration,

@@ -72,9 +72,10 @@ enum InvocationOrCompletion {
 
 #[derive(Clone, Debug)]
 struct InvokedOperation {
-    /// The class of the call as it was invoked: see [`InternedCallTable`].
+    /// The ID in the [`InternedCallTable`] of the operation's call as it was invoked, without its result.
     invoked_call_class: u32,
-    /// The class of the call once its outcome is known, or [`NO_INDEX`] if it had no effect.
+    /// The ID in the [`InternedCallTable`] of the operation's call, including its result once that is known. It is [`NO_INDEX`]
+    /// if the operation had no effect.
     completed_call_class: u32,
     /// The operation's invocation time, measured as the number of responses that came before the invocation.
     invoked_at: u32,
@@ -114,13 +115,13 @@ pub struct LinearizabilitySearch<M: Model> {
     /// For each invocation time (counted in responses), the head of the linked list of responses whose operations were invoked
     /// then, or [`NO_INDEX`].
     first_response_by_invocation_time: Vec<u32>,
-    /// The earliest invocation time of an indeterminate operation that does more than add to the state, or [`NO_INDEX`] if there
-    /// is none.
+    /// The earliest invocation time of an indeterminate operation that may remove or overwrite part of the state, or [`NO_INDEX`]
+    /// if there is none. A time is the number of responses so far.
     first_non_additive_invocation_time: u32,
     /// The possible initial states.
     initial_state_ids: Vec<u32>,
-    /// The index of the first response whose result no initial state or operation invoked before it could have produced, or
-    /// [`NO_INDEX`].
+    /// The index of the first response with an impossible result, or [`NO_INDEX`] if there is none. A result is impossible if
+    /// neither an initial state nor any operation invoked before the response could have produced it.
     first_thin_air_response: u32,
     pending_ops_cursor: PendingOpsCursor,
     configuration_tree: ConfigurationTree,
@@ -140,8 +141,8 @@ pub struct LinearizabilitySearch<M: Model> {
     accepting_configuration: Option<u32>,
     /// How far the search has got in the current batch of events: the highest `first_unlinearized_response` of any configuration.
     furthest_response_reached: u32,
-    /// The highest index of a response for which a configuration was pruned, because looking ahead showed that the response could
-    /// not be satisfied.
+    /// The index of the latest response that made the search prune a configuration. The search prunes one when it looks ahead and
+    /// finds a response that cannot be satisfied.
     furthest_response_pruned_by_lookahead: u32,
     scratch_response_indices: Vec<u32>,
     /// Whether a violation must be traced to the first event that makes the history non-linearizable. It is false for
@@ -188,8 +189,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Creates a search for a complete history. It reports a violation at the first response that no order can explain given the
-    /// final outcomes of all operations, instead of searching for the exact violating event.
+    /// Creates a search for a complete history. It uses the final outcome of every operation, and reports a violation at the
+    /// first response that no order can then explain. Unlike [`Self::new`], it does not go on to find the exact event at which
+    /// the history stopped being linearizable.
     pub fn new_offline(model: M) -> Self {
         Self { should_locate_violating_event: false, ..Self::new(model) }
     }
@@ -353,8 +355,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         order
     }
 
-    /// Adds all events recorded since the last call to the search as one batch, and resumes the search from the last point that
-    /// they leave unchanged.
+    /// Processes all newly recorded events as one batch. The search then resumes from the last configuration that those events
+    /// cannot affect.
     fn process_new_events(&mut self) {
         let known = self.invoked_ops.len() as u32;
         // Configurations remain valid up to the first response at which something new could be linearized.
@@ -435,14 +437,14 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.first_response_by_invocation_time.push(NO_INDEX);
     }
 
-    /// The number of responses that a configuration must linearize to end the search: all of them, or only those before
-    /// `first_thin_air_response`.
+    /// The number of responses that a configuration must linearize to end the search. This is all of them, unless one has a
+    /// result that nothing could have produced (`first_thin_air_response`). Only the responses before that one then count.
     fn response_count_to_linearize(&self) -> u32 {
         self.first_thin_air_response.min(self.responses.len() as u32)
     }
 
-    /// Resumes the search after new events. It keeps the part of the last linearization before response `changed_response`, the
-    /// first that those events can affect, and discards the later configurations.
+    /// Resumes the search after new events. `changed_response` is the index of the first response that those events can affect.
+    /// The part of the last linearization before that response is kept, and the later configurations are discarded.
     fn resume_search_before_changed_response(&mut self, changed_response: u32) {
         while self.last_linearization_path.last().is_some_and(|last| {
             self.configuration_tree.node(*last).first_unlinearized_response >= changed_response
@@ -467,9 +469,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Returns the ID of the next configuration to expand, or `None` if none is left. It picks the one that got furthest, less a
-    /// penalty for indeterminate operations if `penalize_indeterminate` is set. When none is queued, it backtracks along the last
-    /// linearization found.
+    /// Returns the ID of the next configuration to expand, or `None` if none is left. It picks the one that got furthest; if
+    /// `penalize_indeterminate` is set, each indeterminate operation that a configuration uses counts against it. When none is
+    /// queued, it backtracks along the last linearization found.
     fn next_configuration_or_backtrack(&mut self, penalize_indeterminate: bool) -> Option<u32> {
         while self.frontier_by_linearized_prefix.is_empty() && self.path_len_left_to_backtrack > 0 {
             self.path_len_left_to_backtrack -= 1;

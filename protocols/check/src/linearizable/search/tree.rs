@@ -29,8 +29,9 @@ pub(super) struct SearchConfiguration {
     /// The first response whose operation has not been linearized.
     pub first_unlinearized_response: u32,
     pub state_id: u32,
-    /// The indexes of the responses after `first_unlinearized_response` whose operations are already linearized. They are stored,
-    /// sorted, at this (start, end) range of [`ConfigurationTree::responses_linearized_out_of_order`].
+    /// The `(start, end)` range of this configuration's entries in [`ConfigurationTree::responses_linearized_out_of_order`].
+    /// Those entries are the sorted indexes of the responses after `first_unlinearized_response` whose operations are already
+    /// linearized.
     pub out_of_order_responses_range: (u32, u32),
     /// The indeterminate operations linearized so far, as an index into [`ConfigurationTree::indeterminate_op_multisets`], or
     /// [`NO_INDEX`] for none.
@@ -38,11 +39,12 @@ pub(super) struct SearchConfiguration {
     /// The time, counted in responses, of the last blind write (one that ignores the previous state), or 0 if there was none. A
     /// write invoked before this time can still be placed just before that write, which then overwrites it.
     pub last_blind_write_time: u32,
-    /// The operation linearized last, as long as no read has observed its effect; otherwise [`NO_INDEX`]. A blind write may be
-    /// stored as `LAST_OP_ANY_BLIND_WRITE`. The search uses it to skip successors that would only reorder or overwrite that
-    /// operation.
+    /// The operation linearized last, or [`NO_INDEX`] once a read has observed its effect. The search uses it to skip successors
+    /// that would only reorder or overwrite that operation. A blind write (one that ignores the previous state) may be stored as
+    /// `LAST_OP_ANY_BLIND_WRITE`.
     pub last_op_not_yet_read: u32,
-    /// For a FIFO queue, the earliest time at which an element enqueued now can be dequeued.
+    /// For a FIFO queue, the earliest time at which the next element to be enqueued can be dequeued. That element must wait for
+    /// all those that this configuration has already enqueued. A time is the number of responses so far.
     pub earliest_dequeue_time: u32,
     /// For a FIFO queue, the element enqueued last.
     pub last_enqueued: Option<LastEnqueuedElement>,
@@ -58,7 +60,8 @@ pub(super) struct SearchConfiguration {
 pub(super) struct LastEnqueuedElement {
     /// The response index of the operation that dequeues the element, or [`NO_INDEX`] if none is known.
     pub dequeue_response_index: u32,
-    /// Whether no other operation can have dequeued the element.
+    /// Whether no dequeue with an unknown result can have removed the element. Only the dequeue at `dequeue_response_index`, if
+    /// any, then removes it.
     pub has_only_one_possible_dequeuer: bool,
     /// The operation that enqueued the element.
     pub enqueue_op: u32,
@@ -66,8 +69,9 @@ pub(super) struct LastEnqueuedElement {
     pub first_unlinearized_response_at_enqueue: u32,
 }
 
-/// A multiset of linearized indeterminate operations, as a linked list sorted by descending class. Operations of one
-/// class are used in invocation order, so the class identifies the operation.
+/// A multiset of the indeterminate operations that a configuration has linearized. It is a linked list of their call IDs in the
+/// [`InternedCallTable`], in descending order. Operations with equal calls are linearized in invocation order, so the call IDs
+/// are enough to identify them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct IndeterminateOpMultiset {
     head_call_class: u32,
@@ -96,8 +100,9 @@ impl SearchConfiguration {
     }
 }
 
-/// The key under which configurations are compared for dominance: the first response that is not linearized, the state ID, and
-/// the indexes of the later responses whose updates are already linearized.
+/// The key that groups configurations in the memo table. Only a configuration with the same key can make another redundant. The
+/// key holds the index of the first response that is not linearized, the state ID, and the response indexes of the later updates
+/// that are already linearized.
 type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
 
 #[derive(Clone, Debug, Default)]
@@ -135,7 +140,8 @@ impl ConfigurationTree {
             [node.out_of_order_responses_range.0 as usize..node.out_of_order_responses_range.1 as usize]
     }
 
-    /// Adds an indeterminate operation of `class` to the multiset `multiset`. Returns the new multiset.
+    /// Returns the ID of the multiset made by adding one indeterminate operation to the multiset with ID `multiset`. `class` is
+    /// the ID of that operation's call in the [`InternedCallTable`].
     pub(super) fn multiset_insert(&mut self, class: u32, multiset: u32) -> u32 {
         let others = match self.indeterminate_op_multisets.get_index(multiset as usize).copied() {
             Some(last) if last.head_call_class > class => {
@@ -161,7 +167,8 @@ impl ConfigurationTree {
         self.indeterminate_op_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.op_count)
     }
 
-    /// The call class of each indeterminate operation in the multiset with ID `multiset`, in descending order.
+    /// The call ID of each indeterminate operation in the multiset with ID `multiset`, in descending order. The IDs refer to the
+    /// [`InternedCallTable`].
     pub(super) fn multiset_call_classes(&self, mut multiset: u32) -> impl Iterator<Item = u32> {
         std::iter::from_fn(move || {
             let IndeterminateOpMultiset { head_call_class, tail_multiset_id, .. } =
@@ -171,7 +178,7 @@ impl ConfigurationTree {
         })
     }
 
-    /// How often `class` occurs in the multiset `multiset`.
+    /// Counts the indeterminate operations in the multiset with ID `multiset` whose call has the ID `class`.
     pub(super) fn count_occurrences_in_multiset(&self, class: u32, mut multiset: u32) -> usize {
         let mut count = 0;
         while let Some(one) = self
@@ -203,8 +210,8 @@ impl ConfigurationTree {
         true
     }
 
-    /// Adds `node` to the tree and returns its ID, or returns `None` if an existing configuration makes it redundant.
-    /// `linearized_ahead` lists the responses after its first unlinearized one whose operations it has already linearized.
+    /// Adds `node` to the tree and returns its ID, or `None` if an existing configuration makes it redundant. `linearized_ahead`
+    /// lists the responses that `node` has linearized out of order, that is, beyond its `first_unlinearized_response`.
     pub(super) fn add_unless_dominated<M: Model>(
         &mut self,
         mut node: SearchConfiguration,

@@ -14,8 +14,8 @@ pub(super) struct ViolatingPrefixSearch<M: Model> {
     linearizable_prefix_len: u32,
     /// The length of the shortest prefix known not to be linearizable.
     violating_prefix_len: u32,
-    /// How many events the next prefix to check adds to the longest one known to be linearizable. It doubles after each success,
-    /// but at most half of the undecided range is added.
+    /// How many events to add to the longest linearizable prefix to get the next prefix to check. It doubles whenever a prefix
+    /// proves linearizable. A trial never adds more than half of the events that are still undecided.
     events_added_per_trial: u32,
     /// The prefix that is being checked now, as its length in events and the search over it.
     running_trial: Option<(u32, LinearizabilitySearch<M>)>,
@@ -84,9 +84,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Whether the search would also have failed without knowing the outcomes reported from event index `event` onwards. That is
-    /// so if each update that was pending where the search got stuck took effect exactly as invoked. Events added after the batch
-    /// are ignored, because the failed search did not see them.
+    /// Whether the failed search would also have failed without the outcomes reported from event index `event` onwards. This
+    /// holds if every update that was pending where the search got stuck took effect exactly as invoked. Events recorded after
+    /// that search began are ignored, because it did not see them.
     fn fails_regardless_of_later_outcomes(&self, event: u32) -> bool {
         self.events[event as usize..self.processed_event_count as usize].iter().all(|event| match *event {
             InvocationOrCompletion::Completion { op_number, call_class, .. } => {
