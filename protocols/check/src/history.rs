@@ -174,7 +174,7 @@ pub enum HistoryError {
          of position"
     )]
     OutOfOrder { at: u64, last: u64 },
-    /// Two operations have the same ID.
+    /// An operation invoked at position `at` reuses the ID `id` of an earlier operation.
     #[error("operation {id} was invoked twice (again at position {at}); give each operation a unique ID")]
     InvokedTwice { id: u64, at: u64 },
     /// Operation `id` completes at position `at`, but was never invoked.

@@ -23,19 +23,21 @@ use crate::names::Guarantee;
 /// The incremental checker for weak causal consistency and causal convergence.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CausalChecker {
-    /// The graph of causal and conflict edges between writes, kept in topological order to detect cycles.
+    /// The required order of writes, as a graph kept in topological order to detect cycles. An edge comes either from causal
+    /// order, or from a read that returned one write although it had the other in its causal past.
     write_order: DynamicTopologicalOrder,
     /// How many of the writes that are known to have taken effect have had their causal edges added.
     writes_with_causal_edges_count: usize,
     /// For each session, the writes that it has read since its own last write.
     next_write_dependencies_by_session: Vec<Vec<u32>>,
-    /// For each session, the ordering constraints between writes that have already been derived from its last read of each key,
-    /// so that they are not derived again.
+    /// For each session, its last read of each key. The write orderings that follow from those reads are already in
+    /// `write_order`, so they are not derived again.
     last_reads_by_session: Vec<LastReadByKey>,
 }
 
 impl CausalChecker {
-    /// Checks a session's completed operation.
+    /// Checks `step`, a completed operation of `session`, against weak causal consistency and causal convergence. Records any
+    /// violations at the history position `position`.
     pub(super) fn check_operation(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -81,7 +83,8 @@ impl CausalChecker {
         self.check_causal_convergence(reads_from, session, step, observed_write, position, violations);
     }
 
-    /// Checks causal convergence by adding conflict edges into the write that a read observed.
+    /// Checks one operation against causal convergence. If it read `observed_write`, every other write to that key in its causal
+    /// past must come before that write. Adds those edges to `write_order`, and records a violation if they form a cycle.
     fn check_causal_convergence(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -124,7 +127,7 @@ impl CausalChecker {
         }
     }
 
-    /// Adds an edge from `from` to `to`. Returns false if it would close a cycle.
+    /// Adds an edge to `write_order` that puts the write `from` before the write `to`. Returns false if it would close a cycle.
     fn add_edge_if_acyclic(&mut self, from: u32, to: u32) -> bool {
         self.write_order.insert_conditional_edge(from, to, 0, &mut u64::MAX.clone()).is_ok()
     }

@@ -20,7 +20,7 @@ use crate::models::{
 };
 use crate::value::Value;
 
-/// The kind of object, which determines what counts as a write or a read.
+/// The data type whose convergence is checked. It determines which operations count as writes and which as reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ConvergentDataType {
     Registers,
@@ -35,7 +35,8 @@ struct KeyConvergenceState {
     unobserved_indeterminate_writes: BTreeMap<Value, u32>,
     /// The operations that wrote each value.
     writers_by_value: BTreeMap<Value, SmallVec<[u32; 1]>>,
-    /// Position at which the last write ended.
+    /// The history position at which a write to this key last completed, or `None` if none has. A read that observes a write with
+    /// an unknown outcome also moves it forward, because that write may only just have taken effect.
     last_write_end_position: Option<u64>,
     /// Each process's last read since the writes ended, as (value, operation index).
     last_read_by_process: BTreeMap<u64, (Value, u32)>,
@@ -51,8 +52,8 @@ pub(super) struct ConvergenceChecker {
     state_by_key: BTreeMap<Option<Arc<str>>, KeyConvergenceState>,
     /// The periods during which the last reads of some key disagreed.
     pub divergence_intervals: Vec<AnomalyInterval>,
-    /// The periods during which some key had been read by at least two processes since its writes stopped. Outside these periods,
-    /// convergence is undecided.
+    /// The ranges of history positions in which convergence can be decided. That requires a key that at least two processes have
+    /// read since the writes to it stopped.
     pub convergence_checkable_intervals: Vec<AnomalyInterval>,
     /// The number of keys that at least two processes have read since the writes to that key stopped. Only such keys can show
     /// whether clients converged.
@@ -119,7 +120,8 @@ impl ConvergenceChecker {
         self.discard_reads_before_write(&operation.key, operation.invoked);
     }
 
-    /// Discards a key's reads so far, because a write has intervened.
+    /// Forgets the reads of `key` so far, because a write has made them irrelevant to convergence. The intervals that rested on
+    /// those reads end at the history position `position`.
     fn discard_reads_before_write(&mut self, key: &Option<Arc<str>>, position: u64) {
         let Self {
             state_by_key,
@@ -241,8 +243,8 @@ impl ConvergenceChecker {
     }
 }
 
-/// Returns true if `observed`, the value that a read returned, shows a write whose outcome is unknown and that is still marked as
-/// unobserved. That mark is then cleared, unless another write of the same value could explain the read.
+/// Returns true if `observed`, the result of a read, contains a value from the key's `unobserved_indeterminate_writes`. Removes
+/// that value from the map, unless another write of the same value could explain the read.
 fn mark_indeterminate_write_observed(key: &mut KeyConvergenceState, observed: &Value) -> bool {
     let elements = match observed {
         Value::List(items) if !key.unobserved_indeterminate_writes.contains_key(observed) => items.to_vec(),

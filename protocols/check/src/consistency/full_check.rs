@@ -77,7 +77,8 @@ pub struct ConsistencyCheck {
     options: ConsistencyOptions,
     normalized_history: NormalizedHistory,
     real_time_order_replay: Option<GuaranteeCheckByReplay>,
-    /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
+    /// The reordered history and the check that runs on it, for the guarantees that ignore real time. It is `None` if no such
+    /// guarantee needs checking, or if [`reorder_by_reads_from`] had nothing to report.
     reordered_history_replay: Option<(ReorderedHistory, GuaranteeCheckByReplay)>,
     sequential_search: Option<Box<dyn Decider>>,
     /// The extra checks for what the incremental checkers cannot decide, such as a history with appends or a causal cycle.
@@ -101,7 +102,7 @@ struct NonIncrementalChecks {
     pram_search: Option<PramOrderSearch>,
 }
 
-/// A group of guarantees, and the replay that checks them by feeding the history to an incremental checker.
+/// Checks a group of guarantees by feeding a complete history, event by event, to one incremental checker.
 struct GuaranteeCheckByReplay {
     guarantees: Vec<Guarantee>,
     replayer: HistoryReplayer,
@@ -271,7 +272,8 @@ impl ConsistencyCheck {
         }
     }
 
-    /// The status of any guarantee other than sequential consistency, after the replay.
+    /// The status of `guarantee` once the incremental checkers have been fed the whole history. It does not cover sequential
+    /// consistency, which has its own search.
     fn status_after_history_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
         if let Some(pram) = self.non_incremental_checks.pram_search.as_ref().filter(|pram| {
             let is_known = *pram.answer() != OrderSearchStatus::Unsupported
@@ -318,9 +320,9 @@ impl ConsistencyCheck {
         }
     }
 
-    /// After the history has been replayed, stores the result of each guarantee that is not waiting for a search, and queues the
-    /// violated ones for a counterexample. Starts a search for PRAM instead if the replay left it undecided and a search is
-    /// feasible.
+    /// Stores the verdicts once the incremental checkers have been fed the whole history, and queues the violated guarantees for
+    /// a counterexample search. Guarantees that are waiting for an order search are skipped. If PRAM is undecided, starts an
+    /// order search for it instead, where that is feasible.
     fn record_replay_results(&mut self, history: &History) {
         let mut found = Vec::new();
         let mut search = false;
@@ -374,8 +376,8 @@ impl ConsistencyCheck {
             && self.non_incremental_checks.non_incremental_guarantees.is_empty()
     }
 
-    /// Whether the result of `guarantee` can be recorded now: `result` is still `None`, and the guarantee is not waiting for the
-    /// sequential consistency or PRAM search.
+    /// Whether `guarantee` still needs a result and can be given one now. `result` is what has been recorded for it so far. This
+    /// is always false for sequential consistency, which has its own search, and false for PRAM while its search is running.
     fn is_result_ready_to_record(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
         let searched = || {
             self.non_incremental_checks
@@ -387,8 +389,8 @@ impl ConsistencyCheck {
         result.is_none() && !waits
     }
 
-    /// Whether a violation of `guarantee` might be false, because the same value was appended more than once and normalising had
-    /// to guess which append each read saw.
+    /// Whether a violation of `guarantee` might be a false alarm. That can happen if the same value was appended to a key more
+    /// than once, because [`normalize_history`] then has to guess which append each read saw.
     fn could_violation_be_spurious(&self, guarantee: Guarantee) -> bool {
         let counted = matches!(guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation);
         self.normalized_history.has_guessed_append_visibility && !counted

@@ -47,19 +47,22 @@ struct ElementAddition {
 struct SetElementState {
     additions: SmallVec<[ElementAddition; 1]>,
     failed_additions: SmallVec<[u32; 1]>,
-    /// The history position, plus 1, at which the element was first known to be in the set, and the index of the read or
-    /// acknowledged addition that showed this.
+    /// The first evidence that the element is in the set: a read that returned it, or an acknowledged addition. It is (that
+    /// operation's completion position plus 1, its history index).
     first_known_present: Option<(u64, u32)>,
-    /// The history position, plus 1, at which an addition of the element was first acknowledged.
+    /// When an addition of the element was first acknowledged, or `None` if none has been. Like the other times in this struct,
+    /// it is a history position plus 1.
     acknowledged_at: Option<u64>,
-    /// The invocation position, plus 1, of the latest read that returned the element. It is 0 if there is no such read.
+    /// When the latest read that returned the element began. It is a history position plus 1, so that 0 can mean that there is no
+    /// such read.
     last_seen_present_at: u64,
-    /// The invocation position, plus 1, of the latest read that missed the element although it had been acknowledged. It is 0 if
-    /// there is no such read.
+    /// When the latest read began that missed the element although its addition had been acknowledged. It is a history position
+    /// plus 1, so that 0 can mean that there is no such read.
     last_seen_absent_at: u64,
-    /// While the element counts as lost, the index of that period in the checker's list of losses.
+    /// The index of the element's open interval in `lost_element_intervals`, or `None` if it is not lost now. An element is lost
+    /// while the latest read misses it although its addition was acknowledged.
     ongoing_loss_interval_index: Option<usize>,
-    /// Whether the element is known in advance to be added more than once.
+    /// Whether several operations add this element, according to an earlier pass over the whole history.
     is_added_repeatedly: bool,
 }
 
@@ -69,8 +72,8 @@ struct SetSessionState {
     causal_past: VectorClock,
     /// For each session, the sequence number of its latest addition that this session has read.
     latest_observed_additions: VectorClock,
-    /// The elements that the session has read. Each maps to how many additions the session had made by then, and the
-    /// first read that returned the element.
+    /// For each element that the session has read, its first read of that element. The value is (number of additions that the
+    /// session had made before that read, history index of the read).
     first_observation_by_element: BTreeMap<u32, (u32, u32)>,
     pending_op_index: Option<u32>,
 }
@@ -91,13 +94,13 @@ pub(super) struct GrowOnlySetChecker {
     clock_entry_limit: VectorClockEntryLimit,
     /// The history position at which an element was first removed. From there on the set is not grow-only, so checking stops.
     first_removal_position: Option<u64>,
-    /// The history position of the first read that returned an element that is added more than once, so that its writer is
-    /// ambiguous.
+    /// The history position at which a read first returned an element that several operations add. It is unclear which of those
+    /// additions the read observed.
     first_ambiguous_read_position: Option<u64>,
     pub lost_element_intervals: Vec<AnomalyInterval>,
     /// Position of the first completed read.
     first_completed_read_position: Option<u64>,
-    /// Elements that are known in advance to be added more than once.
+    /// The (key, element) pairs that several operations add, according to an earlier pass over the whole history.
     repeatedly_added_elements: BTreeSet<(Option<Arc<str>>, Value)>,
 }
 
@@ -112,7 +115,8 @@ impl GrowOnlySetChecker {
         elements.map_or(0, |elements| elements.len() as u64 / 4)
     }
 
-    /// Declares in advance which elements are added more than once.
+    /// Sets the (key, element) pairs that several operations add. Call it before adding events, because the checker cannot see
+    /// additions that come later in the history.
     pub(super) fn set_repeatedly_added_elements(
         &mut self,
         repeatedly_added: BTreeSet<(Option<Arc<str>>, Value)>,
@@ -250,8 +254,8 @@ impl GrowOnlySetChecker {
         }
     }
 
-    /// Updates the checker when an `add` completes at history position `position`. If it failed, its element has already been
-    /// read and no other `add` explains that, every guarantee is violated.
+    /// Updates the checker when an `add` completes at history position `position`. A failed `add` violates every guarantee if its
+    /// element has already been read and no other `add` could have put it there.
     fn on_element_addition_completed(
         &mut self,
         session: u32,
@@ -314,7 +318,8 @@ impl GrowOnlySetChecker {
         }
     }
 
-    /// Handles the observation that one element is present or absent.
+    /// Records that the read `operation` found one element present or absent, along with any violations that follow. A present
+    /// element also enters the session's causal past, if only one operation adds it.
     fn record_observation(
         &mut self,
         operation: &Operation,
@@ -388,7 +393,8 @@ impl GrowOnlySetChecker {
     }
 
     /// Records every violation that follows from the read at `op_index` not returning this element. `position` is the history
-    /// position at which the read completed, and `read_invoked_at` is the position of its invocation plus 1.
+    /// position at which the read completed. `read_invoked_at` is the position of its invocation plus 1, to match the times in
+    /// [`SetElementState`].
     fn check_absent_element(
         &mut self,
         session: u32,
@@ -464,8 +470,8 @@ impl GrowOnlySetChecker {
         self.mark_element_if_lost(op_index, element_id, position, read_invoked_at);
     }
 
-    /// Marks the element as lost if it was acknowledged before this read, which lacked it, began, and no later read
-    /// contains it.
+    /// Records that the read at `op_index` did not return the element, which may make the element lost. It is lost if its
+    /// addition was acknowledged before this read began, and no read that began later has returned it.
     fn mark_element_if_lost(&mut self, op_index: u32, element_id: u32, position: u64, read_invoked_at: u64) {
         let Self { elements, lost_element_intervals, .. } = self;
         let element = &mut elements[element_id as usize];

@@ -40,7 +40,7 @@ pub enum GuaranteeStatus {
     Undecided(String),
 }
 
-/// The checkers for registers.
+/// The incremental checkers for a register or key-value history, and the reads-from graph that the session-order checkers share.
 #[derive(Clone, Debug)]
 struct RegisterCheckers {
     /// Whether any requested guarantee needs the reads-from graph.
@@ -105,7 +105,7 @@ pub(super) fn incrementally_checkable_guarantees(model: DataModelName) -> Vec<Gu
 }
 
 impl IncrementalConsistencyChecker {
-    /// Creates a checker for an empty history. Guarantees that do not apply to the model stay undecided.
+    /// Creates a checker for an empty history. Requested guarantees that do not apply to the data model `model` stay undecided.
     pub fn new(model: DataModelName, requested: &[Guarantee], options: &ConsistencyOptions) -> Self {
         let has = |some: &[Guarantee]| requested.iter().any(|one| some.contains(one));
         let mut subject = None;
@@ -168,7 +168,8 @@ impl IncrementalConsistencyChecker {
         self
     }
 
-    /// Sets the timestamp of the next event. Ignored unless [`ConsistencyOptions::times`] has a clock.
+    /// Records that the event at `position`, the newest so far, happened at the time `nanos`. Does nothing unless
+    /// [`ConsistencyOptions::times`] was created with [`from_timestamps`](super::EventTimestampsByPosition::from_timestamps).
     pub fn record_timestamp(&mut self, position: u64, nanos: u64) {
         self.options.times.push_timestamp(position, nanos);
     }
@@ -218,7 +219,7 @@ impl IncrementalConsistencyChecker {
         }
     }
 
-    /// The approximate number of extra steps needed to check a completion.
+    /// Estimates the steps needed to check the completion of `operation`, beyond the one step that every event costs.
     fn estimated_steps_to_check(&self, operation: &Operation) -> u64 {
         match &self.data_type_checkers {
             CheckersByDataType::Set(elements) => elements.estimated_steps_to_check(operation),
@@ -290,7 +291,8 @@ impl IncrementalConsistencyChecker {
         banks.get(key)?.expected_total()
     }
 
-    /// The periods of violation, for guarantees whose violations can be temporary.
+    /// The ranges of history positions in which `guarantee` was violated. Only convergence and no lost write have them, because
+    /// their violations can end. For any other guarantee the result is empty.
     fn violation_intervals(&self, guarantee: Guarantee) -> &[AnomalyInterval] {
         match (guarantee, &self.data_type_checkers, &self.convergence_checker) {
             (Guarantee::Convergent, _, Some(convergence)) => &convergence.divergence_intervals,

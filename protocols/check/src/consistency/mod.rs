@@ -68,21 +68,23 @@ use crate::value::Value;
 pub struct ConsistencyOptions {
     /// The limit for bounded staleness. Without one, the guarantee allows any staleness and only measures it.
     pub bound: StalenessBound,
-    /// How long after the last write reads may still disagree, in the units of `times`: see
-    /// [`Guarantee::Convergent`].
+    /// How long after the last write to a key its reads may still disagree without violating [`Guarantee::Convergent`]. It is in
+    /// nanoseconds if `times` has timestamps, and otherwise in history positions.
     pub settle: u64,
     /// The timestamps of the events.
     pub times: EventTimestampsByPosition,
     /// A map of a bank's initial balances, if known.
     pub accounts: Option<Value>,
-    /// The number of synthetic operations at the start of the history that only set initial values.
+    /// The number of synthetic operations at the start of the history. No client made them: they are added when a history is
+    /// imported, to set its initial values.
     pub made_up: u32,
-    /// The memory limit in bytes for the sequential consistency search; 1 GB by default. It also limits vector
-    /// clocks.
+    /// The memory limit in bytes for the sequential consistency search, 1 GB by default. It also caps the memory that the other
+    /// checkers use for vector clocks.
     pub memory: Option<u64>,
 }
 
-/// The limit on a read's staleness. If both fields are set, both must be satisfied.
+/// How stale a read may be under bounded staleness, in versions, in time or both. A read must stay within every limit that is
+/// set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StalenessBound {
     /// The maximum number of versions by which a read may lag, counted as the newer writes that were acknowledged before it
@@ -99,18 +101,19 @@ impl StalenessBound {
     }
 }
 
-/// The times of a history's events: timestamps if there is a clock, and otherwise the positions themselves.
+/// The time of each event of a history. It is a timestamp in nanoseconds if the history has timestamps, and otherwise the event's
+/// position.
 #[derive(Clone, Debug, Default)]
 pub struct EventTimestampsByPosition {
-    /// Pairs of position and timestamp, sorted by position.
+    /// The (history position, timestamp in nanoseconds) pairs, sorted by position. It is `None` if the history has no timestamps.
     timestamps_by_position: Option<Arc<Vec<(u64, u64)>>>,
-    /// How far the history's positions have been shifted since the timestamps were recorded. It is subtracted from a position
-    /// before the lookup.
+    /// The offset to subtract from a position before looking up its timestamp. It is nonzero when the counterexample search has
+    /// inserted operations at the start of the history.
     position_shift_since_recording: u64,
 }
 
 impl EventTimestampsByPosition {
-    /// Creates a clock from pairs of position and timestamp in nanoseconds, sorted by position.
+    /// Creates the event times from (history position, timestamp in nanoseconds) pairs, which must be sorted by position.
     pub fn from_timestamps(clock: impl IntoIterator<Item = (u64, u64)>) -> Self {
         Self {
             timestamps_by_position: Some(Arc::new(clock.into_iter().collect())),
@@ -118,7 +121,8 @@ impl EventTimestampsByPosition {
         }
     }
 
-    /// Appends the timestamp of a new event. Does nothing if there is no clock.
+    /// Records that the event at `position`, the newest so far, happened at the time `nanos`. Does nothing unless
+    /// [`Self::has_timestamps`] is true.
     fn push_timestamp(&mut self, position: u64, nanos: u64) {
         if let Some(clock) = &mut self.timestamps_by_position {
             Arc::make_mut(clock).push((position, nanos));
@@ -161,10 +165,10 @@ type OpIndexes = SmallVec<[u32; 6]>;
 enum CounterexampleCandidates {
     /// The search for a minimal counterexample starts from the operations with these indexes.
     ShrinkFromOperations(OpIndexes),
-    /// Shrinking starts from all operations up to the violation.
+    /// The search for a minimal counterexample starts from all operations up to the violation.
     ShrinkFromAllOperations,
-    /// The operations with these indexes are already the counterexample, so no search is needed. The explanation summarises the
-    /// rest of the history.
+    /// The operations with these indexes are already the counterexample, so no search is needed. Counters and banks use this:
+    /// their explanation gives the expected total instead of listing the operations that add up to it.
     ExactCounterexample(OpIndexes),
 }
 

@@ -14,8 +14,8 @@ use crate::value::Value;
 pub(super) struct NormalizedHistory {
     /// The normalised history, or `None` if nothing changed. Operations keep their IDs.
     pub history_if_changed: Option<History>,
-    /// Whether the same value was appended to a key more than once, so that normalising had to guess which append each read saw.
-    /// A guarantee that holds on the result really holds, but a violation may be due to a wrong guess.
+    /// Whether the rewriting of appends had to guess which append a read saw, because the same value was appended to a key more
+    /// than once. A guarantee that holds on the rewritten history really holds, but a violation may be due to a wrong guess.
     pub has_guessed_append_visibility: bool,
 }
 
@@ -50,9 +50,9 @@ fn has_duplicate_appends(history: &History) -> bool {
     })
 }
 
-/// Removes the first `synthetic_count` operations, which only write initial values, and swaps each key's initial value with nil
-/// in the rest, so that every key starts as nil. Returns `None` if those operations are not all writes or the result is not well
-/// formed.
+/// Returns an equivalent history in which every key starts as nil. It drops the first `synthetic_count` operations, which write
+/// the initial values, and swaps those values with nil: if a key started as 5, every 5 becomes nil and every nil becomes 5.
+/// Returns `None` if the dropped operations are not all writes or the result is not well formed.
 fn without_synthetic_initial_writes(history: &History, synthetic_count: u32) -> Option<History> {
     let (first, rest) = history.operations().split_at_checked(synthetic_count as usize)?;
     let mut initial = BTreeMap::new();

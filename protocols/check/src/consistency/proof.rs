@@ -39,7 +39,8 @@ pub struct CounterexampleSearch {
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
-    /// Whether each trial must first reorder its history: see [`super::reorder`].
+    /// Whether each candidate subset of the operations is reordered before it is checked, so that every write is invoked before
+    /// it is read. See [`super::reorder`].
     reorders_history_before_each_trial: bool,
     /// Whether candidate counterexamples are checked with [`PramOrderSearch`] instead of the incremental checker.
     uses_pram_order_search: bool,
@@ -50,8 +51,8 @@ pub struct CounterexampleSearch {
 }
 
 impl CounterexampleSearch {
-    /// Creates a search for a minimal counterexample to `guarantee`, starting from the operations in `suspects`. `position` is
-    /// the history position of the violation, or `u64::MAX` if only the whole history shows it.
+    /// Creates a search for a minimal counterexample to `guarantee`, starting from the operations in `suspects`. Only events up
+    /// to `position`, the history position of the violation, are considered. Pass `u64::MAX` to consider the whole history.
     pub(super) fn new(
         guarantee: Guarantee,
         model: DataModelName,
@@ -138,7 +139,8 @@ impl CounterexampleSearch {
         self.is_finished
     }
 
-    /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
+    /// Records whether the subset of operations that was just checked still violates the guarantee. `None` means that the check
+    /// was inconclusive.
     fn record_trial_result(&mut self, is_violated: Option<bool>) {
         if !std::mem::take(&mut self.is_starting_subset_unconfirmed) {
             self.shrinker.record_removal_trial_result(is_violated);
@@ -184,9 +186,9 @@ impl CounterexampleSearch {
         });
     }
 
-    /// Builds a history of the operations marked in `is_operation_kept`. Other operations that they may depend on, such as the
-    /// writes that they read, are placed at the start with an unknown outcome. Also returns the offset that this adds to the kept
-    /// operations' positions. Returns `None` if the result is not well formed.
+    /// Builds a history from the operations marked in `is_operation_kept`, to test whether they still violate the guarantee.
+    /// Operations that the kept ones may depend on, such as the writes that they read, go first with an unknown outcome. Returns
+    /// the history and how far the kept operations' positions moved, or `None` if it is not well formed.
     fn build_trial_history(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
         let helps = self.candidate_operations.find_ops_justifying_kept_ops(is_operation_kept, false);

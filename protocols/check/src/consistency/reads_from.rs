@@ -34,8 +34,8 @@ pub(super) const OUT_OF_MEMORY_REASON: &str =
 pub(super) struct VectorClockEntryLimit(pub u64);
 
 impl VectorClockEntryLimit {
-    /// Derives the limit from a total budget of `memory` bytes. The reads-from graph, the PRAM checker and the causal memory
-    /// checker get a third each, up to `MAX_CLOCK_ENTRIES`, which is also the limit if there is no budget.
+    /// Converts a total budget of `memory` bytes into a limit for one checker. The reads-from graph, the PRAM checker and the
+    /// causal memory checker get a third each. The limit is at most `MAX_CLOCK_ENTRIES`, which is also the default.
     pub(super) fn from_memory_bytes(memory: Option<u64>) -> Self {
         Self(
             memory.map_or(MAX_CLOCK_ENTRIES, |bytes| {
@@ -105,7 +105,8 @@ pub(super) struct TrackedWrite {
     value_id: u32,
     /// For a compare-and-set, the interned value that it expected. Otherwise `NO_INDEX`.
     cas_expected_value_id: u32,
-    /// For a compare-and-set, the write that it replaced, once known.
+    /// The ID of the write whose value this compare-and-set replaced. It is `NO_INDEX` for a plain write, and while no such write
+    /// is known.
     pub write_replaced_by_cas: u32,
 }
 
@@ -171,9 +172,9 @@ pub(super) struct LastReadByKey {
 }
 
 impl LastReadByKey {
-    /// The writes that a new read of `key` must be checked against, out of those in its causal past `past`. These are the write
-    /// that the previous read of `key` returned, and each session's last write to `key` (skipping `excluded_write`) if `past` has
-    /// gained writes of that session since. Every other write precedes one of these.
+    /// The writes that a new read of `key`, with the causal past `past`, must be checked against. One is the write that the
+    /// previous read of `key` returned. The others are the last write to `key` (skipping `excluded_write`) of each session whose
+    /// entry in `past` has grown since that read. Every other write to `key` in `past` precedes one of these.
     pub(super) fn writes_to_check_read_against(
         &self,
         reads_from: &ReadsFromGraph,
@@ -198,8 +199,9 @@ impl LastReadByKey {
         others
     }
 
-    /// Records that a read of `key` with the causal past `past` returned `observed_write`. All other writes to `key` in `past`
-    /// then precede that write, except `own_write`, which the reading operation itself made if it is a compare-and-set.
+    /// Records that a read of `key` with the causal past `past` returned `observed_write`. Later reads can then assume that the
+    /// other writes to `key` in `past` precede `observed_write`. The exception is `own_write`: the write that the reading
+    /// operation itself made, if it is a compare-and-set.
     pub(super) fn record_observed_write(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -241,7 +243,8 @@ pub(super) struct ReadsFromGraph {
     /// use.
     total_vector_clock_entries: u64,
     clock_entry_limit: VectorClockEntryLimit,
-    /// Position of the first read whose writer is ambiguous.
+    /// The history position at which a read first could not be matched to one write, for example because several operations wrote
+    /// its value.
     first_ambiguous_read_at: Option<u64>,
     /// The history indexes of the operations whose read value has several possible writers, as found by an earlier pass over the
     /// whole history.
@@ -253,7 +256,8 @@ impl ReadsFromGraph {
         Self { clock_entry_limit, ..Self::default() }
     }
 
-    /// Declares in advance which operations have an ambiguous writer.
+    /// Sets the history indexes of the operations that read a value which several writes could have produced. Call it before
+    /// adding events, because the graph cannot see writes that come later in the history.
     pub(super) fn set_ops_with_ambiguous_writer(&mut self, ambiguous: BTreeSet<u32>) {
         self.ops_with_ambiguous_writer = ambiguous;
     }
@@ -267,7 +271,8 @@ impl ReadsFromGraph {
         self.uncheckable_position_and_reason.get_or_insert_with(|| (position, reason()));
     }
 
-    /// Accounts for `added_count` vector clock entries, and gives up if the limit is exceeded.
+    /// Adds `added_count` to the total number of vector clock entries. If the total exceeds the limit, marks the history as
+    /// uncheckable from `position` on.
     fn count_clock_entries_against_limit(&mut self, added_count: u64, position: u64) {
         self.total_vector_clock_entries += added_count;
         if self.total_vector_clock_entries > self.clock_entry_limit.0 {
@@ -275,7 +280,8 @@ impl ReadsFromGraph {
         }
     }
 
-    /// Position of the first read that was skipped because its writer is ambiguous.
+    /// The history position at which a read was first skipped because it could not be matched to one write, or `None` if none
+    /// was.
     pub(super) fn first_ambiguous_read_at(&self) -> Option<u64> {
         self.first_ambiguous_read_at
     }
@@ -568,8 +574,9 @@ impl ReadsFromGraph {
         }
     }
 
-    /// Records that `write` took effect, because the operation at `observer_op_index` acknowledged or read it. Returns false if
-    /// it cannot have taken effect: it is a compare-and-set whose expected value the key can never have held.
+    /// Records that `write` took effect. The evidence is the operation at `observer_op_index`, which is either the acknowledged
+    /// write itself or a read of its value. Returns false if `write` is a compare-and-set whose expected value the key can never
+    /// have held.
     fn try_mark_write_took_effect(&mut self, write: u32, observer_op_index: u32, position: u64) -> bool {
         // All earlier compare-and-sets in the chain become certain too.
         let mut chain: SmallVec<[u32; 4]> = SmallVec::new();

@@ -35,7 +35,7 @@ use crate::value::Value;
 struct WriteInterval {
     op_index: u32,
     invoked_at: u64,
-    /// When it was acknowledged, or `u64::MAX` if it has not been.
+    /// The history position of the write's acknowledgement plus one, or `u64::MAX` if it has not been acknowledged.
     acknowledged_at: u64,
     has_failed: bool,
 }
@@ -62,13 +62,13 @@ struct MissedWrite {
     missed_write: WriteInterval,
     /// The invocation time (history position plus one) of the latest read that missed the write.
     stale_read_invoked_at: u64,
-    /// The index of the interval during which this write is missing, in the checker's `missed_write_intervals` or
-    /// `lost_write_intervals`.
+    /// The index of this write's anomaly interval. It indexes `missed_write_intervals` for an entry of `missed_writes`, and
+    /// `lost_write_intervals` for an entry of `lost_writes`.
     interval_index: usize,
 }
 
-/// A read that missed an acknowledged write. It is kept until a later, non-overlapping read is also stale, because a write that
-/// both miss counts as lost.
+/// A read that missed an acknowledged write. It is kept until another stale read begins after it has completed. A write that both
+/// reads miss then counts as lost.
 #[derive(Clone, Copy, Debug)]
 struct StaleRead {
     op_index: u32,
@@ -79,25 +79,25 @@ struct StaleRead {
 
 #[derive(Clone, Debug, Default)]
 struct KeyStalenessState {
-    /// The key's acknowledged writes in completion order. Each is paired with the latest invocation time among it and the writes
-    /// before it.
+    /// The key's acknowledged writes in completion order, each with the running maximum of their invocation times. That maximum
+    /// usually shows without a scan that no write is newer than the one that a read returned.
     acked_writes_with_max_invocation: Vec<(WriteInterval, u64)>,
-    /// For past reads of this key, (acknowledgement time of the returned write, invocation time of the read), sorted by the
-    /// former. A pair is dropped once another is at least as late in both.
+    /// The past reads of this key that `latest_read_of_writes_since` needs. Each is (when the returned write was acknowledged,
+    /// when the read began), sorted by the first time. A read is dropped once another is at least as late in both times.
     read_freshness_frontier: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
     missed_writes: Vec<MissedWrite>,
     /// The acknowledged writes that two non-overlapping reads have missed.
     lost_writes: Vec<MissedWrite>,
     stale_reads: Vec<StaleRead>,
-    /// For each value, the operations that wrote it or may have written it.
+    /// The operations that wrote or may have written each value, indexed by value ID.
     writers_by_value: Vec<SmallVec<[WriteInterval; 1]>>,
     /// For each value ID, the history indexes of the reads that returned the value while a write of it was still unacknowledged.
     /// They are checked again if that write fails.
     provisional_reads_by_value: Vec<SmallVec<[u32; 1]>>,
 }
 
-/// The incremental checker for regularity, bounded staleness and lost writes.
+/// The incremental checker for three real-time guarantees: regular register semantics, bounded staleness and no lost write.
 #[derive(Clone, Debug)]
 pub(super) struct StaleReadChecker {
     state_by_key: BTreeMap<Option<Arc<str>>, KeyStalenessState>,
@@ -107,14 +107,15 @@ pub(super) struct StaleReadChecker {
     /// The history position of the first append, if any. From then on, a value that was read can no longer be matched to a single
     /// write.
     pub uncheckable_since_append_at: Option<u64>,
-    /// The history position at which a write first failed after its value had been read. That read may have wrongly cleared a
-    /// missing write, so the missed and lost writes are unreliable from then on.
+    /// The history position at which a write first failed after its value had been read. That read may have been wrongly taken as
+    /// evidence that a missing write survived, so the records of missed and lost writes are unreliable from then on.
     pub aborted_read_detected_at: Option<u64>,
     pub stalest_read_by_versions: Staleness,
     pub stalest_read_by_time: Staleness,
     /// The periods during which at least one read had missed an acknowledged write.
     pub missed_write_intervals: Vec<AnomalyInterval>,
-    /// The periods during which two non-overlapping reads had missed an acknowledged write.
+    /// The ranges of history positions in which an acknowledged write counts as lost. A write is lost once two reads have missed
+    /// it, the second of which began after the first completed.
     pub lost_write_intervals: Vec<AnomalyInterval>,
 }
 
@@ -316,8 +317,9 @@ impl StaleReadChecker {
         }
     }
 
-    /// Records that the read `operation` returned `returned_write`. A write that an earlier read missed stops counting as missing
-    /// or lost, unless it is newer than `returned_write`.
+    /// Records that the read `operation` returned `returned_write`, and clears the missing or lost writes that this shows to have
+    /// survived. A write is cleared if it is not newer than `returned_write` and this read began after the reads that missed it.
+    /// Its anomaly interval then ends at `position`.
     fn end_missed_write_intervals(
         &mut self,
         operation: &Operation,
@@ -343,7 +345,8 @@ impl StaleReadChecker {
     }
 
     /// Records that the read `operation` returned `returned_write` although the newer `missed_write` had been acknowledged. If a
-    /// read misses several writes, only the last invoked is tracked, because any read that sees that one also clears the others.
+    /// read misses several writes, only the last invoked is tracked, because once a read sees that one, the others no longer
+    /// count as missing either.
     fn mark_write_missed(
         &mut self,
         operation: &Operation,
@@ -417,8 +420,9 @@ impl StaleReadChecker {
     }
 }
 
-/// Adds `missed_write` to `writes` as missed by a read invoked at `read_invoked_at`, and opens an interval for it in `spans` at
-/// `position`. `suspects` are the operations that show the miss. If the write is already listed, only the read's time is updated.
+/// Records in `writes` that a read invoked at `read_invoked_at` missed `missed_write`. If the write is already listed, only the
+/// read's time is updated. Otherwise an anomaly interval that starts at `position` is added to `spans`, with `suspects` as the
+/// operations that show the miss.
 fn record_missed_write(
     writes: &mut Vec<MissedWrite>,
     spans: &mut Vec<AnomalyInterval>,
@@ -464,7 +468,7 @@ struct NewerWritesSummary {
 }
 
 impl WriteInterval {
-    /// The history index of the write's operation, or `None` for the pseudo-write of the initial value.
+    /// The history index of the write's operation, or `None` for `INITIAL_WRITE`, which stands for the key's initial value.
     fn history_index(self) -> Option<u32> {
         (self.op_index != INITIAL_WRITE.op_index).then_some(self.op_index)
     }

@@ -42,8 +42,8 @@ pub(super) struct ReorderedHistory {
 /// cannot see writes that come later in the history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AmbiguousWriters {
-    /// The indexes of the operations that read a value with several possible writers, at least one of which may be invoked only
-    /// after the read has completed.
+    /// The history indexes of the operations that read a value with several possible writers. An operation is listed only if one
+    /// of those writers may be invoked after it completes, which an incremental checker cannot foresee.
     pub ambiguous_op_indexes: BTreeSet<u32>,
     /// The (key, element) pairs for which the element is added to that key's set more than once.
     pub repeatedly_added_elements: BTreeSet<(Option<Arc<str>>, Value)>,
@@ -63,19 +63,20 @@ struct ValuesReadAndWritten {
 struct ValueWritersAndWaiters {
     writers: SmallVec<[u32; 2]>,
     is_initial: bool,
-    /// Whether readers may see this value yet: it is the initial value, or a write of it has been invoked and is not a
-    /// compare-and-set that is still waiting for its expected value.
+    /// Whether a read of this value may complete yet in the new order. The initial value is visible from the start, and any other
+    /// once a write of it has been invoked. A compare-and-set counts as such a write only when its expected value is visible too.
     is_visible_to_readers: bool,
-    /// The processes that have read this value and are blocked until its write is invoked.
+    /// The processes whose next event is the completion of a read of this value. The new order delays that event until a write of
+    /// the value has been invoked.
     blocked_processes: Vec<u64>,
-    /// The history indexes of the compare-and-sets that expect this value. Their own writes are held back until it has been
-    /// written.
+    /// The history indexes of the compare-and-sets that are waiting for this value, which they expect to find. In the new order,
+    /// the values that they write cannot be read until this one has been written.
     blocked_cas_operations: Vec<u32>,
 }
 
 /// Reorders the history so that every write is invoked before its value is read, keeping each session's order. Returns `None` if
-/// the model is not a register, key-value store or set, or if there is nothing to reorder and no causal cycle or ambiguous writer
-/// to report.
+/// the data model is not a register, key-value store or set. Also returns `None` if there is nothing to report: no event moves,
+/// there is no causal cycle, and [`AmbiguousWriters`] would be empty.
 pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> Option<ReorderedHistory> {
     let mut facts = match model {
         DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv | DataModelName::Set => {

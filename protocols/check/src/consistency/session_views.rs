@@ -32,13 +32,13 @@ use crate::names::Guarantee;
 /// causal memory).
 #[derive(Clone, Debug, Default)]
 struct InferredWritePredecessors {
-    /// Pairs of a sequence number and a vector clock, sorted by sequence number. The clock holds the writes inferred to precede
-    /// the write with that number or any earlier write of this session.
+    /// The inferred predecessors as (sequence number of a write, vector clock) pairs, sorted by sequence number. The clocks are
+    /// cumulative: each holds the predecessors of that write and of all earlier writes of the same session.
     clocks_by_write_sequence_number: Vec<(u32, VectorClock)>,
 }
 
 impl InferredWritePredecessors {
-    /// The writes that were inferred to precede any of this session's first `write_count` writes, or `None` if there are none.
+    /// The writes inferred to precede at least one of this session's first `write_count` writes, or `None` if there are none.
     fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
         let within = self.clocks_by_write_sequence_number.partition_point(|(index, _)| *index <= write_count);
         within.checked_sub(1).map(|last| &self.clocks_by_write_sequence_number[last].1)
@@ -61,7 +61,7 @@ impl InferredWritePredecessors {
 /// What one session's reads imply about the order in which it must have seen all writes.
 #[derive(Clone, Debug, Default)]
 struct SessionOrderConstraints {
-    /// The writes that precede the session's last operation.
+    /// The session's view: the writes that its order must place no later than its last operation.
     writes_in_view: VectorClock,
     inferred_predecessors_by_writer: BTreeMap<u32, InferredWritePredecessors>,
     last_reads: LastReadByKey,
@@ -76,7 +76,7 @@ struct SessionOrderConstraints {
 struct SessionRead {
     key_id: u32,
     observed_write: Option<u32>,
-    /// If the read is part of a successful compare-and-set, the ID of the write that this made. Otherwise `NO_INDEX`.
+    /// If the read is part of a successful compare-and-set, the ID of that operation's write. Otherwise `NO_INDEX`.
     cas_write_id: u32,
     /// The writes that precede this read.
     preceding_writes: VectorClock,
@@ -95,7 +95,8 @@ pub(super) struct SessionViewChecker {
     /// memory use.
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
-    /// The position at which the check exceeded its limits and gave up.
+    /// The history position at which the checker gave up, because it exceeded `clock_entry_limit` or
+    /// `MAX_READ_RECHECKS_PER_SESSION`.
     pub limit_exceeded_at_position: Option<u64>,
 }
 
@@ -115,8 +116,8 @@ impl SessionViewChecker {
         self.guarantee
     }
 
-    /// The number of writes by `session` that come at or before `write` in session order (for PRAM) or in causal order (for
-    /// causal memory).
+    /// Counts the writes by `session` that precede `write`, including `write` itself if `session` made it. "Precede" refers to
+    /// session order for PRAM, and to causal order for causal memory.
     fn count_session_writes_in_past(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
         let write = reads_from.write_by_id(write);
         match (write.session == session, self.guarantee) {
@@ -287,8 +288,8 @@ impl SessionViewChecker {
         true
     }
 
-    /// Handles `write` having gained `new_predecessors` by rechecking every read that the session has made since it first
-    /// observed `write`. Returns false if one of those reads is now a violation.
+    /// Rechecks the session's earlier reads now that `new_predecessors` are known to precede `write`. This covers every read
+    /// since the session first observed `write`. Returns false if one of them is now a violation.
     fn try_recheck_dependent_reads(
         &self,
         reads_from: &ReadsFromGraph,
@@ -333,8 +334,9 @@ impl SessionViewChecker {
         true
     }
 
-    /// Records in `view` that the writes in `predecessors` precede `write` and all its successors. `was_in_view` says whether the
-    /// session had already seen `write` before the current read. If not, there are no successors to update.
+    /// Records in `view` that the writes in `predecessors` precede `write`, and so also every write ordered after it.
+    /// `was_in_view` says whether the session had already seen `write` before the current read. If not, nothing is ordered after
+    /// it yet.
     fn record_write_predecessors(
         &self,
         reads_from: &ReadsFromGraph,

@@ -44,17 +44,20 @@ struct WriteObservation {
 /// What a session has observed of one key.
 #[derive(Clone, Debug, Default)]
 struct ObservedWritesOfKey {
-    /// The session's most recent read of a write to this key, as (write ID, history index of the read).
+    /// The session's latest read of this key, not counting reads of the initial value. It is (ID of the write that it returned,
+    /// history index of the read).
     last_read_of_write: Option<(u32, u32)>,
-    /// For each writing session, the reads at which this session saw a newer write of that writer than before, oldest first.
+    /// For each writing session, this session's reads of its writes to the key, oldest first. A read is listed only if it
+    /// returned a later write of that writer than all earlier reads did.
     observations_by_writer: BTreeMap<u32, Vec<WriteObservation>>,
     /// The IDs of all writes to this key that the session has read.
     observed_writes: BTreeSet<u32>,
 }
 
 impl ObservedWritesOfKey {
-    /// Among the writes by `session` to this key, the newest that the observing session had read before it made its own write
-    /// with sequence number `own_sequence_number`. Pass `NO_INDEX` to consider all its reads so far.
+    /// Returns the newest write by `session` to this key that the reading session had seen at a given point. That point is just
+    /// before the reader's own write with the sequence number `own_sequence_number`. Pass `NO_INDEX` to consider all its reads so
+    /// far.
     fn newest_seen_before_own_write(
         &self,
         session: u32,
@@ -67,15 +70,15 @@ impl ObservedWritesOfKey {
     }
 }
 
-/// The newest write that a reader has seen from one writing session, and the newest that it has seen from that session on a
-/// different key. Each is (sequence number, key ID, history index of the read).
+/// The two newest writes, to different keys, that a reader has seen from one writing session. The first is the newest overall,
+/// and the second is the newest to any other key. Each is (sequence number, key ID, history index of the read).
 #[derive(Clone, Copy, Debug)]
 struct NewestObservedWrites {
     newest_overall: (u32, u32, u32),
     newest_on_different_key: Option<(u32, u32, u32)>,
 }
 
-/// Everything that one session has observed.
+/// The writes that one session has read, indexed both by key and by writing session.
 #[derive(Clone, Debug, Default)]
 struct WritesSeenBySession {
     observations_by_key: BTreeMap<u32, ObservedWritesOfKey>,
@@ -91,7 +94,7 @@ pub(super) struct SessionGuaranteeChecker {
 
 impl SessionGuaranteeChecker {
     /// Checks a completed operation of `session` against the four session guarantees, and records any violations at `position`.
-    /// Only operations that read a value with a known source are checked.
+    /// The operation is skipped unless it read the initial value or a value with exactly one possible writer.
     pub(super) fn check_operation(
         &mut self,
         reads_from: &ReadsFromGraph,

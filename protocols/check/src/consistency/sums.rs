@@ -35,7 +35,7 @@ impl SumBounds {
     }
 }
 
-/// A counter read and the bounds on its result.
+/// A completed counter read: the value that it returned, and the range of values that it was allowed to return.
 #[derive(Clone, Copy, Debug)]
 struct CounterRead {
     op_index: u32,
@@ -49,8 +49,8 @@ struct CounterRead {
 /// of either sign.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CounterBoundsChecker {
-    /// One entry per acknowledged addition, in completion order. It holds the completion position and two bounds on the sum of
-    /// the additions so far: first if all of them must count, then if each may or may not count.
+    /// Running totals of the acknowledged additions, one entry per addition in completion order. Each is (completion position,
+    /// exact sum so far, range of that sum if any of those additions may be left out).
     addition_prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
     /// The least and the most that the pending and indeterminate additions can contribute to the counter, given that each may or
     /// may not take effect.
@@ -156,7 +156,8 @@ pub(super) struct BalanceConservationChecker {
 }
 
 impl BalanceConservationChecker {
-    /// Creates the checker from the initial balances, if known.
+    /// Creates a checker. `initial_balances` is a map from account to balance, whose sum is the expected total. Without such a
+    /// map, the first read sets the total.
     pub(super) fn new(initial_balances: Option<&Value>) -> Self {
         let delta = |value: &Value| if let Value::Int(delta) = value { i128::from(*delta) } else { 0 };
         let expected_total_with_origin = match initial_balances {

@@ -85,7 +85,8 @@ impl ViolationExplainer<'_> {
         }
     }
 
-    /// The headline for a lock operation whose fencing token contradicts an earlier acquisition.
+    /// Returns the summary of a fencing token violation, in which the token of `last_operation` contradicts an earlier
+    /// acquisition of the lock. Returns `None` for any other violation.
     fn fencing_violation_headline(&self, last_operation: &Operation) -> Option<String> {
         if self.proof.model != Some(DataModelName::Lock) {
             return None;

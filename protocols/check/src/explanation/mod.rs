@@ -26,10 +26,11 @@ const MAX_LISTED_REASONS: usize = 8;
 const NO_VALID_ORDER_SENTENCE: &str =
     "No order that respects real time explains both this result and the other operations in the proof.";
 
-/// The headline for a linearizability violation when there is no last response to describe.
+/// The summary of a linearizability violation whose counterexample has no completed operation whose result could be described.
 const FALLBACK_HEADLINE: &str = "No order of these operations explains every response.";
 
-/// The key-value model, which supports the functions of all register models.
+/// The data model used to interpret the operations of any register history. It is the key-value model, because that one supports
+/// the functions of all register models.
 const GENERAL_REGISTER_MODEL: SingleValueModel = SingleValueModel::KeyValue;
 
 /// One operation of a counterexample, ready to be drawn on the timeline.
@@ -60,8 +61,8 @@ pub struct ViolationExplanation {
     pub counted: String,
     /// The operations of the counterexample, in invocation order.
     pub proof: Vec<ProofOperation>,
-    /// A caption that says that the operations ran one after another. It is `None` if they overlap, if there are fewer than two,
-    /// or if the guarantee is not linearizability.
+    /// A caption that says that the operations in `proof` ran one after another. It is `None` if they overlap, if there are fewer
+    /// than two, or if the guarantee is not linearizability.
     pub between: Option<String>,
     /// The sentences that explain why the operations violate the guarantee. There is at least one.
     pub because: Vec<String>,
@@ -148,7 +149,8 @@ impl ViolationProof {
     }
 }
 
-/// Whether a string starts with a space, which marks a list that was built by appending one word at a time.
+/// Whether `value` is a list of words stored as text with a space before each word, such as " milk eggs". The leading space
+/// identifies it.
 fn is_space_separated_append_list(value: &Value) -> bool {
     matches!(value, Value::Text(text) if text.starts_with(' ') && text.len() > 1)
 }
@@ -163,7 +165,8 @@ fn value_in_prose(value: &Value) -> String {
     }
 }
 
-/// The verb that describes appending `appended_value`: "add" if it is a word in a space-separated list, otherwise "append".
+/// The verb that an explanation uses for appending `appended_value`. It is "add" for a list item, which is text with a leading
+/// space such as " milk", and otherwise "append".
 fn prose_verb_for_append(appended_value: &Value) -> &'static str {
     if is_space_separated_append_list(appended_value) { "add" } else { "append" }
 }

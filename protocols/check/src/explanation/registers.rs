@@ -29,8 +29,8 @@ impl ViolationExplainer<'_> {
             .unwrap_or_else(|| self.generic_explanation())
     }
 
-    /// Returns the subject and possessive forms of an operation's client, such as ("c1", "c1's"). If the sentence has
-    /// `already_named` an operation of the same client, returns ("it", "its own").
+    /// Returns the subject and possessive forms of an operation's client, such as ("c1", "c1's"). `already_named` is an operation
+    /// that the sentence has mentioned earlier. If it has the same client, the result is ("it", "its own").
     fn client_subject_and_possessive(
         &self,
         operation: &Operation,
@@ -305,9 +305,9 @@ impl ViolationExplainer<'_> {
         Some((headline, vec![because]))
     }
 
-    /// Works out why `value` is older than the value that `newer` wrote or read. Returns `None` if the proof does not show this,
-    /// and `Some(Some(sentence))` with the reason if it does. Returns `Some(None)` if the reason is obvious: both operations are
-    /// writes, or `newer` is a compare-and-set that replaced `value`.
+    /// Explains how the proof shows that `value` is older than the value that `newer` wrote or read. Returns
+    /// `Some(Some(sentence))` with the reason, or `None` if the proof does not show it. Returns `Some(None)` if no sentence is
+    /// needed: `newer` is a write that began after the write of `value` completed, or a compare-and-set that replaced `value`.
     fn explain_why_value_is_older(
         &self,
         necessary_ops: ProofOpsWithCalls<'_>,

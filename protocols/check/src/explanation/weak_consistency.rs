@@ -18,8 +18,8 @@ pub(crate) fn format_duration(duration: u64, is_nanos: bool) -> String {
     }
 }
 
-/// A sentence that reports how stale the reads were at worst: by `max_versions_behind` versions, and by the time `max_lag`. That time is in
-/// nanoseconds if `is_nanos`, and otherwise a number of events.
+/// Returns a sentence about the worst staleness, such as "No read was stale." `max_versions_behind` is the most versions by which
+/// a read lagged, and `max_lag` is the longest time. That time is in nanoseconds if `is_nanos`, and otherwise a number of events.
 pub(crate) fn describe_staleness(max_versions_behind: u64, max_lag: u64, is_nanos: bool) -> String {
     match max_versions_behind {
         0 => "No read was stale.".to_string(),
@@ -99,8 +99,8 @@ impl<'a> ViolationExplainer<'a> {
         !is_failed_write && self.observed_value(only).is_some_and(|seen| seen != Value::Nil)
     }
 
-    /// The headline for a read of a value that no successful write accounts for, or `None` if the proof shows something else.
-    /// `last_operation` is the proof's necessary operation that completed last.
+    /// Returns the summary of a violation in which a client read a value that no successful write produced, or `None` for any
+    /// other violation. `last_operation` completed last among the operations that the violation needs.
     fn unwritten_value_headline(&self, last_operation: &Operation) -> Option<String> {
         if matches!(self.proof.guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation) {
             return None;

@@ -118,8 +118,8 @@ impl CycleSearch {
     }
 }
 
-/// Whether there is no need to search for a cycle of `shape` under `order`, because `findings` already include or imply that
-/// anomaly.
+/// Whether the search for one cycle anomaly can be skipped, because `findings` already include or imply it. The anomaly is a
+/// cycle of `shape`, such as G1c, that may use the session or real-time edges that `order` allows.
 fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: ExtraOrderingEdges) -> bool {
     match shape {
         // Report these even if a worse anomaly implies them, unless they were already found with a weaker order.
@@ -135,8 +135,9 @@ fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: E
     }
 }
 
-/// The edge kinds that a path without anti-dependencies may use: write-write, write-read, edges out of auxiliary nodes, and the
-/// session or real-time edges that `order` adds.
+/// The edge kinds that a path without anti-dependencies may use. These are write-write, write-read, the session or real-time
+/// edges that `order` adds, and edges out of auxiliary nodes. An auxiliary node is not a transaction, but a junction that reduces
+/// the number of edges.
 fn edge_kinds_except_anti_dependencies(order: ExtraOrderingEdges) -> EdgeKindSet {
     let data = EdgeKindSet::NONE
         .with(EdgeKind::WriteWrite)

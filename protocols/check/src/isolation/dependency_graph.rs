@@ -38,24 +38,28 @@ pub(crate) struct DependencyGraphBuilder {
     next_item_in_stage: u32,
     edges: EdgeList,
     node_count: u32,
-    /// For each key of a list history, the index at which its entries start in `next_appender_by_list_prefix`.
+    /// For each key that holds a list, the offset at which that key's section of `next_appender_by_list_prefix` starts.
     next_appender_offsets_by_key: Vec<u32>,
-    /// For list histories, the transaction that appended the next element after each prefix of a key's list, as far as all reads
-    /// agree on that list. Indexed by the key's offset plus the prefix length. `NO_INDEX` means that no later writer is known.
+    /// For each prefix of each key's list, the transaction that appended the next element, or `NO_INDEX` if no later writer is
+    /// known. The index is the key's offset in `next_appender_offsets_by_key` plus the prefix length. Only the part of a list on
+    /// which all reads agree is covered.
     next_appender_by_list_prefix: Vec<u32>,
-    /// For each key of a list history, the last writer and the last acknowledged writer within the prefix on which all reads
-    /// agree. Either is `NO_INDEX` if there is none.
+    /// For each key that holds a list, (last appender, last acknowledged appender) as transaction numbers. Only the prefix of the
+    /// list on which all reads agree counts. Either is `NO_INDEX` if there is none.
     agreed_prefix_last_writers: Vec<(u32, u32)>,
-    /// The readers that still need outgoing anti-dependency edges. For lists, each entry is (key, transaction that read the whole
-    /// prefix on which all reads agree). For registers, it is (version, transaction that read it).
+    /// The readers that still need outgoing anti-dependency edges. If keys hold registers, each entry is (version, transaction
+    /// that read it). If they hold lists, it is (key, transaction that read the list up to the end of the prefix on which all
+    /// reads agree).
     pending_anti_dependency_sources: Vec<(u32, u32)>,
-    /// The writers that still need incoming anti-dependency edges. For lists, each entry is (key, transaction that appended an
-    /// element beyond the prefix on which all reads agree). For registers, it is (version, transaction that overwrote it).
+    /// The writers that still need incoming anti-dependency edges. If keys hold registers, each entry is (version, transaction
+    /// that overwrote it). If they hold lists, it is (key, transaction whose appended element is not in the prefix on which all
+    /// reads agree).
     pending_anti_dependency_targets: Vec<(u32, u32)>,
     /// For each process, its latest transaction so far whose commit was acknowledged, or `NO_INDEX`. The process's next
     /// session-order edge starts there.
     last_acked_txn_by_process: Vec<u32>,
-    /// Invocations (`true`) and completions (`false`), each with its position and transaction.
+    /// The invocations and completions of transactions, from which the real-time edges are built. Each is (position, whether it
+    /// is an invocation, transaction).
     invocation_or_completion_events: Vec<(u64, bool, u32)>,
     first_real_time_auxiliary_node: u32,
     /// Real-time order is encoded as a chain of auxiliary nodes, which stand for points in time and not for transactions. This is
@@ -152,8 +156,8 @@ impl DependencyGraphBuilder {
         self.stage == BuildStage::Done
     }
 
-    /// Adds write-write edges between the successive appenders to the key being processed, as far as all reads agree on the order
-    /// of its list.
+    /// Adds write-write edges between consecutive appenders to one list, the key with the ID `next_item_in_stage`. Only the
+    /// prefix of the list on which all reads agree is covered.
     fn add_version_order_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let key = self.next_item_in_stage;
         let start = self.next_appender_by_list_prefix.len();
@@ -302,8 +306,8 @@ impl DependencyGraphBuilder {
         (readers.len() + writers.len()) as u32
     }
 
-    /// Adds an anti-dependency from every reader to every writer other than itself. Each entry is (key or version, transaction),
-    /// and `writers` must be sorted by transaction.
+    /// Adds an anti-dependency edge from every reader to every writer other than itself. Each entry is (list key or register
+    /// version, transaction), of which only the transaction is used. `writers` must be sorted by transaction.
     fn add_all_pairs_anti_dependencies(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) + 8 {
             for (_, reader) in readers {

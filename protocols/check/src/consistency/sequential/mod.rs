@@ -39,8 +39,7 @@ pub(super) enum OrderSearchStatus {
 /// The default memory limit of a search, in bytes.
 const DEFAULT_SEARCH_MEMORY_BYTES: u64 = 1_000_000_000;
 
-/// A check for a legal order of a history's operations that runs in installments: call `work` until `answer` is no longer
-/// `Running`.
+/// A resumable search for a legal order of a history's operations. Call `work` until `answer` is no longer `Running`.
 pub(super) trait Decider: Send {
     /// The result of the check, or `Running` if it needs more work.
     fn answer(&self) -> &OrderSearchStatus;
@@ -49,8 +48,9 @@ pub(super) trait Decider: Send {
     fn work(&mut self, budget: &mut u64);
 }
 
-/// Picks the algorithm that checks `history` for sequential consistency. For registers, it tries a quick linearizability test and
-/// then dependency analysis. If neither applies, it falls back to depth-first search.
+/// Picks the algorithm that checks `history` for sequential consistency. For registers, it first tries a quick linearizability
+/// test and then dependency analysis. It uses depth-first search for other data models, and for register histories that those two
+/// cannot handle.
 pub(super) fn choose_sequential_consistency_search(
     model: DataModelName,
     history: &History,

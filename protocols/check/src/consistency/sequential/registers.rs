@@ -67,7 +67,7 @@ impl Decider for RegisterSequentialConsistencyCheck {
     }
 }
 
-/// A register operation, with the interned values that it read and wrote.
+/// What one operation of a register history read and wrote. Each value ID is an index into [`WritersByKeyAndValue`].
 struct RegisterAccess {
     op_index: usize,
     key: Value,
@@ -79,8 +79,8 @@ struct RegisterAccess {
 type WritersByKeyAndValue = InternMap<(Value, Value), Vec<usize>>;
 
 /// Turns each operation that definitely took effect into its own transaction. Returns the transactions and, for each, its
-/// operation's history index. Returns `Err` with the final status if the history is plainly in violation or cannot be checked
-/// this way.
+/// operation's history index. Returns `Err(Violated)` if a violation is evident without a search, and `Err(Unsupported)` if the
+/// history cannot be checked this way, for example because it has appends.
 fn applied_operations_as_transactions(
     history: &History,
 ) -> Result<(TransactionHistory, Vec<u32>), OrderSearchStatus> {
@@ -157,8 +157,9 @@ fn has_definite_outcome(operation: &Operation) -> bool {
     matches!(operation.outcome, Outcome::Ok | Outcome::Failed)
 }
 
-/// Returns a flag for each operation that says whether it definitely took effect: it completed, or such an operation read its
-/// value. Returns `Err(Violated)` if a value that was read was never written, and `Err(Unsupported)` if its writer is ambiguous.
+/// Returns a flag for each operation that says whether it definitely took effect. It did if it is in `accesses` and has a
+/// definite outcome, or if another operation that definitely took effect read its value. Returns `Err(Violated)` if a value that
+/// was read was never written, and `Err(Unsupported)` if several writes could have produced it.
 fn find_definitely_applied_operations(
     operations: &[Operation],
     accesses: &[RegisterAccess],

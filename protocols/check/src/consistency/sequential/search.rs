@@ -22,7 +22,8 @@ struct SessionCall<C> {
     must_be_scheduled: bool,
 }
 
-/// A node on the search path: the session that advanced to reach it, the state, and the next session to try.
+/// One frame of the depth-first search's stack. It holds the session whose operation was ordered last, the data model's state
+/// after that operation, and the next session to try.
 #[derive(Clone, Debug)]
 struct SearchFrame {
     last_scheduled_session: u32,
@@ -45,8 +46,8 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
     /// The number of completed operations that are not yet in the order being built. The search succeeds when this reaches 0.
     unscheduled_completed_call_count: u32,
     stack: Vec<SearchFrame>,
-    /// The points that the search has already visited. Each is a state ID followed by the number of operations scheduled from
-    /// each session.
+    /// The search states that have already been visited. Each is the ID of the data model's state, followed by the number of
+    /// operations that have been ordered so far from each session.
     visited_configurations: InternSet<Box<[u32]>>,
     is_state_grow_only: bool,
     status: OrderSearchStatus,
