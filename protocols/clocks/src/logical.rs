@@ -33,8 +33,9 @@ impl LamportClock {
     }
 }
 
-/// A vector clock: for each node, the number of its events that this clock's owner knows of. Only events that get a timestamp are
-/// counted. That is enough to order them, so receiving a message does not increment the clock.
+/// A vector clock: for each node, the number of its events that this clock's owner knows of. Only events that need a timestamp
+/// are counted, which is enough to order them. Unlike in the textbook version, receiving a message therefore merges the clocks
+/// without incrementing a counter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{}", join_with(it, " "))]
 pub struct VectorClock(pub SmallVec<[u32; 6]>);
@@ -81,8 +82,8 @@ impl PartialOrd for VectorClock {
     }
 }
 
-/// A hybrid logical clock: the highest wall-clock time seen, and a counter of events since it last advanced.
-/// Timestamps compare in that order.
+/// A hybrid logical clock: the highest wall-clock time seen, and a counter of events since that time last advanced. Timestamps
+/// are compared by time first, and then by counter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{latest}+{count}")]
 pub struct HybridClock {

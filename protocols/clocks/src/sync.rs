@@ -29,9 +29,9 @@ pub fn scale_by_ppb(nanos: u64, rate_ppb: i64) -> i64 {
     i64::try_from(rounded).unwrap_or(i64::MAX)
 }
 
-/// The maximum rate at which two clocks drift apart if each drifts by at most `drift_ppb`, in parts per billion and rounded up.
-/// For a drift `d` this is more than `2d`, because while a clock that is slow by `d` measures `L`, a clock that is fast by `d`
-/// advances by `L(1 + d) / (1 − d)`.
+/// Returns the maximum rate at which two clocks drift apart if each drifts by at most `drift_ppb`. Both rates are in parts per
+/// billion. For a drift `d`, the result is `2d / (1 − d)` rounded up, which exceeds `2d` because the elapsed time may be measured
+/// on the slow clock.
 pub fn max_relative_drift_ppb(drift_ppb: i64) -> i64 {
     let drift_ppb = i128::from(drift_ppb.clamp(0, BILLION - 1));
     let billion = i128::from(BILLION);
@@ -39,9 +39,9 @@ pub fn max_relative_drift_ppb(drift_ppb: i64) -> i64 {
     i64::try_from(rate_ppb).unwrap_or(i64::MAX)
 }
 
-/// The most that two clocks can drift apart, in nanoseconds, while one of them measures `nanos`. `rate_ppb` comes
-/// from [`max_relative_drift_ppb`]. Drifting clocks round to whole nanoseconds, so reading two of them twice can add an error
-/// of up to 3 ns.
+/// The most that two clocks can drift apart, in nanoseconds, while one of them measures `nanos`. `rate_ppb` comes from
+/// [`max_relative_drift_ppb`]. If it is positive, the result includes an extra 3 ns, because each reading of a drifting clock is
+/// rounded to whole nanoseconds.
 pub fn max_drift_nanos(nanos: u64, rate_ppb: i64) -> i64 {
     scale_by_ppb(nanos, rate_ppb).saturating_add(if rate_ppb > 0 { 3 } else { 0 })
 }
@@ -214,8 +214,8 @@ impl CorrectedWallClock {
         left.clamp(-done, done)
     }
 
-    /// The corrected time, given the hardware's `wall` and `monotonic` readings. Unlike `read`, it may always be earlier than a
-    /// previous reading.
+    /// Returns the corrected time, given the hardware's `wall` and `monotonic` readings. Unlike `read`, it never clamps the
+    /// result, which can therefore be earlier than a previous reading.
     pub fn non_monotonic_reading(&self, wall: Time, monotonic: Time) -> Time {
         add_signed_nanos(wall, self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic)))
     }
@@ -238,7 +238,9 @@ impl CorrectedWallClock {
         self.last_reading
     }
 
-    /// Corrects a clock that is `nanos_behind` nanoseconds behind, or ahead if that is negative.
+    /// Corrects the clock by `nanos_behind` nanoseconds: forwards if positive, backwards if negative. `method` selects a gradual
+    /// or an immediate correction, and `monotonic` is the monotonic clock's current reading. Any gradual correction in progress
+    /// stops where it is.
     pub fn apply_correction(&mut self, nanos_behind: i64, monotonic: Time, method: ClockCorrectionMethod) {
         self.correction_nanos = self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic));
         self.active_slew = (0, monotonic, 0);

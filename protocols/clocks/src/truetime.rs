@@ -60,7 +60,8 @@ impl TrueTime {
         Some(TimeInterval { earliest, latest })
     }
 
-    /// The best estimate of the current time, which is the midpoint of the interval.
+    /// The best estimate of the current time: the midpoint of the interval that [`Self::now`] returns. Returns `None` before the
+    /// first synchronisation.
     pub fn estimated_current_time(&self, monotonic: Time, drift_ppb: i64) -> Option<Time> {
         Some(add_signed_nanos(monotonic, self.offset_filter.offset_bounds(monotonic, drift_ppb)?.midpoint()))
     }

@@ -5,7 +5,8 @@ use std::sync::{Mutex, PoisonError};
 
 use sim::lab::{Lab, Pothole};
 
-/// The maximum number of seeds that the tests try in order to reach every coverage goal, or to trigger a planted bug.
+/// The maximum number of seeds that a test tries when searching for a rare outcome. That is either a planted bug being triggered,
+/// or a coverage goal (a situation that some run should reach).
 pub(crate) const MAX_SEEDS_TO_SEARCH: u64 = 2_000;
 const BUG_TRIGGERING_SEEDS_FILE: &str = "potholes.txt";
 

@@ -103,8 +103,9 @@ fn compute_trace_hash(request: &str, lab: &'static dyn Lab) -> String {
     response["trace_hash"].as_str().unwrap_or_else(|| panic!("{request}: {response}")).to_owned()
 }
 
-/// Returns the runs, as JSON requests, whose trace hashes are recorded for a new lab. They cover each chaos level and each
-/// planted bug. All but one use simulated signatures if the lab has them, because the browser tests repeat these runs.
+/// Returns the runs, as JSON requests, whose trace hashes are recorded for a new lab. They cover each fault injection level and
+/// each planted bug. If the lab signs messages, all but one use the faster simulated signatures, because the browser tests have
+/// to repeat these runs.
 fn default_golden_run_requests(lab: &dyn Lab) -> Vec<String> {
     let id = lab.about().id;
     let signs = lab.parameters().iter().any(|parameter| parameter.id == "signatures");

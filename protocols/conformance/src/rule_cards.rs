@@ -11,16 +11,18 @@ use sim::{RunPosition, Time};
 
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 
-/// The simulated duration of each run that checks which rules fire. A rule's example runs this long after its last command.
+/// The simulated end time of each run that checks which pseudocode rules are executed. If a rule comes with its own example run,
+/// that run continues for this long after its last command.
 const RULE_FIRING_RUN_DURATION: Time = Time::millis(10_000);
-/// The maximum number of runs with random settings used to make every rule on a rule card fire. A rule that fires too rarely for
-/// this needs an example run on the card.
+/// The maximum number of runs with random settings in which to look for each rule of the lab's pseudocode being executed. A rule
+/// that is too rare to appear in them needs its own example run on the rule card.
 const MAX_RANDOM_RUNS: u64 = 12;
 /// The maximum length of a line of pseudocode on a rule card, in characters.
 const MAX_PSEUDOCODE_LINE_CHARS: usize = 72;
 
-/// Asserts that the lab's rule card (its pseudocode summary) is complete, that every planted bug changes one of its rules, that
-/// every rule fires in some run, and that the code fires no rule missing from the card.
+/// Checks the lab's rule card, its pseudocode summary, against its code. The card must have all its sections, and every planted
+/// bug must change one of its rules. Every rule must be executed in some run, and the code must report no rule that the card
+/// lacks.
 pub fn check_rule_card(lab: &'static dyn Lab) {
     let card = RuleCard::parse(lab.card()).unwrap_or_else(|error| panic!("{error}"));
     let mut problems = find_rule_card_problems(lab, &card);
@@ -80,8 +82,8 @@ fn find_rule_card_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
     problems
 }
 
-/// Builds the setup of the example run that should make `rule` fire. Example lines that start with a time are commands, and the
-/// others are settings.
+/// Builds the setup of an example run that should execute the pseudocode rule `rule`. It comes from `rule.example_setup`, whose
+/// entries are commands if they start with a time, and settings otherwise.
 fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     let (commands, settings): (Vec<&str>, Vec<&str>) = rule
         .example_setup
@@ -96,8 +98,8 @@ fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     setup
 }
 
-/// Simulates a run and returns the IDs of the rules that fired. Also asserts that recording the firings does not change the final
-/// state, and that each firing has an explanation.
+/// Simulates a run and returns the IDs of the pseudocode rules that the protocol reported executing (firing). Also asserts that
+/// collecting these reports does not change the final state, and that each has an explanation.
 fn collect_fired_rule_ids(lab: &dyn Lab, setup: RunSetup) -> BTreeSet<&'static str> {
     let end = RunPosition::end_of(setup.end);
     let (mut reading, mut silent) = (lab.start(setup.clone()), lab.start(setup));

@@ -49,7 +49,7 @@ pub fn build_run_setup(
     RunSetup { parameters, seed, chaos, end, commands: timed.into() }
 }
 
-/// Plays a run to its end.
+/// Simulates a run until `setup.end`, and returns its final state and its trace.
 pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
     let end = setup.end;
     let mut simulation = lab.start(setup);
@@ -60,7 +60,8 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
     FinishedRun { lab, simulation, trace }
 }
 
-/// Checks the history against the lab's main guarantee. Returns text such as `linearizable`, `not linearizable` or `not decided`.
+/// Checks the history of client operations against the lab's main guarantee, which is the first one that can be checked from a
+/// history. Returns text such as `linearizable`, `not linearizable` or `not decided`.
 pub fn main_guarantee_verdict_text(running: &dyn Running, lab: &'static dyn Lab, trace: &Trace) -> String {
     let mut live = LiveChecker::new(lab, &running.setup().parameters);
     live.feed_new_history_steps(trace);
@@ -92,7 +93,8 @@ impl FinishedRun {
         reached.map(|(_, invariant)| invariant.name).collect()
     }
 
-    /// Asserts that a full scan of the final state finds no violation that the monitor missed.
+    /// Asserts that the monitor, which checks invariants during the run, missed no violation that is visible in the final state.
+    /// `seed` is used only in the failure message.
     pub fn assert_monitor_reported_all_violations(&self, seed: u64) {
         for (name, sentence) in self.simulation.scan() {
             let known = self.trace.violations.iter().any(|v| self.lab.invariants()[v.invariant].name == name);
@@ -101,7 +103,8 @@ impl FinishedRun {
     }
 }
 
-/// Simulates `run` with `seed`, and returns the IDs of the guarantees and invariants that were violated.
+/// Simulates `run` with `seed`, and returns the ID of each property that was violated. That is the ID of the guarantee if the
+/// violation names one, and otherwise the ID of the invariant.
 pub fn violated_guarantees(run: &Run, seed: u64) -> BTreeSet<&'static str> {
     sweep::execute_with_seed(run, seed)
         .violations
@@ -110,7 +113,8 @@ pub fn violated_guarantees(run: &Run, seed: u64) -> BTreeSet<&'static str> {
         .collect()
 }
 
-/// Whether a guarantee held with this seed, even if the lab does not claim it. `None` means that it was not decided or checked.
+/// Simulates `run` with `seed`, and returns whether the guarantee with ID `guarantee` held. The lab need not promise that
+/// guarantee under the run's settings. Returns `None` if it was not checked, or if the check was inconclusive.
 pub fn guarantee_held_with_seed(run: &Run, seed: u64, guarantee: &str) -> Option<bool> {
     let claims = run::execute_run(&run.with_seed(seed)).claims;
     claims.iter().find(|claim| claim.guarantee == guarantee).and_then(|claim| claim.holds)
@@ -142,7 +146,8 @@ pub fn assert_guarantees_hold_under_chaos(
     reached.map(|(name, _)| name).collect()
 }
 
-/// The lab's default run under high chaos, with any settings that speed it up, such as simulated signatures.
+/// Returns the lab's default run with random faults injected at the highest rate. It also applies the lab's settings for faster
+/// tests, such as simulated signatures.
 pub fn high_chaos_run(lab: &'static dyn Lab) -> Run {
     let mut run = Run::new(lab);
     run.chaos = ChaosLevel::High;

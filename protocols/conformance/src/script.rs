@@ -24,7 +24,8 @@ use std::path::Path;
 /// How long `run_until_fact` waits for a fact, in simulated time.
 const WAIT_FOR_FACT_TIMEOUT: Span = Span::secs(20);
 
-/// The lab-specific configuration of scenario scripts.
+/// Adapts the runner of scenario scripts to one lab. A scenario script is a test file that lists commands and their expected
+/// output.
 #[derive(Clone, Copy)]
 pub struct ScriptConfig {
     /// The lab that the scripts run.
@@ -72,7 +73,8 @@ pub struct ScriptRunner {
     printed_violation_count: usize,
     output: String,
     suppresses_output: bool,
-    /// A counter that lab-specific commands may use to keep state between calls.
+    /// A number that a lab's custom commands can keep between calls, such as the message count when a command last ran. It starts
+    /// at 0, and the runner itself does not use it.
     pub custom_command_scratch_counter: usize,
 }
 
@@ -147,8 +149,8 @@ impl ScriptRunner {
         }
     }
 
-    /// Prints the message that the event at `event_index` delivered or lost. Prints nothing for other events, or for messages
-    /// that the lab marks as routine.
+    /// Prints the message involved if the event at `event_index` is the delivery or the loss of a message. Prints nothing for
+    /// other events, or for background traffic such as heartbeats.
     fn print_message_event(&mut self, event_index: usize, view: &ClusterView) {
         let Some(kind) = self.trace.events.get(event_index).map(|record| record.kind) else { return };
         let (EventKind::Deliver(id) | EventKind::Lost(id)) = kind else { return };
@@ -239,8 +241,9 @@ impl ScriptRunner {
         }
     }
 
-    /// Runs until a fact named `fact_name` is reported, or prints a message after `WAIT_FOR_FACT_TIMEOUT`. If `actor_and_values`
-    /// is not empty, its first element must be the reporting actor, and the others must be among the fact's values.
+    /// Runs the simulation until an actor reports a matching fact (protocol event) named `fact_name`. `actor_and_values` is an
+    /// optional filter: the reporting actor, followed by values that the fact must contain. Gives up and prints a message after
+    /// `WAIT_FOR_FACT_TIMEOUT`.
     pub fn run_until_fact(&mut self, fact_name: &str, actor_and_values: &[&str]) {
         let from = EventId(self.trace.events.len() as u64);
         let found = |script: &Self| {
@@ -321,7 +324,8 @@ impl ScriptRunner {
     }
 }
 
-/// Runs a script, and returns its text with the expected output replaced by the actual output.
+/// Runs the scenario script `text`, and returns a copy of it in which each block's expected output is replaced by the actual
+/// output.
 pub fn run_script_and_fill_outputs(config: ScriptConfig, text: &str) -> String {
     let mut script: Option<ScriptRunner> = None;
     let mut result = String::new();

@@ -14,11 +14,11 @@ use crate::parallel::run_seeds_in_parallel;
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 use crate::test_depth::{are_deep_tests_requested, select_by_test_depth};
 
-/// The default number of seeds that a sweep runs in deep tests (`POTHOLES_DEPTH=deep`).
+/// The default number of random seeds to simulate per check in the longer tests that `POTHOLES_DEPTH=deep` selects.
 const DEEP_SWEEP_SEED_COUNT: u64 = 300;
-/// The default number of seeds that a sweep runs in quick tests, which run unless `POTHOLES_DEPTH=deep` is set.
+/// The default number of random seeds to simulate per check in quick tests. Tests are quick unless `POTHOLES_DEPTH=deep` is set.
 const QUICK_SWEEP_SEED_COUNT: u64 = 3;
-/// The duration of each run in a sweep.
+/// The simulated duration of each run in the tests that try many random seeds.
 const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 
 /// The number of seeds that a sweep runs: the `SEEDS` environment variable if it is set, or else the default for quick or deep
@@ -30,8 +30,9 @@ fn sweep_seed_count() -> u64 {
     seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
 
-/// Runs at least `min_seeds` seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `build_run_for_seed`
-/// derives each seed's run from `run`. Asserts that every guarantee was decided and held, and returns a summary of the results.
+/// Simulates many seeds, asserts that every guarantee was decided and held, and returns a summary. It runs at least `min_seeds`
+/// seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `run_for_seed` derives each seed's run from
+/// `run`.
 fn assert_sweep_has_no_violations(
     run: &Run,
     min_seeds: u64,
@@ -90,9 +91,11 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
     );
 }
 
-/// Asserts that no guarantee is violated in a long run, which is where unbounded growth, expiry and clock drift show.
+/// Asserts that no guarantee is violated in a long run. Such a run exposes problems with unbounded growth, expiry and clock
+/// drift.
 ///
-/// The run lasts an hour in deep tests, and a minute in quick tests. With `SEEDS` above 300, this test runs 200 seeds.
+/// The run lasts a simulated hour in deep tests, and a minute in quick tests. The test tries one seed, or 200 if the `SEEDS`
+/// environment variable is above 300.
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
     run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
@@ -167,10 +170,11 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden
 
 // --- the monitor ---
 
-/// Asserts that a full scan of the cluster's state finds no invariant violation that the lab's incremental monitor has missed.
-/// This is checked with each planted bug enabled in turn, and with none.
+/// Cross-checks the lab's two ways of detecting invariant violations. Asserts that the monitor, which follows events as they
+/// happen, reports every violation that a scan of the whole cluster state finds. This is checked with each planted bug enabled in
+/// turn, and with none.
 ///
-/// An empty scan would pass that check, so the scan must also find a violation in at least one run. If no pothole causes one
+/// A scan that never finds anything would pass, so it must also find a violation in at least one run. If no planted bug causes one
 /// under random faults, pass settings and commands that do.
 pub fn assert_monitor_matches_full_scan(
     lab: &'static dyn Lab,
@@ -245,8 +249,8 @@ fn cross_check_monitor_at_intervals(
     Ok(has_fired)
 }
 
-/// Asserts that a full scan of the cluster's state finds each invariant in `invariant_names` violated at least once. It tries up
-/// to 100 seeds per invariant, under high chaos and with the settings in `assignments`.
+/// Asserts that the lab's scan of the whole cluster state can detect a violation of each invariant in `invariant_names`. It tries
+/// up to 100 seeds per invariant, with frequent random faults. `assignments` are the settings to use, each written as `id=value`.
 pub fn assert_full_scan_detects_violations(
     lab: &'static dyn Lab,
     assignments: &[&str],
@@ -274,7 +278,8 @@ pub fn assert_full_scan_detects_violations(
 
 // --- determinism ---
 
-/// Asserts that running a seed twice gives the same events, and that forking a running cluster does not change its future.
+/// Asserts that running a seed twice gives the same events. Also asserts that a copy of a running simulation, made with `fork`,
+/// continues exactly like the original.
 pub fn assert_deterministic(lab: &'static dyn Lab) {
     let run = high_chaos_run(lab);
     let mut different = Vec::new();
@@ -351,8 +356,8 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
 
 // --- optional parts ---
 
-/// Checks the lab's [rule card](crate::rule_cards::check_rule_card) and [whiteboard](crate::whiteboards::check_whiteboard), if it
-/// has them.
+/// Checks the lab's two teaching aids, if it has them. They are the [rule card](crate::rule_cards::check_rule_card), a pseudocode
+/// summary of the protocol, and the [whiteboard](crate::whiteboards::check_whiteboard), a diagram of its state.
 pub fn check_rule_card_and_whiteboard(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     if !lab.card().is_empty() {
         crate::rule_cards::check_rule_card(lab);

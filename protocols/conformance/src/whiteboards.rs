@@ -13,12 +13,13 @@ use crate::test_depth::select_by_test_depth;
 
 /// The maximum number of items in a lab's whiteboard diagram. More would be unreadable, and slow to draw.
 const MAX_WHITEBOARD_ITEMS: usize = 700;
-/// The maximum length of the name that a lab gives to a node's role, in UTF-8 bytes.
+/// The maximum length of the name that a lab gives to a node's role. It is checked in UTF-8 bytes, which equal characters for
+/// ASCII names.
 const MAX_ROLE_NAME_CHARS: usize = 18;
 
-/// Asserts that `lab`'s whiteboard diagram is well formed under random settings and faults, and depends only on the moment shown.
-/// It must mark no violation in a healthy run, and must mark one for at least one of the lab's potholes (injected bugs).
-/// `golden_folder` supplies the seed that triggers each pothole.
+/// Checks the lab's whiteboard, the diagram that explains its state. The diagram must be well formed under random settings and
+/// faults, and must not depend on events after the time that it shows. It must mark no violation in a healthy run, and must mark
+/// one for at least one planted bug, whose triggering seed comes from `golden_folder`.
 pub fn check_whiteboard(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let mut healthy = Playback::new(Run::new(lab));
     for second in 0..4 {
@@ -85,8 +86,8 @@ fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard 
     picture
 }
 
-/// Whether every index in `diagram` refers to an existing column, lane or card, and its numbers can be drawn (for example, none
-/// is NaN).
+/// Whether `diagram` can be drawn. Every index must refer to an existing grid column, timeline row or graph node, and every
+/// number must be valid (for example, not NaN).
 fn is_well_formed(diagram: &Diagram) -> bool {
     match diagram {
         Diagram::Grid(grid) => {

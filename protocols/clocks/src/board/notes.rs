@@ -4,7 +4,8 @@ use super::Settings;
 use super::settings::PostSortOrder;
 use sim::Parameters;
 
-/// Returns a warning for each setting that another setting caps or overrides. The warning says what the run does instead.
+/// Returns a warning for each setting that another setting caps or overrides. The warning names both settings and gives the value
+/// or behaviour that the run actually uses.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     // Unlike `Settings::of`, this leaves the rates in ppm and does not cap them.
     let Settings { drift, doubt_rate, order, potholes, .. } = Settings::read(parameters);

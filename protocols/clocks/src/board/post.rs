@@ -29,7 +29,8 @@ pub struct Timestamps {
     pub hybrid: HybridClock,
     /// The TrueTime interval.
     pub interval: TimeInterval,
-    /// The commit timestamp, which is no earlier than the end of `interval`.
+    /// The commit timestamp. It is at least `interval.latest`, the upper bound of the server's TrueTime reading, and is higher
+    /// than the server's previous commit timestamp.
     pub commit: Time,
 }
 
@@ -61,13 +62,14 @@ pub struct MaxSeenTimestamps {
 }
 
 impl MaxSeenTimestamps {
-    /// The logical timestamps of one post.
+    /// Creates the value for a client that has seen only one post, by copying the Lamport, vector and hybrid timestamps from
+    /// `stamps`.
     pub fn from_timestamps(stamps: &Timestamps) -> Self {
         Self { lamport: stamps.lamport, vector: stamps.vector.clone(), hybrid: stamps.hybrid }
     }
 
-    /// Raises each of these timestamps to at least the one in `stamps`. Unlike a server's merge, this increments no clock,
-    /// because a client timestamps nothing itself.
+    /// Updates a client's highest seen timestamps with those of a post, by taking the maximum of each. No clock is incremented,
+    /// because only servers assign timestamps.
     pub fn merge(&mut self, stamps: &Timestamps) {
         self.lamport = self.lamport.max(stamps.lamport);
         self.vector.merge(&stamps.vector);

@@ -16,8 +16,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MessageBoard>) -> Vec<(Invar
     find_causal_order_violations(&all_stored_posts(cluster), cluster.settings)
 }
 
-/// Checks every pair of `posts` in which one happened before the other, and returns each violation as the invariant and a
-/// description.
+/// Checks that the posts' timestamps and their order on the board agree with the happens-before relation. Returns the invariant
+/// and a description for each violation by a pair of `posts`.
 pub(super) fn find_causal_order_violations(
     posts: &[Arc<Post>],
     settings: &Settings,

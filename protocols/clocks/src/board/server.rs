@@ -28,12 +28,12 @@ use sim::prelude::*;
 const MAX_UNPUBLISHED_POSTS: usize = 24;
 /// The maximum number of posts in one message.
 const MAX_POSTS_PER_MESSAGE: usize = 16;
-/// The smallest clock correction that is reported, in nanoseconds.
+/// The smallest clock correction that a server reports as an event, in nanoseconds.
 const MIN_REPORTED_CLOCK_CORRECTION_NANOS: u64 = 100_000;
-/// The poll interval before a server's first synchronisation.
+/// The longest interval between a server's requests to the time server until its clock is first synchronised.
 const INITIAL_TIME_SYNC_INTERVAL: Span = Span::millis(100);
 
-/// A post that has been timestamped but not yet published.
+/// A post that a server has timestamped but not yet made visible. It is waiting for a disk sync or for commit wait to end.
 #[derive(Clone, Debug, Serialize)]
 pub struct UnpublishedPost {
     /// The post, with its timestamps.
@@ -54,20 +54,23 @@ pub struct Server {
     truetime: TrueTime,
     /// The highest commit timestamp that this server has assigned.
     last_commit_timestamp: Time,
-    /// The published posts, indexed by the server that accepted them.
+    /// The posts visible to readers at this server. There is one buffer for each server that accepts posts, in the order of
+    /// `Settings::server_index`.
     posts_by_origin: Vec<PostBuffer>,
     unpublished_posts: VecDeque<UnpublishedPost>,
-    /// The sequence number of the latest time request.
+    /// The sequence number of the latest request sent to the time server to synchronise the clock.
     last_time_poll_number: u64,
     /// The outcome of each client's last request to post.
     last_outcome_by_client: SortedMap<ActorId, PostRequestOutcome>,
-    /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
+    /// The post that this server last pinned to the top of the board, as `(lease epoch, text)`. Pinning requires a lease, and the
+    /// epoch identifies the one that the server held.
     last_pinned_post: Option<(u64, Arc<str>)>,
     lease_state: LeaseState,
 }
 
 impl Server {
-    /// Starts or recovers a server from its log. The clocks resume from its last logged post.
+    /// Starts a server, or recovers it from its log after a crash. The wall, Lamport, vector and hybrid clocks resume from the
+    /// timestamps of the last logged post. TrueTime starts unsynchronised.
     pub fn start(log: &DurableState, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (servers, server_index) = (context.settings().servers, Settings::server_index(context.me()));
         let newest = log.posts.iter().next_back();
@@ -118,7 +121,8 @@ impl Server {
         &self.posts_by_origin
     }
 
-    /// This server's posts that are not yet published.
+    /// The posts that this server has accepted but not yet made visible. They are waiting for a disk sync or for commit wait to
+    /// end.
     pub fn unpublished_posts(&self) -> impl Iterator<Item = &UnpublishedPost> {
         self.unpublished_posts.iter()
     }
@@ -139,7 +143,8 @@ impl Server {
         &self.lease_state
     }
 
-    /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
+    /// The post that this server last pinned to the top of the board, as `(lease epoch, text)`. Pinning requires a lease, and the
+    /// epoch identifies the one that the server held.
     pub fn last_pinned_post(&self) -> Option<&(u64, Arc<str>)> {
         self.last_pinned_post.as_ref()
     }
@@ -226,7 +231,8 @@ impl Server {
 
     // --- timestamping ---
 
-    /// Reads the corrected wall clock.
+    /// Reads this server's wall clock, including the correction from synchronising with the time server. The reading can go
+    /// backwards only with the `set_back` bug.
     fn read_wall_clock(&mut self, context: &Context<'_>) -> Time {
         let may_go_back = context.settings().potholes.set_back;
         self.wall_clock.read(context.wall_time(), context.monotonic_time(), may_go_back)
@@ -237,8 +243,9 @@ impl Server {
         self.truetime.now(context.monotonic_time(), context.settings().rate)
     }
 
-    /// How far the hybrid timestamp `stamp` is ahead of the wall-clock reading `wall`, if that exceeds the allowed offset (the
-    /// `ahead` setting). Returns `None` if the timestamp is acceptable, as it always is with the `follow_any_clock` bug.
+    /// Returns how far the hybrid timestamp `stamp` is ahead of the wall-clock reading `wall`, if that is too far to accept. The
+    /// limit is the `ahead` setting. Returns `None` if the timestamp is within the limit, or if the `follow_any_clock` bug
+    /// disables the check.
     fn excessive_clock_lead(&self, stamp: HybridClock, wall: Time, context: &Context<'_>) -> Option<Span> {
         let ahead = stamp.latest.since(wall);
         (ahead > context.settings().ahead && !context.settings().potholes.follow_any_clock).then_some(ahead)
@@ -251,8 +258,9 @@ impl Server {
         self.hybrid_clock.merge(seen.hybrid, wall);
     }
 
-    /// Handles a client's request to post: timestamps and logs the post, unless the request is a duplicate or cannot be accepted.
-    /// `seen` holds the highest timestamps that the client has seen.
+    /// Timestamps and logs a client's new post, unless the request is a duplicate. The request is ignored if the clock is not
+    /// synchronised yet or too many posts are pending. It is rejected if `seen`, the highest timestamps that the client has seen,
+    /// is too far in the future.
     fn on_post(
         &mut self,
         client: ActorId,
@@ -327,8 +335,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         }
     }
 
-    /// Publishes the durable posts whose commit timestamps have certainly passed (commit wait; Corbett et
-    /// al., section 4.1.2).
+    /// Publishes this server's pending posts that are durable and whose commit timestamps have certainly passed (commit wait;
+    /// Corbett et al., section 4.1.2). Publishing acknowledges the post, shows it to readers and sends it to the other servers.
     fn publish_ready_posts(&mut self, context: &mut Context<'_>) {
         while let Some(UnpublishedPost { post, sync: None }) = self.unpublished_posts.front() {
             let (rate, commit) = (context.settings().rate, post.stamps.commit);
@@ -444,7 +452,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
         context.set_timer(Timer::PollTimeServer, interval);
     }
 
-    /// The estimated number of nanoseconds by which the wall clock is behind the time server.
+    /// Estimates how many nanoseconds this server's corrected wall clock is behind the time server's clock. The result is
+    /// negative if it is ahead, and 0 before the first synchronisation.
     fn nanos_behind_time_server(&self, context: &Context<'_>) -> i64 {
         let (monotonic, rate) = (context.monotonic_time(), context.settings().rate);
         let Some(likely) = self.truetime.estimated_current_time(monotonic, rate) else { return 0 };

@@ -133,7 +133,8 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// The time server, which also grants leases.
+    /// The ID of the time server. It also grants the lease that lets one board server at a time pin posts to the top of the
+    /// board.
     pub const TIME_SERVER: ActorId = ActorId::node(1);
 
     pub fn of(parameters: &Parameters) -> Self {
@@ -169,8 +170,8 @@ impl Settings {
         node.is_node() && (2..self.servers + 2).contains(&node.number())
     }
 
-    /// Picks a node's hardware clock. The time server, n1, is the reference and is exact. Servers get a
-    /// random skew and drift.
+    /// Returns the skew and drift of `actor`'s hardware clock. For a board server, they are drawn from the random number
+    /// generator `draw`. Every other clock is exact, including the time server's, which is the reference.
     pub fn random_clock_error(&self, actor: ActorId, draw: &mut KeyedRng) -> InherentClockError {
         if !self.is_board_server(actor) {
             return InherentClockError::default();
@@ -204,8 +205,8 @@ impl Settings {
         self.give_up > self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.work * 12
     }
 
-    /// How long a client may wait for a response after all faults have healed. This covers the expiry of a
-    /// lease whose holder has forgotten it, clock synchronisation, and commit wait.
+    /// The longest that a client should have to wait for a response after all faults have healed. It allows for clock
+    /// synchronisation, commit wait, and the expiry of a lease whose holder no longer knows that it holds it.
     pub fn recovery_time_bound(&self) -> Span {
         let doubt = Span(self.apart.unsigned_abs() / 1_000 * 60_000);
         self.lease * 4

@@ -21,14 +21,16 @@ pub struct LeaseGrant {
     pub until_wall: Time,
 }
 
-/// The node that tells the message board's servers the time, and grants one of them at a time the lease for pinning posts.
+/// The node with the reference clock, to which the message board's servers synchronise. It also grants the lease that lets one
+/// server at a time pin posts to the top of the board.
 #[derive(Clone, Debug, Serialize)]
 pub struct TimeServer {
     latest_grant: Option<LeaseGrant>,
 }
 
 impl TimeServer {
-    /// Starts or recovers the time server. A lease found in the log is assumed to have just been granted.
+    /// Starts the time server, or recovers it after a crash. The log does not say when a lease was granted, so a logged lease
+    /// restarts with its full duration.
     pub fn start(log: &DurableState, _recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::TimeServerStarted);
         let latest_grant = log.lease.map(|(epoch, holder)| {

@@ -31,7 +31,8 @@ pub(super) fn draw(cluster: &Cluster<'_, MessageBoard>, past: &TraceSoFar<'_>) -
     Whiteboard { panels: vec![space_time_panel(cluster, past, &posts, culprit), board] }
 }
 
-/// If the whiteboard shows a violation, returns the post that revealed it (if any) and a sentence that explains it.
+/// Explains the invariant violation that the diagram should show, or returns `None` if there is none. The result is the post that
+/// revealed the violation, if any, and a sentence for the user.
 fn describe_violation<'a>(
     settings: &Settings,
     past: &TraceSoFar<'_>,

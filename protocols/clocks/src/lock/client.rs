@@ -82,13 +82,13 @@ pub struct LockClient {
     lock_attempt_started_at: Time,
     /// When the latest lock request was sent, on the client's monotonic clock.
     last_lock_requested_at: Time,
-    /// The lock nodes that have granted the request.
+    /// The lock nodes that have granted the lock in this client's current attempt to acquire it.
     granting_lock_nodes: SortedSet<ActorId>,
-    /// The lock nodes that have refused the request.
+    /// The lock nodes that have refused this client's current attempt to acquire the lock.
     refusing_lock_nodes: SortedSet<ActorId>,
     pub lease: Option<Lease>,
-    /// The request time, and thus the ID, of a lease that the client leaves to expire instead of releasing it, because a write
-    /// under that lease may still be in flight.
+    /// The ID (request time) of a lease that the client must not release. The client gave up on a write under that lease, and the
+    /// write may still be in flight, so the lease is left to expire.
     unreleased_lease_id: Option<Time>,
     /// The list as last read from the store.
     pub list: ShoppingList,

@@ -7,13 +7,15 @@ use sim::prelude::*;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);
 
-/// The role of a client that believes it holds the lock with `fencing_token`.
+/// Returns the role to display for a client that believes it holds the lock. It is drawn like a leader, with `fencing_token` in
+/// place of a term number.
 pub(super) const fn lock_holder_role(fencing_token: u64) -> Role {
     Role::new(RoleCategory::Leader, "holder", fencing_token)
 }
 
 /// Describes how the request `text` ended, as in "request to read the key “mon” returns “milk”". `answer` is `ok`, `nothing`, the
-/// value read, or the reason for a refusal. A reason is recognised by its spaces, because values are single words.
+/// value read, or the reason for a failure. An `answer` that contains a space is taken to be a reason, because values are single
+/// words.
 fn describe_outcome(text: &str, answer: &str) -> String {
     let action = describe_request(text);
     match answer {

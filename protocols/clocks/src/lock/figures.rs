@@ -8,8 +8,8 @@ use sim::prelude::figures::*;
 
 const LOST_WRITES_CURVE_NAME: &str = "orders that lose something";
 
-/// The figure's three cases, each as a label that says which requests the store checks for a fencing token, and the setting that
-/// selects the case.
+/// The three cases that the "Fencing with two lock holders" chart compares, as `(label, setting)`. The label names the requests
+/// on which the store checks the fencing token, and the setting selects that behaviour.
 const TOKEN_CHECK_SCENARIOS: [(&str, &str); 3] = [
     ("none", "no_numbers=on"),
     ("writes only", "reads_unchecked=on"),
@@ -47,8 +47,8 @@ fn lost_write_curve_points(case_index: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(case_index), losing as f64)]
 }
 
-/// Whether the store loses a write that it accepted when the two lock holders' requests arrive in `order`, an entry of
-/// `TWO_HOLDER_REQUEST_INTERLEAVINGS`.
+/// Whether the store loses an accepted write when the requests of two lock holders arrive in `order`. Each element names the
+/// sender of the next request: 0 for the old holder and 1 for the new one. Each holder reads and then writes.
 fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
     let line: Arc<str> = "milk".into();
     let mut store = Durable::default();

@@ -36,8 +36,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Every fault that some configuration of the lab tolerates. The order matters, because each configuration tolerates only the
-/// first so many entries.
+/// The fault classes that the lab can tolerate. The order matters, because the settings select a prefix of this list. Fencing
+/// extends the prefix to timing faults, and signed tokens extend it to forgery.
 const TOLERATED_FAULTS: &[FaultClass] = &[
     Crash,
     Partition,
@@ -58,9 +58,11 @@ const TOLERATED_FAULTS: &[FaultClass] = &[
     Lies { limit: 12 },
 ];
 
-/// How many leading entries of `TOLERATED_FAULTS` leave the timing assumptions intact, and so are tolerated even without fencing.
+/// The length of the prefix of `TOLERATED_FAULTS` that the lab tolerates without fencing. These faults do not break the lock's
+/// timing assumptions.
 const UNFENCED_TOLERATED_FAULT_COUNT: usize = 9;
-/// How many leading entries of `TOLERATED_FAULTS` are tolerated without signed tokens: all but forgery.
+/// The length of the prefix of `TOLERATED_FAULTS` that the lab tolerates with unsigned fencing tokens. It excludes only the last
+/// entry, forged tokens.
 const NON_BYZANTINE_FAULT_CLASS_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {

@@ -77,8 +77,8 @@ pub enum Timer {
     #[shown]
     #[named("expire")]
     ServiceLeaseExpiry,
-    /// A client has finished editing and can write. If a pause makes both timers overdue, this one fires before
-    /// `ClientLeaseExpiry`, because the client has already checked its lease.
+    /// A client has finished editing and can write. This timer is due before `ClientLeaseExpiry`, because the client checks that
+    /// its lease outlasts the edit. It therefore fires first even if a pause makes both overdue.
     #[named("edit")]
     EditFinished,
     /// The lease expires on the client's clock.

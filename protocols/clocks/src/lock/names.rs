@@ -3,8 +3,8 @@
 use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
-/// Converts text from its originally released wording to the wording shown to users. The original cannot be changed because it is
-/// part of the trace hash.
+/// Returns the wording that users see for `text`, a string produced by the protocol code. Such strings are translated for
+/// display, because editing them would change the recorded trace hashes.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

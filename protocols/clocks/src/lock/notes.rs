@@ -5,7 +5,8 @@ use super::{LockAlgorithm, Settings, StoreTokenCheck};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Parameters, Span};
 
-/// Returns a warning for each conflict between settings. Each warning is a sentence that says what the run does instead.
+/// Returns a warning for each conflict between settings. The warning says how the run is affected, as in "…overrides
+/// lock=redlock, so the run uses lock=service".
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, edit, ttl, lock_delay, .. } = settings;

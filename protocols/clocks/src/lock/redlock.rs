@@ -20,7 +20,8 @@ pub struct RedlockGrant {
 #[derive(Clone, Debug, Serialize)]
 pub struct RedlockNode {
     held_lock: Option<RedlockGrant>,
-    /// The node ignores requests until this time on its monotonic clock.
+    /// The node ignores requests until this time on its monotonic clock. After a restart it waits for one TTL, because a lock
+    /// that it granted before the crash may still be valid.
     ignores_requests_until: Time,
 }
 

@@ -38,7 +38,8 @@ pub struct LockService {
     unsynced_writes: UnsyncedWrites,
     current_grant: Option<LockGrant>,
     wait_queue: VecDeque<QueuedRequest>,
-    /// The service grants no lock before this time.
+    /// The earliest time at which the service may grant the lock again, on the clock that `read_lease_clock` reads. The service
+    /// pauses grants after a lease expires or after a restart, in case the previous holder is still active.
     grants_blocked_until: Time,
 }
 
@@ -80,7 +81,8 @@ impl LockService {
         self.current_grant.as_ref()
     }
 
-    /// The time on the service's clock before which it grants no lock.
+    /// The earliest time at which the service may grant the lock again, on the clock that `read_lease_clock` reads. The service
+    /// pauses grants after a lease expires or after a restart, in case the previous holder is still active.
     pub fn grants_blocked_until(&self) -> Time {
         self.grants_blocked_until
     }
@@ -149,7 +151,8 @@ impl LockService {
         self.expire_lease_and_regrant(context);
     }
 
-    /// Revokes an expired lease, and grants the lock to the next queued client if it is free.
+    /// Revokes the current lease if it has expired. If the lock is then free and grants are not blocked, grants it to the next
+    /// queued client.
     fn expire_lease_and_regrant(&mut self, context: &mut Context<'_>) {
         let now = read_lease_clock(context);
         if let Some(LockGrant { client, until, .. }) = self.current_grant {

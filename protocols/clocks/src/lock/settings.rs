@@ -120,8 +120,9 @@ impl Settings {
     /// The node that stores the list.
     pub const STORE_NODE: ActorId = ActorId::node(1);
 
-    /// Reads the settings and resolves conflicts between them. An enabled bug overrides the lock algorithm and the store's token
-    /// check if it needs particular ones to have an effect. Redlock has no tokens, so it forces an unchecked store.
+    /// Reads the settings and resolves conflicts between them. Some bugs need the lock service or a particular token check, so
+    /// enabling one overrides the `lock` or `store` setting. Redlock issues no tokens, so choosing it turns off the store's token
+    /// check.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -170,18 +171,21 @@ impl Settings {
         self.latency_max * 3 + self.work * (8 * u64::from(self.clients))
     }
 
-    /// Whether the store checks no tokens, so that only timing assumptions stop an old lock holder from writing after a new one.
+    /// Whether the lock's safety depends on timing alone. This is true when the store checks no tokens, because the store then
+    /// cannot reject a late write from a previous lock holder.
     pub fn safety_relies_on_timing(&self) -> bool {
         self.store == StoreTokenCheck::Unchecked
     }
 
-    /// An upper bound on the time from the lock becoming free until its next holder finishes.
+    /// An upper bound on one client's turn with the lock. The turn starts when the lock becomes free, so it includes the grant as
+    /// well as the client's read, edit and write.
     fn max_lock_hold_time(&self) -> Span {
         self.max_store_request_delay() * 4 + self.sync_max * 3 + self.edit
     }
 
-    /// Whether the timeouts allow progress: a lease outlasts an operation, and clients wait long enough for
-    /// the whole queue. Redlock has no queue, so an unlucky client can starve.
+    /// Whether the timeouts guarantee that every client makes progress. A lease must outlast an operation, and the `give_up`
+    /// timeout must outlast the whole queue for the lock. Always false for Redlock, which has no queue, so an unlucky client can
+    /// starve.
     pub fn clients_wait_long_enough(&self) -> bool {
         let turn = self.max_lock_hold_time();
         let max_wait = turn * (u64::from(self.clients) + 1) + self.max_lock_downtime() + self.timeout * 2;

@@ -33,8 +33,8 @@ impl ShoppingList {
         Self(lines.into())
     }
 
-    /// Lists the entries of `stored` that writing this list would erase, as in `mon milk, tue tea`. The entry for `day` is left
-    /// out, because the client means to change it.
+    /// Lists the entries that would be lost if this list overwrote `stored`. Each is a day and a value, as in `mon milk, tue
+    /// tea`. The entry for `day` is left out, because the client means to change it.
     pub fn describe_erased_entries(&self, stored: &Self, day: DayIndex) -> String {
         let gone = (0..).zip(self.0.iter().zip(stored.0.iter()));
         let gone = gone.filter(|(other, (new, old))| *other != day && new != old);

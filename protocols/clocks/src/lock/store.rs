@@ -13,11 +13,11 @@ use super::{
 };
 use sim::prelude::*;
 
-/// The state that a node keeps on disk. The lock service stores the last fencing token (`given`) and the lock `holder`, and the
-/// store node keeps its data in `book`.
+/// The state that a node keeps on disk. The lock service and the store share this type but use different fields. The lock service
+/// uses `given` and `holder`, and the store uses `book`.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
-    /// The last fencing token issued.
+    /// The last fencing token that the lock service issued. Other nodes leave this at 0.
     pub given: u64,
     /// The client that holds the lock, and when it requested the lock by its own clock. Its fencing token is `given`. Set only
     /// with the `durable_leases` setting.
@@ -28,10 +28,10 @@ pub struct Durable {
 
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// The lock service has issued this fencing token.
+    /// The lock service's record that it has issued this fencing token. After a restart, it continues from the last one recorded.
     Given(u64),
-    /// The store served a request. Records the highest fencing token seen, and the new list if the request
-    /// was a write.
+    /// The store served `client`'s request with sequence number `number`. `newest` is the highest fencing token that the store
+    /// has seen. `list` is the new list, or `None` if the request was a read.
     Served { client: ActorId, number: u64, newest: u64, list: Option<ShoppingList> },
     /// The lock's new holder and the time of its request, or `None` if the lock is now free. Written only with the
     /// `durable_leases` setting.
@@ -39,7 +39,7 @@ pub enum DiskRecord {
 }
 
 impl Durable {
-    /// Applies one write.
+    /// Updates this state with one record written to disk.
     pub fn apply(&mut self, write: &DiskRecord) {
         match write {
             DiskRecord::Given(token) => self.given = *token,
@@ -77,8 +77,9 @@ pub enum FencingDecision {
 }
 
 impl StoreState {
-    /// Decides whether the store serves, rejects or deduplicates `client`'s `request`, or ignores it as outdated. `request_number` is
-    /// the request's sequence number, and `credential` is its lock credential.
+    /// Decides how the store handles `client`'s `request`. A request whose sequence number is below the client's last served one
+    /// is superseded, and a repeat of its last write is a duplicate. Any other request is served or refused according to
+    /// `credential`.
     pub fn fencing_decision(
         &self,
         client: ActorId,
@@ -168,8 +169,8 @@ impl Store {
         }
     }
 
-    /// Handles a request. Every response, even a rejection, waits until the state behind it is durable,
-    /// because a rejected client starts over and relies on its old token never being accepted again.
+    /// Handles a client's read or write. Every response waits until the state that it depends on is durable. That includes
+    /// rejections, because a rejected client starts over and relies on its old token never being accepted again.
     fn on_message(&mut self, client: ActorId, message: &Message, context: &mut Context<'_>) {
         let Message::Request { number, ref pass, ref ask } = *message else { return };
         let lock = pass.fencing_token();

@@ -18,7 +18,7 @@ type Signature = [u8; 32];
 /// A condition that restricts a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum Caveat {
-    /// Valid only while the store has seen no higher fencing token.
+    /// The token is valid only while the store has seen no fencing token higher than this number.
     #[display("newest≤{it}")]
     Lock(u64),
     /// Valid only for reads.
@@ -56,7 +56,8 @@ impl Macaroon {
         self
     }
 
-    /// A forgery, with a different ID and no caveats but the original signature.
+    /// Returns a forged token that claims `id` and has no caveats. It reuses this token's signature, because a forger cannot
+    /// compute a new one.
     #[must_use]
     pub fn forged_with_id(&self, id: u64) -> Self {
         Self { id, caveats: Vec::new(), signature: self.signature }
@@ -77,7 +78,8 @@ impl Macaroon {
         &self.caveats
     }
 
-    /// Formats the token as its ID followed by its caveats, as in `33 newest≤33 op=read`.
+    /// Formats the token as its ID followed by its caveats. For example, `33 newest≤33 op=read` is token 33, valid only for reads
+    /// and only while the store has seen no fencing token above 33.
     pub fn to_text(&self) -> String {
         let caveats: String = self.caveats.iter().map(|caveat| format!(" {caveat}")).collect();
         format!("{}{caveats}", self.id)

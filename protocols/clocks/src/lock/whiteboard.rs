@@ -9,7 +9,8 @@ use super::{
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
-/// The maximum number of recent leases that the timeline shows. The limit does not apply once there is a violation.
+/// The maximum number of recent leases that the timeline shows. After an invariant violation the timeline may show more, because
+/// the cause can lie in an earlier lease.
 const MAX_SHOWN_LEASES: usize = 8;
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -46,7 +47,8 @@ struct LeaseTimeline<'a> {
     /// For each lane of the diagram: its actor, that actor's current lease, and when the actor last sent a write.
     lease_activity_by_lane: Vec<(ActorId, Option<LeaseInterval>, Time)>,
     max_token: u64,
-    /// The entries that a stale write erased, as in `tue tea`.
+    /// The shopping list entries that were erased when a client wrote back an outdated copy of the list. Each is a day and a
+    /// value, as in `tue tea`.
     entries_lost_to_stale_write: &'a str,
     explanatory_note: Option<DiagramItem>,
 }
@@ -113,8 +115,8 @@ impl<'a> LeaseTimeline<'a> {
         }
     }
 
-    /// Draws a fact reported by the store on its lane, such as an accepted write, a rejected request or a lost update. Ignores
-    /// other facts.
+    /// Draws an event at the store, such as an accepted write, a rejected request or a lost update. `lane` is the index of the
+    /// store's row in the timeline. Facts of other kinds are ignored.
     fn add_store_fact(&mut self, at: Time, lane: usize, fact: &'a Fact) {
         let (client, item) = match fact {
             Fact::Took { client, text, lock } => (*client, self.record_accepted_write(*client, text, *lock)),
@@ -183,7 +185,8 @@ impl<'a> LeaseTimeline<'a> {
         }
     }
 
-    /// Ends the lane's current lease at `at` and draws it, if there is one. `next` becomes the lane's current lease.
+    /// Sets the current lease of timeline row `lane` to `next`. If the row already had a lease, draws that lease as ending at
+    /// `at`.
     fn switch_lane_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
         let (actor, lease, _) = &mut self.lease_activity_by_lane[lane];
         if let Some(lease) = std::mem::replace(lease, next) {

@@ -17,9 +17,10 @@ use sim::prelude::*;
 pub struct LocalSnapshotRecording {
     /// The node's balance when it recorded its state.
     pub account: u64,
-    /// The money received on each channel since the local state was recorded.
+    /// The money recorded as in flight on each incoming channel, keyed by sender. This is the money that arrived after the local
+    /// state was recorded and before that sender's marker.
     pub channels: SortedMap<ActorId, u64>,
-    /// The incoming channels whose marker has not arrived yet.
+    /// The nodes whose marker has not arrived yet. The channels from these nodes are still being recorded.
     pub open: SortedSet<ActorId>,
 }
 
@@ -27,7 +28,8 @@ pub struct LocalSnapshotRecording {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct GlobalSnapshot {
     pub id: SnapshotId,
-    /// The reports received so far, as `(balance, coins in flight to the node)` for each reporting node.
+    /// The local snapshots that the initiator has collected so far, keyed by node. Each is `(recorded balance, money in flight to
+    /// that node)`.
     pub parts: SortedMap<ActorId, (u64, u64)>,
     /// The clients waiting for the result, with their request numbers.
     waiting_requests: Vec<(ActorId, u64)>,
@@ -49,14 +51,16 @@ pub struct BankBranch {
     incoming_channels: SortedMap<ActorId, ChannelReceiver>,
     /// The snapshots for which this node still expects markers.
     pub recordings: SortedMap<SnapshotId, LocalSnapshotRecording>,
-    /// The snapshots whose markers have been postponed by the `late_markers` bug.
+    /// The snapshots whose markers this branch has yet to send because the `late_markers` bug is on. They are sent when
+    /// `Timer::SendPostponedMarkers` fires.
     postponed_markers: Vec<SnapshotId>,
     /// The snapshot that this node has initiated and is still assembling.
     pub running: Option<GlobalSnapshot>,
     /// The most recent complete snapshot that this node initiated.
     pub taken: Option<GlobalSnapshot>,
     initiated_snapshot_count: u32,
-    /// Each client's latest request number and its response, if there is one yet.
+    /// For each client, the number of its latest request and the response to it. The response is `None` while the request is in
+    /// progress.
     last_request_by_client: SortedMap<ActorId, (u64, Option<Response>)>,
 }
 
@@ -235,7 +239,7 @@ impl BankBranch {
 
     // --- snapshots ---
 
-    /// Reports the fact that this branch has recorded its balance.
+    /// Reports a `Fact::Records` event with the balance that this branch has just recorded for `snapshot`.
     fn report_balance_recorded(&self, snapshot: SnapshotId, context: &mut Context<'_>) {
         let waits = self.is_awaiting_markers();
         context.report_fact(Fact::Records { snapshot, coins: self.account, waits });

@@ -15,7 +15,7 @@ pub struct TargetedRequest {
     pub target_branch: Option<ActorId>,
 }
 
-/// A client, which has no state beyond its open request.
+/// The behaviour of a bank client. It has no fields, because the generic `Client` that wraps it tracks the outstanding request.
 #[derive(Clone, Debug, Serialize)]
 pub struct BankClient;
 

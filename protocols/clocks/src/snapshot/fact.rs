@@ -8,8 +8,8 @@ use sim::prelude::*;
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);
 pub(super) const RECORDING_BRANCH_ROLE: Role = Role::new(RoleCategory::Candidate, "recording", 0);
 
-/// An event that a branch or a client reports in the snapshot lab. In the variants that have it, `waits` is true if the branch
-/// still expects a marker for any snapshot.
+/// An event that a bank branch or a client reports in the snapshot lab. Some variants have a `waits` field, which is true if the
+/// branch is still waiting for a marker of at least one snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} starts with a balance of {}", pluralize(*coins, "coin"))]
@@ -31,7 +31,7 @@ pub enum Fact {
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]
     Records { snapshot: SnapshotId, coins: u64, waits: bool },
     /// A node finished recording its incoming channel from `from`, on which `coins` were in flight. `waits` is true if the node
-    /// still expects a marker for any snapshot.
+    /// is still waiting for a marker of this or another snapshot.
     #[says("{me} records {} in flight from {from} for snapshot {snapshot}", pluralize(*coins, "coin"))]
     #[values(coins, from)]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]

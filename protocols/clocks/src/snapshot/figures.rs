@@ -21,8 +21,8 @@ sim::figures! {
     }
 }
 
-/// Computes data point number `point_index` of the figure: the number of markers sent for one snapshot in a cluster of
-/// `point_index + 2` nodes.
+/// Measures the number of markers sent for one snapshot in a cluster of `point_index + 2` nodes. Returns it as a single point for
+/// the "Markers per snapshot" chart.
 fn marker_count_points(point_index: u32) -> Vec<CurvePoint> {
     let nodes = point_index + 2;
     let measures = Experiment::new(&super::LAB)

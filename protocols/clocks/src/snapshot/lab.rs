@@ -32,7 +32,8 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().without(&[FaultClass::Crash]).without_disk_faults()
 }
 
-/// The guarantees that the lab claims. Progress requires clients to wait long enough and nodes to keep up.
+/// Returns the guarantees that should hold with these settings. A consistent cut and conservation of money are always included.
+/// Liveness is included only if clients do not give up too early and nodes are not overloaded.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);

@@ -20,7 +20,8 @@ pub enum ChannelPayload {
     /// A Chandy-Lamport marker. It separates the messages sent before the sender recorded its state from those sent afterwards.
     #[says("marker {it}")]
     Marker(SnapshotId),
-    /// Asks for the balance. Used only by the `just_ask` bug, which sends no markers.
+    /// Asks the receiving branch to report its balance for this snapshot. With the `just_ask` bug, the initiator sends this
+    /// instead of markers.
     #[says("get balance")]
     Look(SnapshotId),
     /// A node's report to the initiator: its recorded balance, and the money in flight on each incoming
@@ -37,7 +38,7 @@ fn describe_channel_states(channels: &[(ActorId, u64)]) -> String {
     join_or_fallback(channels.iter().map(|(from, coins)| format!("{coins} from {from}")), ", ", "nothing")
 }
 
-/// A client operation: a transfer to another node, or a snapshot of the total.
+/// A client's request to a bank branch: send money to another branch, or take a global snapshot to count all the money.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ClientRequest {
     #[says("send {coins} to {to}")]

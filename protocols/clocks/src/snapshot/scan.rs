@@ -4,7 +4,8 @@ use super::branch::GlobalSnapshot;
 use super::{Actor, ChandyLamport, Invariant};
 use sim::protocol::Cluster;
 
-/// Returns the invariants that are violated now.
+/// Checks that the latest completed snapshot at each running branch adds up to the total money in the system. Returns the
+/// invariant and a description for each one that does not.
 pub(super) fn find_violations(cluster: &Cluster<'_, ChandyLamport>) -> Vec<(Invariant, String)> {
     let total = cluster.settings.total_money();
     let taken = cluster.running(Actor::branch).filter_map(|(_, branch)| branch.taken.as_ref());

@@ -15,8 +15,8 @@ struct Transfer {
     coins: u64,
     sent_at: Time,
     received_at: Option<Time>,
-    /// Whether the sender had recorded its balance before it sent this transfer (index 0), and whether the receiver had before it
-    /// received it (index 1). Index 1 is true for a transfer that has not arrived.
+    /// Whether the send (index 0) and the receipt (index 1) of this transfer came after the snapshot's cut. An event is after the
+    /// cut if its branch had already recorded its balance. A transfer that has not arrived counts as received after the cut.
     endpoints_after_cut: [bool; 2],
 }
 
