@@ -39,9 +39,9 @@ impl NodeMainChain<'_> {
         self.contains(id) && self.node_state_if_up.is_some_and(|it| id.height > it.published_chain_height())
     }
 
-    /// Returns the height of the last block that this chain shares with `other`, if each chain has at least two blocks above that
-    /// height. Shorter forks are normal and give `None`, as does a fork deeper than [`MAX_FORK_SEARCH_DEPTH`] or this node being
-    /// down. Blocks that this node has mined but not published do not count.
+    /// Returns the height of the last block that this chain shares with `other`, if they have diverged by at least two blocks
+    /// each. Shorter forks are normal, and this node's unpublished blocks do not count. Also returns `None` if this node is down
+    /// or the fork is deeper than [`MAX_FORK_SEARCH_DEPTH`].
     fn fork_height_with(&self, other: &Self) -> Option<u64> {
         let top = self.node_state_if_up?.published_chain_height().min(other.blocks.len());
         let is_shared = |height: &u64| self.block_id_at_height(*height) == other.block_id_at_height(*height);
@@ -61,16 +61,16 @@ struct BlockTreeDiagram<'a> {
     settings: &'a Settings,
     chains: &'a [NodeMainChain<'a>],
     shop_chain: &'a NodeMainChain<'a>,
-    /// The coins that paid for the goods that the shop has delivered. A block that pays one to somebody else is drawn
-    /// as a double spend.
+    /// The coins for which the shop has delivered goods. If a block in the shop's chain pays one of them to anyone but the shop,
+    /// the diagram marks it as a double spend.
     coins_for_delivered_goods: &'a SortedSet<Coin>,
     /// The recent events in which a node switched to another branch or rejected a block, newest first, each with its
     /// time and node.
     recent_fork_events: Vec<(Time, ActorId, &'a Fact)>,
     /// The blocks to draw, lowest first, each with its row in the diagram. Row 0 is the shop's chain.
     drawn_blocks: Vec<(&'a Block, DiagramRow)>,
-    /// The payments in the blocks that a node abandoned at the moment of the invariant violation that the diagram explains. The
-    /// list is empty if the diagram explains no violation, or if no node switched branches at that moment.
+    /// The payments in the blocks that a node abandoned when it switched branches. The list is filled only if the diagram shows
+    /// an invariant violation and the switch happened at that same moment.
     orphaned_payments: &'a [Payment],
 }
 
@@ -230,8 +230,8 @@ impl<'a> BlockTreeDiagram<'a> {
         card
     }
 
-    /// Whether `block` is one of the blocks that an attacker mined in secret to replace a payment to the shop, and that
-    /// are now in the shop's chain.
+    /// Whether `block` belongs to the secret branch with which an attacker undid a payment to the shop. Only blocks that are now
+    /// in the shop's chain count.
     fn was_mined_to_double_spend(&self, block: &Block) -> bool {
         let orphans = self.drawn_blocks.iter().filter(|(other, _)| !self.shop_chain.contains(other.id));
         let overtaken = orphans.map(|(orphan, _)| orphan.id.height + 1).max().unwrap_or(0);
@@ -246,8 +246,8 @@ impl<'a> BlockTreeDiagram<'a> {
             && self.drawn_blocks.iter().any(is_root)
     }
 
-    /// The drawn block of the shop's chain that pays `coin` to somebody else, although the shop has delivered goods for
-    /// that coin. Returns `None` if there is no such block.
+    /// Returns the block that double-spends `coin`, if the diagram shows one. That is a block in the shop's chain that pays the
+    /// coin to another payee, although the shop has delivered goods for it.
     fn double_spending_block(&self, coin: Coin) -> Option<&'a Block> {
         let shop = self.shop_chain.node_id;
         let diverts = |block: &&Block| block.payments.iter().any(|it| it.coin == coin && it.to != shop);
@@ -255,9 +255,9 @@ impl<'a> BlockTreeDiagram<'a> {
         chain.filter(|_| self.coins_for_delivered_goods.contains(&coin)).find(diverts)
     }
 
-    /// Appends a summary of `block`'s payments to `lines`, the text of the block's box in the diagram. The summary normally names
-    /// the block's only purchase or counts its payments, but a payment that is double-spent or not to the shop is shown instead.
-    /// A double spend also gets a warning line.
+    /// Appends a one-line summary of `block`'s payments to `lines`, the text of the block's box in the diagram. If a payment is
+    /// double-spent or does not go to the shop, the line describes that payment; otherwise it names the only purchase or counts
+    /// the payments. A double spend adds a second line as a warning.
     fn add_payment_summary(&self, block: &Block, lines: &mut Vec<DiagramItem>) {
         let on_chain = self.shop_chain.contains(block.id);
         let stolen = block.payments.iter().find(|payment| self.double_spending_block(payment.coin).is_some());

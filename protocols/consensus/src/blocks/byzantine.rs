@@ -17,7 +17,8 @@ pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-
 /// because it is then unlikely to catch up.
 const MAX_ATTACKER_LAG_BLOCKS: u64 = 6;
 
-/// When a miner publishes its blocks: at once (honest), or later, to waste others' work or to spend a coin twice.
+/// A miner's policy for publishing its blocks. An honest miner publishes them at once. A selfish miner withholds them to waste
+/// other miners' work, and a double-spender withholds them to undo a payment later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MiningStrategy {
     Honest,
@@ -83,8 +84,9 @@ impl Miner {
         Payment { coin, to: context.settings().shop_id(), text: "gold".into() }
     }
 
-    /// Publishes the block just mined if the miner is honest or the block breaks a tie with the public chain. Otherwise
-    /// keeps it secret. With its first secret block, a double-spender also sends the shop an order.
+    /// Publishes the block just mined, or adds it to the miner's secret branch. A miner with no secret blocks publishes it if it
+    /// is honest, or if its last published branch was tied with the public chain. With its first secret block, a double-spender
+    /// also orders the goods that it plans not to pay for.
     pub fn publish_or_withhold_block(&mut self, strategy: MiningStrategy, context: &mut Context<'_>) {
         let height = self.chain.height();
         if self.secret.hidden == 0 && (strategy == MiningStrategy::Honest || self.secret.racing) {
@@ -125,10 +127,11 @@ impl Miner {
         self.broadcast_blocks(from, upto, context);
     }
 
-    /// Handles another miner's block `id` while this miner is withholding blocks. If a selfish miner still leads that block by
-    /// two or more, it publishes its branch up to the block's height; if it leads by one or is level, it publishes the whole
-    /// branch. A selfish miner abandons its branch as soon as it is behind, and a double-spender once it is
-    /// `MAX_ATTACKER_LAG_BLOCKS` behind.
+    /// Decides what to do with this miner's secret branch when another miner's block `id` extends the public chain.
+    ///
+    /// A selfish miner that still leads by two or more blocks publishes its branch up to the height of `id`. If it leads by one
+    /// or is level, it publishes the whole branch, and if it is behind, it abandons the branch. A double-spender abandons its
+    /// branch only once it is `MAX_ATTACKER_LAG_BLOCKS` behind.
     pub fn on_competing_block(&mut self, id: super::block::BlockId, context: &mut Context<'_>) {
         use MiningStrategy::{DoubleSpend, Selfish};
         let (tip, height) = (id.height, self.chain.height());
@@ -158,8 +161,9 @@ impl Miner {
 
     // --- double spending ---
 
-    /// Handles the shop's reply that it has delivered the attacker's order `request_number`, and publishes the secret
-    /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
+    /// Handles the shop's reply that it has delivered the goods for the attacker's order `request_number`. If that order belongs
+    /// to the current double-spend attempt, the attacker may now publish its secret branch. It does so as soon as the branch is
+    /// longer than the public chain.
     pub fn on_goods_received(&mut self, request_number: u64, context: &mut Context<'_>) {
         if let Some(attempt) = &mut self.secret.double_spend_attempt {
             attempt.goods_received |= attempt.payment_to_shop.coin.number == request_number;

@@ -7,7 +7,7 @@ use sim::prelude::*;
 /// The maximum length of an item's name, in characters.
 const MAX_ITEM_NAME_CHARS: usize = 20;
 
-/// A client that orders items, such as `tea`, from the shop. Every item name that it generates is unique.
+/// A client that orders items, such as `tea`, from the shop. In the automatic workload, each order gets a unique item name.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Buyer {
     item_name_generator: UniqueValueGenerator,

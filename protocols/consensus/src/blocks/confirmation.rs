@@ -7,19 +7,20 @@ use self::OrphanedPaymentStatus::{DueInNextBlock, ReachingMinersSince};
 use super::{BlockTree, Coin};
 use sim::prelude::*;
 
-/// Whether an orphaned payment must be mined again yet. A payment is orphaned if a reorganisation removes it from the shop's
-/// chain after the shop has delivered the goods.
+/// Whether an orphaned payment is still on its way to the miners or is already due in a block. A payment is orphaned if a
+/// reorganisation removes it from the shop's chain after the shop has delivered the goods.
 #[derive(Clone, Copy, Debug)]
 enum OrphanedPaymentStatus {
-    /// The payment is on its way back to the miners, and the wait for it began at this time. No block has to contain it yet,
-    /// because some miners may not have received it.
+    /// The payment has been on its way back to the miners since this time. No block has to contain it yet, because some miners
+    /// may not have received it.
     ReachingMinersSince(Time),
     /// Every miner should have received the payment again by now, so the next block above `above_height` that is not full must
     /// contain it.
     DueInNextBlock { above_height: u64 },
 }
 
-/// Checks that a payment to the shop returns to the chain in time after a reorganisation has removed it.
+/// Tracks the payments that a reorganisation has removed from the shop's chain, so that the monitor can check that they are mined
+/// again. Once a payment has had time to reach every miner, it must be in the next block that is not full.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OrphanedPaymentTracker {
     /// The status of each payment that dropped out of the shop's chain after the shop had delivered the goods, keyed by its coin.
@@ -30,15 +31,15 @@ pub(super) struct OrphanedPaymentTracker {
 }
 
 impl OrphanedPaymentTracker {
-    /// Records that a fault has begun (`healthy` is false) or that all faults have ended. A fault can make miners lose or miss a
-    /// payment, so in both cases the wait for each orphaned payment to reach the miners starts again at time `at`.
+    /// Records that a fault has begun (`healthy` is false) or that all faults have ended. In both cases, each orphaned payment
+    /// gets the full propagation time again, counted from `at`, because a fault can make miners lose or miss it.
     pub fn set_cluster_healthy(&mut self, healthy: bool, at: Time) {
         self.has_active_fault = !healthy;
         self.status_by_coin.values_mut().for_each(|status| *status = ReachingMinersSince(at));
     }
 
-    /// Starts tracking, at time `at`, the payments that have dropped out of the shop's `chain`. `sale_coins` are coins for which
-    /// the shop has delivered goods. A coin that `chain` still spends is skipped.
+    /// Starts tracking the payments that have dropped out of the shop's `chain`, as of time `at`. `sale_coins` are coins for
+    /// which the shop has delivered goods. Those that have no payment in `chain` are tracked.
     pub fn track_orphaned_payments<'a>(
         &mut self,
         sale_coins: impl Iterator<Item = &'a Coin>,
@@ -56,9 +57,9 @@ impl OrphanedPaymentTracker {
         self.status_by_coin.clear();
     }
 
-    /// Records that a block was mined at `height`. Unless a fault is active, an orphaned payment becomes due once it has had
-    /// longer than `propagation_time` to reach the miners. It must then be in the next block that has spare capacity and is
-    /// higher than all blocks mined before this call, which may be this block.
+    /// Records that a block was mined at `height`, and marks orphaned payments as due. A payment becomes due once it has had more
+    /// than `propagation_time` to reach the miners, unless a fault is active. From then on, any block that is not full and is
+    /// higher than all blocks mined before this one must include it, if the chain does not already.
     pub fn on_block_mined(&mut self, height: u64, at: Time, propagation_time: Span) {
         for status in self.status_by_coin.values_mut().filter(|_| !self.has_active_fault) {
             if matches!(*status, ReachingMinersSince(since) if at.since(since) > propagation_time) {
@@ -68,8 +69,9 @@ impl OrphanedPaymentTracker {
         self.highest_block_height = self.highest_block_height.max(height);
     }
 
-    /// Stops tracking the coins that the shop's `chain` spends again. Then returns the coin of an orphaned payment that the block
-    /// at `height` should have contained, or `None` if there is none or the block is full.
+    /// Returns the coin of an orphaned payment that was due in the shop's block at `height` but is missing from it. Returns
+    /// `None` if there is no such payment, or if the block is full. It first stops tracking each payment whose coin is recorded
+    /// in `chain` again.
     pub fn coin_of_overdue_payment(
         &mut self,
         chain: &BlockTree,

@@ -23,9 +23,9 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] =
     &[CommandSpec::request("buy", "buy c1 tea", "The client orders an item from the shop and pays for it.")];
 
-/// Returns the kinds of fault that random fault injection may use under these settings. The shop is safe from double spending
-/// only while no miner has more than a tenth of the hash rate. If the settings promise that safety, faults that stop or isolate
-/// miners are left out, because they would raise an attacker's share.
+/// Returns the kinds of fault that random fault injection may use under these settings. If
+/// [`Settings::shop_resists_double_spending`] is true, faults that stop or isolate miners are left out. They could raise an
+/// attacker's share of the hash rate above a tenth, the most that the shop can resist.
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     let mut faults = ToleratedFaults::standard().to_vec();
     if settings.shop_resists_double_spending() {

@@ -16,8 +16,8 @@ pub struct SignedLogNode {
     /// Whether this node is the operator, a witness or the shop.
     pub role: Role,
     pub history: PaymentLog,
-    /// At a Byzantine operator: a second version of the log, shown only to the nodes that it deceives. It says that the
-    /// shop was paid, while the main version pays those coins to the operator. `None` if the log has not been forked.
+    /// The second log that a Byzantine operator shows to the nodes that it deceives, or `None` if it has not forked its log. In
+    /// this version the shop is paid, while the main log pays the same coins to the operator.
     pub(super) forked_log_shown_to_victims: Option<PaymentLog>,
     /// The last signed tree head that this node verified.
     pub head: Option<SignedTreeHead>,
@@ -124,7 +124,8 @@ impl SignedLogNode {
         readers.for_each(|reader| self.send_log_entries(reader, first, context));
     }
 
-    /// Sends `reader` the entries from index `first_index` on, with a signed tree head.
+    /// At the operator: sends the log entries from index `first_index` on, with a signed tree head, to `reader` (a witness or the
+    /// shop).
     fn send_log_entries(&mut self, reader: ActorId, first_index: u64, context: &mut Context<'_>) {
         let other =
             self.forked_log_shown_to_victims.as_ref().filter(|_| shows_forked_log_to(reader, context));
@@ -243,9 +244,11 @@ impl SignedLogNode {
         }
     }
 
-    /// At the shop: answers each open order paid with one of `coins`, once most witnesses have confirmed its log entry
-    /// (the `nobody_compares` pothole skips that wait). Delivers if the entry pays the shop, and otherwise declines.
-    /// Declines every such order if the operator has signed conflicting logs.
+    /// At the shop: answers each open order whose coin is in `coins`, once a majority of witnesses has confirmed the log entry
+    /// that spends the coin. The shop delivers the goods if that entry pays the shop, and otherwise declines.
+    ///
+    /// If the shop has proof that the operator has signed conflicting logs, it declines all these orders at once. With the
+    /// `nobody_compares` pothole (injected bug), it does not wait for the witnesses.
     fn try_settle_orders_paid_with(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());

@@ -95,15 +95,17 @@ impl PaymentLog {
         self.tree.root_of_first_entries(size)
     }
 
-    /// The Merkle root that the first `shared_prefix_len` entries would have if `appended` were added, or `None` if the log would still
-    /// be shorter. The log does not change, so a node can verify entries before it accepts them.
+    /// Returns the Merkle root that the first `prefix_len` entries would have after appending `appended`. Returns `None` if the
+    /// log would still have fewer entries than that. The log does not change, so a node can verify entries before it accepts
+    /// them.
     pub fn merkle_root_after_appending(&self, appended: &[Payment], prefix_len: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();
         appended.iter().for_each(|entry| tree.push(&entry.to_leaf_bytes()));
         tree.root_of_first_entries(prefix_len)
     }
 
-    /// Signs the log's current size and Merkle root with the operator's key. The result is always `Some`.
+    /// Signs the log's current size and Merkle root with the operator's key. The `Option` comes from [`Self::merkle_root`], which
+    /// never fails for the current size, so the result is always `Some`.
     pub fn signed_tree_head(&self) -> Option<SignedTreeHead> {
         Some(SignedTreeHead::sign(self.size(), self.merkle_root(self.size())?))
     }

@@ -12,7 +12,7 @@ pub enum OrderOutcome {
     /// The coin was spent on another payee.
     #[says("not paid")]
     NotPaid,
-    /// The log operator was caught equivocating.
+    /// The shop declines, because it has proof that the log's operator has signed two conflicting logs.
     #[says("split view found")]
     #[named("log-lies")]
     SplitViewDetected,
@@ -81,7 +81,8 @@ pub enum Message {
     #[detail("request for any log entries after entry {size}")]
     #[routine]
     News { size: u64 },
-    /// The log entries from index `first` on, with a signed tree head.
+    /// The operator sends a witness or the shop the log entries from index `first` (from 0) on. `head` signs the whole log up to
+    /// the last of these entries.
     #[says("tree head {}", head.size)]
     #[detail("signed tree head for the log up to entry {}, with {}", head.size, describe_payments(entries))]
     Entries { head: SignedTreeHead, first: u64, entries: Arc<[Payment]> },

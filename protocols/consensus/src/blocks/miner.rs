@@ -17,8 +17,9 @@ pub(super) const MAX_PAYMENTS_PER_BLOCK: usize = 8;
 /// The longest that the mining timer may be overdue and still yield a block. A longer delay means that the node was
 /// paused, and a paused node does not mine.
 const PAUSE_DETECTION_THRESHOLD: Span = Span::millis(20);
-/// How many peers a miner accepts blocks from when the `neighbours_who_call` pothole is on. An attacker with this many
-/// identities can displace all honest peers.
+/// The capacity of a miner's peer table. The table is used only with the `neighbours_who_call` pothole (injected bug), which
+/// makes a miner ignore blocks from peers that are not in it. An attacker with this many identities can displace all honest
+/// peers.
 pub const PEER_TABLE_SLOTS: u8 = 8;
 
 #[derive(Clone, Debug, Serialize)]
@@ -166,10 +167,11 @@ impl Miner {
 
     // --- other nodes ---
 
-    /// Returns whether to accept a message from `from`, which is always true at the shop or without the `neighbours_who_call`
-    /// pothole. With that pothole, a miner accepts the message only if the sender was in its peer table before this call. A
-    /// sender that is new, or that requests several slots, also gets `slots_requested` slots, which evicts the oldest peers from
-    /// a full table.
+    /// Returns whether to accept a message from `from`, and updates the peer table. The shop accepts every message, and so does a
+    /// miner unless the `neighbours_who_call` pothole (injected bug) is on.
+    ///
+    /// With that pothole, the sender must already have been in the table before this call. A sender that is new, or that requests
+    /// several slots, gets `slots_requested` slots. If the table is full, that evicts the oldest peers.
     fn admit_peer(&mut self, from: ActorId, slots_requested: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
@@ -218,7 +220,9 @@ impl Miner {
         context.send(peer, Message::Tip { tip, total });
     }
 
-    /// Handles a peer's tip announcement: requests missing blocks, or replies with its own tip if that has more work.
+    /// Handles a peer's announcement that its chain ends in block `tip` and has the total work `work`. If this node lacks that
+    /// block, it requests the missing blocks. Otherwise it switches to the peer's chain if that has more work, or replies with
+    /// its own tip if the peer's has less and it is withholding no blocks.
     fn on_tip(&mut self, from: ActorId, tip: BlockId, work: u64, context: &mut Context<'_>) {
         if tip.height > 0 && !self.chain.contains(tip) {
             context.rule("peers", || {
@@ -349,8 +353,9 @@ impl Miner {
         }
     }
 
-    /// Answers each open order whose coin is in `coins` and has enough confirmations: the shop delivers if the coin was
-    /// paid to it, and declines otherwise (Nakamoto 2008, section 11).
+    /// At the shop: answers each open order whose coin is in `coins`, once the block that spends the coin has enough
+    /// confirmations (Nakamoto 2008, section 11). The shop delivers the goods if that block pays the shop. It declines if the
+    /// buyer has spent the coin elsewhere.
     fn answer_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         let (me, depth, height) = (context.me(), context.settings().depth, self.chain.height());
         let deep = |coin: &Coin| {

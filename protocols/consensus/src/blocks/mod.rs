@@ -89,8 +89,8 @@ pub struct Durable {
     /// At the shop: the coins that paid for the goods that it has delivered, kept so that a retried order is not
     /// delivered twice.
     pub delivered: Arc<SortedSet<Coin>>,
-    /// The payments for which the shop has delivered goods, kept so that it can resend any that drop out of the chain. The list
-    /// is empty at other nodes, and when the ledger is a signed log.
+    /// The payments for which the shop has delivered goods, kept so that it can resend any that a reorganisation removes from the
+    /// chain. Only the shop's node fills this list, and only if the `ledger` setting selects the blockchain.
     pub payments_for_delivered_goods: ChunkedVec<Payment>,
 }
 
@@ -105,7 +105,8 @@ pub enum DiskRecord {
         entries: Arc<[Payment]>,
         head: Option<SignedTreeHead>,
     },
-    /// Records that the shop has delivered the goods that this coin paid for. Used with the signed log.
+    /// Records that the shop has delivered the goods that this coin paid for. It is written only if the ledger is a signed log;
+    /// with a blockchain, the shop writes `SaleRecorded` instead.
     Delivered(Coin),
     /// Records that the shop has delivered the goods for this payment, and keeps the payment so that the shop can
     /// resend it if it drops out of the blockchain.
@@ -117,7 +118,8 @@ pub enum Timer {
     /// Fires when a miner has mined its next block.
     #[named("block")]
     MiningFinished,
-    /// Fires periodically. The node announces its chain tip to a peer, or polls the log for new entries.
+    /// Fires periodically. With a blockchain, the node announces its chain tip to one peer. With a signed log, every node but the
+    /// operator asks the operator for new entries.
     #[named("status")]
     SyncWithPeers,
     /// Fires when a buyer's pause between orders ends.

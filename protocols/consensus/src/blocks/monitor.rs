@@ -17,8 +17,8 @@ pub struct Monitor {
     settings: Arc<Settings>,
     /// The total work of each running node's chain.
     total_work_by_node: SortedMap<ActorId, TotalWork>,
-    /// The times by which every running node must have caught up with the best chain, each with that chain's total work. No
-    /// deadline applies while a fault is active.
+    /// The deadlines by which all running nodes must catch up with the best chain. Each holds the total work that the best chain
+    /// had when the deadline was set. No deadline applies while a fault is active.
     convergence_deadlines: DeadlineQueue<TotalWork>,
     /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
     sale_height_by_coin: Arc<SortedMap<Coin, u64>>,
@@ -31,8 +31,8 @@ pub struct Monitor {
     /// at the same position proves that the operator has signed two logs.
     first_seen_entry_by_index: ChunkedVec<Payment>,
     orphaned_payments: OrphanedPaymentTracker,
-    /// Whether fault injection has made the log's operator Byzantine, and the operator has forked its log. The invariant
-    /// `OperatorNeverEquivocates` covers only an honest operator, so conflicting logs no longer violate it once this is true.
+    /// Whether a Byzantine operator has deliberately forked its log. Once this is true, conflicting logs no longer violate the
+    /// invariant `OperatorNeverEquivocates`, which covers only an honest operator.
     log_forked_on_purpose: bool,
 }
 
@@ -173,8 +173,8 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if the block at `height` in the shop's chain pays a coin to somebody else, although the shop
-    /// has already delivered goods for that coin.
+    /// Reports a violation if the block at `height` in the shop's chain contains a double spend. That is a payment to anyone but
+    /// the shop, of a coin for which the shop has already delivered goods.
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
@@ -205,9 +205,9 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// Records and checks the entries that node `id` has newly accepted into its `log`. Unless the operator has forked its log on
-    /// purpose, each entry must equal the first one that any node accepted at that position. If the shop has delivered goods for
-    /// that position, the witnesses' entries there are also compared with the shop's.
+    /// Records and checks the entries that node `id` has newly accepted into its `log`. Each must equal the first entry that any
+    /// node accepted at that position, unless a Byzantine operator has forked the log. Each position also goes through
+    /// [`Self::check_sale_against_witness_logs`].
     fn check_new_log_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
         let known = self.entries_by_node.insert(id, log.clone()).map_or(0, |before| before.len());
         for (index, entry) in (known..).zip(log.range(known.min(log.len()), log.len())) {
@@ -243,8 +243,8 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if the shop delivered goods for log entry `log_index` (from 0), a witness holds a different
-    /// payment there, and no majority of witnesses holds the shop's version.
+    /// Checks that the witnesses back the payment at `log_index` (from 0), if the shop has delivered goods for it. It is a
+    /// violation if some witness holds a different payment there and no majority of witnesses holds the shop's version.
     fn check_sale_against_witness_logs(&self, log_index: u64, report: &mut MonitorReport) {
         let Some(sold) = self.sales_by_log_index.get(&log_index) else { return };
         let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(log_index));

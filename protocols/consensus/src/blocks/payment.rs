@@ -15,7 +15,8 @@ pub struct Coin {
 pub struct Payment {
     pub coin: Coin,
     pub to: ActorId,
-    /// The item being bought, such as `tea`.
+    /// The label shown for this payment: the item being bought, such as `tea`. If an attacker has redirected the coin, the label
+    /// also names the new payee, as in `tea→n1`.
     pub text: Arc<str>,
 }
 

@@ -100,16 +100,16 @@ pub struct Potholes {
 }
 
 impl Potholes {
-    /// Returns whether `deliver_too_soon` or `neighbours_who_call` is on. These bugs show only when a miner tries to
-    /// spend a coin twice, so the run must allow such an attacker.
+    /// Returns whether an enabled bug does harm only when a miner tries to spend a coin twice. If so, the run must allow such an
+    /// attacker.
     fn only_show_under_attack(self) -> bool {
         self.deliver_too_soon || self.neighbours_who_call
     }
 }
 
 impl Settings {
-    /// Builds the settings from `parameters`, then overrides the ledger type and any other setting that would keep an enabled
-    /// pothole (injected bug) from showing.
+    /// Builds the settings from `parameters`, then overrides any that would prevent an enabled pothole (injected bug) from
+    /// occurring. For example, a bug in mining sets the ledger to a blockchain.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -181,7 +181,9 @@ impl Settings {
         }
     }
 
-    /// Whether clients wait long enough for a response, and blocks propagate much faster than they are mined.
+    /// Whether the settings meet the lab's timing assumptions. Nodes must keep up with their load, and clients must not give up
+    /// before an order can complete. A blockchain also needs a fixed difficulty, and blocks that propagate much faster than they
+    /// are mined.
     pub fn timing_assumptions_hold(&self) -> bool {
         let hop_time = self.latency_max + self.work * 4;
         let takes = match self.ledger {
@@ -199,9 +201,9 @@ impl Settings {
         self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
 
-    /// Returns whether random fault injection may make a node Byzantine. With the signed log, it always may. With a
-    /// blockchain, it may only if the shop is safe from double spending, or if an enabled pothole needs an attacker to
-    /// show its bug.
+    /// Returns whether random fault injection may make a node Byzantine. This is always allowed if the ledger is a signed log.
+    /// With a blockchain, an attacker could double-spend even against correct code, so one is allowed only if the settings make
+    /// that very unlikely, or if an enabled pothole (injected bug) needs one.
     pub fn allows_byzantine_nodes(&self) -> bool {
         let allows_thief = self.potholes.only_show_under_attack() || self.shop_resists_double_spending();
         self.ledger == LedgerKind::SignedLog || allows_thief

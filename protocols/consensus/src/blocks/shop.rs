@@ -4,7 +4,7 @@ use super::{Coin, Context, DiskRecord, Fact, LedgerKind, Message, OrderOutcome, 
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 
-/// How many of its latest sales the shop keeps, to list them in the “Orders” table.
+/// The number of recent sales that the shop keeps for display in the “Orders” table.
 const MAX_REMEMBERED_RECENT_SALES: usize = 5;
 
 /// A buyer's order that the shop has received but not yet delivered or declined.
@@ -57,9 +57,9 @@ impl Shop {
         true
     }
 
-    /// Closes the open order paid with `coin`: delivers the goods or declines, as `answer` says. The reply to the buyer waits
-    /// until the shop's pending writes, including the record of a delivery, are on disk. `ledger_position` is the payment's block
-    /// height or log position, from 1, and is ignored if the shop declines.
+    /// Closes the open order paid with `coin`, and sends the buyer the outcome `answer`. The reply waits until the shop's pending
+    /// writes, including the record of a delivery, are on disk. `ledger_position` is the payment's block height or log position,
+    /// from 1, and is ignored unless the goods are delivered.
     pub fn settle_order(
         &mut self,
         coin: Coin,

@@ -211,7 +211,7 @@ struct RecordedSpend {
     payee: ActorId,
 }
 
-/// Returns where the shop's ledger spends `payment`'s coin, or `None` if the coin is unspent.
+/// Returns the position and payee that the shop's ledger records for `payment`'s coin, or `None` if the coin is unspent.
 fn locate_spend(shop: &Actor, payment: &Payment) -> Option<RecordedSpend> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         let (height, payee) = chain.spend_height_and_payee(&payment.coin)?;

@@ -77,7 +77,7 @@ impl PaxosNode {
     }
 
     /// If `ballot` is lower than the one that this node has promised, sends `from` a refusal and returns true. `rule` is the ID
-    /// of the protocol rule, as listed in the app, under which the refusal is reported.
+    /// of the protocol rule, such as `promise`, that the app shows as the reason for the refusal.
     pub(super) fn reject_if_ballot_stale(
         &mut self,
         rule: &'static str,

@@ -24,8 +24,8 @@ sim::figures! {
     }
 }
 
-/// Runs two consecutive writes through the same node, and returns a chart point for each: how many sequential fsyncs it waited
-/// for.
+/// Measures how many sequential fsyncs a write waits for. Runs two consecutive writes through the same node, and returns a chart
+/// point for each.
 fn fsync_count_points(_: u32) -> Vec<CurvePoint> {
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=0s latency_max=0s work=0s sync_max=10ms sync_min=10ms")

@@ -8,7 +8,8 @@ use super::{
 use crate::store::ClientCommand;
 use sim::prelude::*;
 
-/// The maximum number of log slots in a response to a lagging node, not counting the first slot that it asked for.
+/// Limits the size of a response to a lagging node. If the node asks for the values from slot `s` on, the response ends no later
+/// than slot `s + MAX_CATCH_UP_SLOTS`.
 const MAX_CATCH_UP_SLOTS: u64 = 100;
 
 impl PaxosNode {
@@ -47,9 +48,9 @@ impl PaxosNode {
 
     // --- chosen values ---
 
-    /// Records the values that node `from` reports as chosen, and promises the highest of their ballots, as a majority already
-    /// has. Without that promise, a late accept request from a lower ballot could overwrite a chosen value, which this node could
-    /// then pass on to others.
+    /// Records the values that node `from` reports as chosen. This node also promises the highest of their ballots, which a
+    /// majority of acceptors has promised already. Otherwise a late accept request from a lower ballot could overwrite a chosen
+    /// value, and this node could pass the wrong value on.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
         self.raise_promise_implicitly(from, ballot, context);
@@ -61,8 +62,8 @@ impl PaxosNode {
         }
     }
 
-    /// Records a chosen value. `counted` says whether this node counted the majority itself. The write is not
-    /// synced, because the value can be fetched again.
+    /// Records that `vote`'s value is chosen for `slot`. `counted` is true if this node saw a majority accept the value, and
+    /// false if another node reported it as chosen. The disk write is not synced, because the value can be fetched again.
     pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, counted: bool, context: &mut Context<'_>) {
         let Vote { ballot, ref payload, .. } = *vote;
         if self.durable_state.chosen_value(slot) == Some(payload) {

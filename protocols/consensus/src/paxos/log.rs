@@ -51,8 +51,8 @@ pub enum SlotValue {
 }
 
 impl SlotValue {
-    /// Returns a short label for diagrams, such as `milk`, `x=1`, `read` or `no-op`. A compare-and-set that creates the default
-    /// key is labelled like a write, with just the new value.
+    /// Returns a short label for diagrams, such as `milk`, `x=1`, `read` or `no-op`. A compare-and-set that expects
+    /// [`DEFAULT_KEY`] to have no value yet is labelled like a write, with just the new value.
     pub fn short_label(&self) -> String {
         let SlotValue::Command(command) = self else { return "no-op".to_owned() };
         match &command.operation {

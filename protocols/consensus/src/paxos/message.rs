@@ -70,8 +70,8 @@ fn wire_size_bytes(votes: &SlotVotes) -> u32 {
     u32::try_from(48 + 64 * votes.len()).unwrap_or(u32::MAX)
 }
 
-/// Returns the short label of a `Promise` message, such as `promise: milk`. It names or counts those of `votes` that are accepted
-/// but not known to be chosen.
+/// Returns the short label of a `Promise` message: `promise`, `promise: milk` or `promise: 3 values`. The label leaves out the
+/// values in `votes` that are already known to be chosen.
 fn promise_message_label(votes: &SlotVotes) -> String {
     let open: Vec<_> = votes.iter().filter(|(_, vote)| !vote.chosen).collect();
     match open[..] {

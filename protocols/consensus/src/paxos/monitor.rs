@@ -15,8 +15,8 @@ pub struct Monitor {
     highest_promise_by_node: SortedMap<ActorId, Ballot>,
     current_leaders: SortedSet<ActorId>,
     crashed_nodes: SortedSet<ActorId>,
-    /// The node that most recently became leader, and when. The monitor uses it to recognise chosen values that a new leader
-    /// learns from the acceptors' promises, which happens at that same instant.
+    /// The node that most recently became leader, and when. If that node learns of a chosen value at the same instant, the value
+    /// came from the acceptors' promises. That reaches the coverage goal `SometimesLeaderCatchUp`.
     latest_elected_leader: Option<(ActorId, Time)>,
 }
 

@@ -9,13 +9,14 @@ use crate::store::ClientCommand;
 use sim::prelude::*;
 
 /// The number of consecutive failed attempts after which a node stops forwarding requests to the leader and starts its own
-/// ballot. The leader may be able to send heartbeats but not receive requests.
+/// ballot. Without a limit, a leader that can send heartbeats but cannot receive requests would never be replaced.
 const MAX_FORWARDING_ATTEMPTS: u32 = 3;
 
 impl PaxosNode {
     // --- choosing a proposer ---
 
-    /// Gets the pending requests proposed: a leader proposes them, and any other node forwards them or starts its own ballot.
+    /// Sends the pending client requests on towards consensus. A leader proposes them. A node that is only an acceptor forwards
+    /// them to the presumed leader or, if there is none, starts its own ballot once its backoff has ended.
     pub(super) fn propose_or_forward_pending(&mut self, context: &mut Context<'_>) {
         match &self.role {
             ProposerRole::Leading(_) => {
@@ -54,7 +55,8 @@ impl PaxosNode {
     }
 
     /// Returns the presumed leader, to which this node can forward requests: the owner of the highest ballot seen from a peer.
-    /// Returns `None` if that ballot was not seen recently, after too many failed attempts, or with the `no_waiting` pothole.
+    /// Returns `None` if that ballot has not been seen recently, or if [`MAX_FORWARDING_ATTEMPTS`] attempts in a row have failed.
+    /// With the `no_waiting` pothole (injected bug), nodes never forward, so the result is always `None`.
     pub fn forwarding_target(&self, context: &Context<'_>) -> Option<ActorId> {
         let (ballot, at) = self.highest_peer_ballot_seen?;
         let (owner, settings) = (ballot.owner(context.settings().nodes), context.settings());
@@ -81,8 +83,9 @@ impl PaxosNode {
         }
     }
 
-    /// Handles the end of the backoff wait. Unless this node is already proposing, counts a failed attempt, and then forwards its
-    /// pending requests again or starts its own ballot.
+    /// Tries again to get the pending requests chosen, now that the backoff timer has fired. The node increments
+    /// `failed_ballot_attempts`, then forwards the requests to the presumed leader or, if there is none, starts its own ballot.
+    /// Does nothing if the node already has a ballot in progress or is the leader.
     pub(super) fn on_backoff_expired(&mut self, context: &mut Context<'_>) {
         if matches!(self.role, ProposerRole::Acceptor) {
             self.failed_ballot_attempts += 1;
@@ -205,9 +208,9 @@ impl PaxosNode {
         }
     }
 
-    /// Starts phase 2 after a majority has promised. For each slot, the leader adopts the reported value with the highest ballot,
-    /// because it may have been chosen (“Paxos Made Simple”, section 2.2). If no acceptor reported a value, none was chosen, so
-    /// it proposes a no-op.
+    /// Makes this node the leader and starts phase 2, after a majority has promised its ballot. In each slot for which the
+    /// promises report values, it proposes the one with the highest ballot, because that may have been chosen (“Paxos Made
+    /// Simple”, section 2.2). It fills the gaps with no-ops, because no value can have been chosen there.
     fn become_leader(&mut self, context: &mut Context<'_>) {
         let role = std::mem::replace(&mut self.role, ProposerRole::Acceptor);
         let ProposerRole::Preparing(PrepareState { ballot, from, found, .. }) = role else { return };

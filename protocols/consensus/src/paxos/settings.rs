@@ -81,8 +81,9 @@ pub struct Potholes {
 const MAX_BACKOFF_DOUBLINGS: u32 = 2;
 
 impl Settings {
-    /// Builds the settings from `parameters`, then overrides those that would keep an enabled pothole (injected bug) from
-    /// showing.
+    /// Builds the settings from `parameters`. If the automatic workload is on and an enabled pothole (injected bug) needs
+    /// competing ballots, overrides some settings so that the bug can occur. For example, it shortens the wait before a node
+    /// starts its own ballot.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let Potholes { last_overwrites, stale_promises, .. } = settings.potholes;
@@ -120,8 +121,9 @@ impl Settings {
     }
 
     /// An upper bound on a request's latency in a fault-free cluster that has no leader yet. It covers the request, its
-    /// forwarding, both Paxos phases, three fsyncs, announcing the chosen value and the response. It adds the heartbeat intervals
-    /// spent waiting if `thrifty` is on or `eager` is off.
+    /// forwarding, both Paxos phases, three fsyncs, announcing the chosen value and the response. It adds heartbeat intervals if
+    /// the proposer contacts only a majority at first (`thrifty` on), or announces chosen values only with heartbeats (`eager`
+    /// off).
     pub fn max_request_latency(&self) -> Span {
         let waits = u64::from(self.thrifty) * 4 + u64::from(!self.eager);
         self.latency_max * 8 + self.sync_max * 3 + self.work * 12 + self.heartbeat * waits

@@ -10,8 +10,8 @@ const MAX_SHOWN_SLOTS: u64 = 10;
 /// The maximum number of ballots, one per row, in the whiteboard's table of votes.
 const MAX_SHOWN_BALLOTS: usize = 5;
 
-/// One row of the whiteboard's table of votes: which acceptors promised a ballot, and which accepted its value for the slot
-/// shown.
+/// One row of the diagram's table of votes, which covers a single log slot. The row shows which acceptors promised a ballot, and
+/// which accepted that ballot's value for the slot.
 #[derive(Default)]
 struct BallotRound<'a> {
     ballot: Ballot,
@@ -135,8 +135,8 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> 
     }
 }
 
-/// Builds the whiteboard panel that shows each acceptor's promised ballot and log. It shows the slots around `focus`, the slot of
-/// an invariant violation, or the newest slots if that is `None`.
+/// Builds the diagram panel that shows each acceptor's promised ballot and log. `focus` is the slot of an invariant violation,
+/// and the panel shows the slots around it. If `focus` is `None`, the panel shows the newest slots.
 fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel {
     let nodes = cluster.nodes_with_disks(Actor::server);
     let nodes = nodes.map(|(id, paxos, disk)| (id, paxos, paxos.map_or(disk, PaxosNode::durable_state)));

@@ -50,7 +50,8 @@ pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
 ];
 
 /// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that random fault injection uses by default. The remaining
-/// entries attack signatures, and matter only with other signature schemes or a signature pothole.
+/// entries attack the signature checks. They are added only if the run changes the signature scheme or injects a bug into those
+/// checks.
 const NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT: usize = 10;
 /// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that an attacker can carry out without a quantum computer.
 const NON_QUANTUM_BEHAVIOUR_COUNT: usize = 12;
@@ -70,8 +71,8 @@ pub(super) fn behaviours_for_random_faults(settings: &Settings) -> &'static [&'s
     &BYZANTINE_BEHAVIOURS[..count]
 }
 
-/// Returns the names of the Byzantine behaviours that can break PBFT under these settings. That is `quantum` with Ed25519,
-/// because an attacker with a quantum computer can then sign for every replica, and otherwise none.
+/// Returns the names of the Byzantine behaviours that can break PBFT under these settings. If the signature scheme is Ed25519,
+/// the list holds `quantum`, because a quantum computer can forge every replica's signature. With any other scheme, it is empty.
 pub(super) fn untolerated_behaviours(settings: &Settings) -> &'static [&'static str] {
     let is_breakable = settings.signers.scheme() == SignatureScheme::Ed25519;
     if is_breakable { &BYZANTINE_BEHAVIOURS[NON_QUANTUM_BEHAVIOUR_COUNT..] } else { &[] }
@@ -130,9 +131,9 @@ pub(super) fn tamper_with_message(
     }
 }
 
-/// Whether a replica with the Byzantine `behaviour` drops its outgoing `message` to `to`. `silent` drops everything. The
-/// behaviours that change sequence numbers drop `Relay` and `Status` messages, which would reveal to their victims what the other
-/// replicas were told.
+/// Whether a replica with the Byzantine `behaviour` drops its outgoing `message` to `to`. `silent` drops everything, and `whim`
+/// picks a behaviour using `random`. `equivocate`, `swap` and `skip` drop `Relay` and `Status` messages to their victims, which
+/// would otherwise reveal the true sequence numbers.
 pub(super) fn should_withhold_message(message: &Message, behaviour: &str, to: ActorId, random: u64) -> bool {
     let tells = matches!(message, Message::Relay(_) | Message::Status(_));
     match if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour } {
@@ -177,8 +178,8 @@ fn renumber_message(message: &Message, renumber: fn(SequenceNumber) -> SequenceN
     }
 }
 
-/// Forges a `Relay` message in which every replica appears to have prepared and committed `vote`'s request at the wrong sequence
-/// number (1 and 2 swapped, 3 and 4, and so on). `sign` produces the signature for each claimed signer.
+/// Forges a `Relay` message with a prepare and a commit for `vote`'s request in every replica's name. The votes carry the wrong
+/// sequence number: 1 and 2 are swapped, 3 and 4, and so on. `sign` produces the signature for each claimed signer.
 fn impersonate_replicas(
     vote: &Vote,
     to: ActorId,
@@ -229,9 +230,9 @@ fn falsify_reply(reply: &Reply) -> Option<Message> {
     Some(Message::Reply(Arc::new(reply)))
 }
 
-/// Tampers with a VIEW-CHANGE in one of four ways. It omits the prepared certificates, which is undetectable; renumbers them,
-/// which invalidates their signatures; asks for a distant view; or puts a vote for a far-future checkpoint at the front of the
-/// proof.
+/// Returns a VIEW-CHANGE falsified in one of four ways, chosen by `random`. It may omit the prepared certificates, which is
+/// undetectable, or renumber them, which invalidates their signatures. Or it may ask for a distant view, or put a vote for a
+/// far-future checkpoint at the front of the checkpoint proof.
 fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     let moved = |certificate: &Arc<PreparedCertificate>| {
         let moved = |vote: &Vote| Vote { number: swap_sequence_number_pairwise(vote.number), ..vote.clone() };
@@ -257,9 +258,9 @@ fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     Message::ViewChange(Arc::new(tampered))
 }
 
-/// Returns a falsified NEW-VIEW that drops the requests carried over from earlier views, or `None` if that changes no proposal.
-/// Depending on `random`, it replaces them with null requests, or keeps only the VIEW-CHANGE messages without prepared
-/// certificates.
+/// Returns a falsified NEW-VIEW that drops the requests carried over from earlier views. Depending on `random`, it either
+/// replaces them with null requests, or omits them and every VIEW-CHANGE that has a prepared certificate. Returns `None` if there
+/// was no request to drop.
 fn tamper_with_new_view(new_view: &NewView, random: u64) -> Option<Message> {
     let null = |vote: &Vote| with_own_signature(Vote { digest: Digest::NULL, ..vote.clone() });
     let mut tampered = new_view.clone();

@@ -22,7 +22,8 @@ impl Replica {
         ReplicaStatus { view: self.view(), changing: self.durable_state.changing, stable, executed }
     }
 
-    /// Whether the replica is waiting for something that others may have: a new view, a state, votes or a stable checkpoint.
+    /// Whether the replica may lack something that its peers can resend: a NEW-VIEW, a state snapshot, votes or the proof of a
+    /// stable checkpoint. This is also true just after a restart.
     fn is_missing_messages(&self) -> bool {
         let (disk, stable, executed) = (&self.durable_state, self.stable_checkpoint(), self.last_executed);
         self.just_restarted
@@ -105,7 +106,8 @@ impl Replica {
         has_content.then_some(ResentSlot { number, pre_prepare, request, votes })
     }
 
-    /// Handles relayed messages. Each validly signed vote counts as if its signer had sent it directly.
+    /// Handles the pre-prepares, requests and votes that `from` has resent to help this replica catch up. Each validly signed
+    /// vote counts as if its signer had sent it directly.
     pub(super) fn on_resent_slots(&mut self, from: ActorId, slots: &[ResentSlot], context: &mut Context<'_>) {
         for ResentSlot { number, pre_prepare, request, votes } in slots.iter().take(MAX_RESENT_SLOTS) {
             if !self.is_within_watermarks(*number, context) {

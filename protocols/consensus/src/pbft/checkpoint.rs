@@ -11,7 +11,8 @@ use super::{
 };
 use sim::prelude::*;
 
-/// The maximum number of CHECKPOINT messages stored per sender. An honest replica never has more outstanding.
+/// The maximum number of CHECKPOINT messages stored per sender. Beyond that, the sender's oldest one is dropped. With the default
+/// settings, an honest replica never has more checkpoints waiting to become stable.
 const MAX_CHECKPOINT_VOTES_PER_SENDER: usize = 4;
 /// Whether `proof` consists of valid CHECKPOINT messages from 2f+1 replicas for this sequence number and digest.
 fn is_checkpoint_proof_for_digest(
@@ -46,7 +47,8 @@ impl Replica {
         self.broadcast_vote(vote, context);
     }
 
-    /// Records a CHECKPOINT whose signature has been verified. The checkpoint becomes stable once a quorum matches.
+    /// Records a CHECKPOINT message whose signature has been verified. The checkpoint becomes stable once 2f+1 replicas have sent
+    /// the same state digest for it.
     pub(super) fn on_checkpoint_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
         if vote.number <= self.stable_checkpoint() {
             return;
@@ -126,7 +128,8 @@ impl Replica {
         }
     }
 
-    /// Installs a transferred state if 2f+1 replicas vouch for its digest, whichever replica sent it.
+    /// Installs `snapshot` as this replica's state if it is newer and `proof` shows that 2f+1 replicas signed its digest. Because
+    /// of that proof, the sender need not be trusted.
     pub(super) fn on_state_transfer(
         &mut self,
         from: ActorId,

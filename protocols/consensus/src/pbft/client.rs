@@ -49,7 +49,8 @@ impl Default for PbftClient {
 }
 
 impl PbftClient {
-    /// Returns the received replies that carry `response` and whose `last_write_sequence_number` is `written`.
+    /// Returns the replies received so far that carry `response` and report `written` as the sequence number of the key's last
+    /// write. `written` is 0 unless the request is a read that skips consensus.
     fn matching_replies(&self, response: &Response, written: u64) -> impl Iterator<Item = &ReceivedReply> {
         let replies = self.replies.values();
         replies.filter(move |one| (&one.response, one.last_write_sequence_number) == (response, written))

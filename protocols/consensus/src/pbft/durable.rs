@@ -28,7 +28,8 @@ pub enum DiskRecord {
     Checkpoint(Arc<Snapshot>),
     /// The proof that a checkpoint is stable. The log up to the checkpoint is discarded.
     Stable(Arc<[Vote]>),
-    /// The last executed sequence number. Written only if direct reads are on.
+    /// Records the last sequence number that the replica has executed. It is written only if reads may skip consensus, so that a
+    /// restarted replica does not answer such a read from an older state.
     Executed(SequenceNumber),
 }
 

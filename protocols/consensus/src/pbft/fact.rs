@@ -45,7 +45,7 @@ impl RejectionReason {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ExecutionResult {
     pub client: ActorId,
-    /// The client's number for the request.
+    /// The number that the client gave this request. PBFT calls it a timestamp, but it is a counter.
     pub timestamp: u64,
     pub response: Response,
     /// The request's short label.
@@ -81,7 +81,8 @@ pub enum Fact {
     #[matters(!order.is_empty())]
     Entered {
         view: View,
-        /// The latest stable checkpoint among the view's VIEW-CHANGE messages.
+        /// The sequence number of the stable checkpoint from which the view starts. It is the highest one in the view's
+        /// VIEW-CHANGE messages.
         from: SequenceNumber,
         order: Arc<[(SequenceNumber, Digest, Arc<str>)]>,
     },
@@ -118,7 +119,8 @@ pub enum Fact {
     #[values(number, primary)]
     #[matters]
     Equivocation { primary: ActorId, number: SequenceNumber },
-    /// `from` sent an invalid message in the name of `named`.
+    /// The replica rejects an invalid message from `from`, for the reason `what`. `named` is the message's claimed signer, who
+    /// may differ from the sender.
     #[says("{}", describe_rejection(me, what, *from, *named))]
     #[values(what.name(), from, named)]
     #[matters]
@@ -192,8 +194,8 @@ fn describe_view_entry(replica: ActorId, view: View, order: &[(SequenceNumber, D
     format!("{replica} enters view {view}, carrying over {requests}")
 }
 
-/// Expands a request's short label, as recorded in the trace, and quotes it for display. For example, `milk` becomes `“write
-/// milk”` and `milk→tea` becomes `“swap milk→tea”`.
+/// Turns a request's short label into a quoted phrase for display. A write's label is just its value, so `milk` becomes `“write
+/// milk”`. A compare-and-set's label is the old and new value, so `milk→tea` becomes `“swap milk→tea”`.
 pub(super) fn format_quoted_request_label(text: &str) -> String {
     match text {
         "read" => "“read”".to_owned(),

@@ -124,7 +124,7 @@ type SignerAndStatement = (ActorId, SignedStatement);
 #[derive(Default)]
 struct SignatureCache {
     key_pairs: SortedMap<(ActorId, SignatureScheme), KeyPair>,
-    /// Signatures that their owners created through this cache.
+    /// The signatures created through this cache, each with its signer's real key.
     created_signatures: SortedMap<SignerAndStatement, Signature>,
     /// The cached result (true if valid) of verifying each signature that was not found in `created_signatures`.
     verifications: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
@@ -163,7 +163,7 @@ impl fmt::Debug for Keyring {
 }
 
 impl Keyring {
-    /// Creates a keyring that signs with `scheme`. Its cache is empty, and the deliberate bugs that accept other schemes are off.
+    /// Creates a keyring with an empty cache. It signs with `scheme` and accepts signatures of that scheme only.
     pub fn new(scheme: SignatureScheme) -> Self {
         Self { scheme, ..Self::default() }
     }
@@ -236,9 +236,9 @@ impl Keyring {
         })
     }
 
-    /// Whether `by` really created `signature`, which actors in the cluster cannot always tell. A quantum computer recovers the
-    /// secret scalar of an Ed25519 key but not the seed for its nonces, so a forged signature is valid but differs from the
-    /// owner's.
+    /// Whether `by` really created `signature`. This is stricter than the validity check that replicas use, so the monitor can
+    /// detect forgeries that they cannot. A quantum attacker recovers an Ed25519 key's secret scalar but not its nonce seed, so
+    /// its forgery is valid but differs from the owner's signature.
     pub fn was_really_signed_by(&self, by: ActorId, signed: &SignedStatement, signature: &Signature) -> bool {
         use SignatureScheme::{Ed25519, ForgeableKeyedHash};
         match signature.scheme() {

@@ -49,7 +49,8 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ])
 }
 
-/// The guarantees claimed under these settings.
+/// Returns the guarantees that the lab claims under these settings: always linearizability, and progress if the timeouts are long
+/// enough.
 ///
 /// Progress needs partial synchrony (section 3). The maximum view-change timeout must cover a view change (three sequential
 /// steps of fsync and message delay) and the request after it (five steps). Clients must also wait long enough to resend to all

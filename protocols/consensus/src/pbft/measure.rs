@@ -29,7 +29,8 @@ sim::measures! {
     refused = count_facts!(trace, Fact::Refused { .. });
 }
 
-/// The periods from the start of a view change until a primary takes over.
+/// Returns the time intervals in `trace` during which a view change was in progress. Each starts when a replica asks for a new
+/// view, and ends when a replica becomes the primary.
 fn view_change_intervals(trace: &Trace) -> IntervalTracker<()> {
     let mut changes = IntervalTracker::default();
     for (at, _, fact) in trace.facts_of_type() {

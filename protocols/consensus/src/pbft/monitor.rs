@@ -15,10 +15,12 @@ use crate::store::{Operation, Response};
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 
-/// How many prepared requests, and how many state digests, the monitor remembers.
+/// The size limit of the monitor's maps of prepared requests and of checkpoint digests. When a map grows larger, its oldest
+/// entries are dropped.
 const MAX_REMEMBERED_DIGESTS: usize = 400;
 
-/// The monitor's state. Cloning is cheap, because clones share their data until one is modified.
+/// Checks PBFT's invariants against the events that replicas and clients report. Cloning is cheap, because clones share their
+/// data until one is modified.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// The first execution at each sequence number, starting from 1.
@@ -27,20 +29,22 @@ pub struct Monitor {
     first_prepared_by_slot: Arc<SortedMap<(View, SequenceNumber), PreparedRequestWithReplica>>,
     /// The first state digest reported at each checkpoint, and the replica that reported it.
     first_checkpoint_digests: Arc<SortedMap<SequenceNumber, (Digest, ActorId)>>,
-    /// The result of each recent request, by client and timestamp.
+    /// The results of each client's latest requests (about 20), keyed by client and request timestamp. The monitor checks the
+    /// results that clients accept against them.
     result_by_request: Arc<SortedMap<(ActorId, u64), Response>>,
     /// Hashes of the key-value pairs that any replica has stored. A direct read must return one of them.
     valid_read_result_hashes: Arc<SortedSet<u64>>,
-    /// The last sequence number that each replica executed, for comparison after it recovers.
+    /// The last sequence number that each replica executed. The monitor uses it to notice when a replica restarts with an older
+    /// state.
     last_executed_by_replica: Arc<SortedMap<ActorId, SequenceNumber>>,
     /// The keys with which the monitor checks who really signed a vote.
     keyring: Keyring,
 }
 
-/// The first execution of a sequence number by any replica.
+/// Which request was first executed at a sequence number, and by which replica. The monitor compares later executions with it.
 #[derive(Clone, Debug)]
 struct FirstExecution {
-    /// The request's digest, or `None` if replicas have only skipped this number by state transfer.
+    /// The request's digest, or `None` if no replica has executed this sequence number, because a state transfer skipped over it.
     digest: Option<Digest>,
     /// The request's short label.
     request_label: Arc<str>,
@@ -51,11 +55,11 @@ struct FirstExecution {
 
 /// A prepared request's digest and label, and the first replica to prepare it.
 type PreparedRequestWithReplica = (Digest, Arc<str>, ActorId);
-/// A sequence number in one view.
+/// A view and a sequence number within it. Replicas may prepare at most one request for each such pair.
 type Slot = (View, SequenceNumber);
 
-/// Hashes the label of a read request, which names the key, together with a value. The monitor uses these hashes to check that a
-/// read returns a value that was once stored under its key.
+/// Hashes a read's key and value together. `read` is the read request's label, which names the key. The monitor uses these hashes
+/// to check that a read returns a value that was once stored under its key.
 fn hash_read_result(read: &str, value: &str) -> u64 {
     sim::digest::hash_of(&(read, value))
 }
@@ -240,7 +244,9 @@ impl Monitor {
         keep_highest_keys(prepared, MAX_REMEMBERED_DIGESTS);
     }
 
-    /// Section 4.4: a new view must carry over every request executed after the stable checkpoint that it starts from.
+    /// Checks that `view` carries over every request that an earlier view executed after the stable checkpoint `from` (PBFT
+    /// paper, section 4.4). `order` lists the sequence number, digest and label of each request with which replica `actor`
+    /// entered the view.
     fn check_new_view(
         &mut self,
         actor: ActorId,

@@ -96,8 +96,9 @@ impl Replica {
         }
     }
 
-    /// Answers a read without ordering it, from the executed and therefore committed state (section 5.1). A replica that
-    /// recovered to an older state than it had exposed does not answer until it has caught up.
+    /// Answers a read from this replica's own state, without running consensus (PBFT paper, section 5.1). That state holds only
+    /// committed writes. A replica that restarts with an older state does not answer until it has caught up to where it was
+    /// before.
     fn serve_unordered_read(&mut self, request: &Request, context: &mut Context<'_>) {
         let (executed, reached) = (self.last_executed, self.durable_state.reached);
         if executed < reached {
@@ -235,8 +236,9 @@ impl Replica {
         self.try_commit_and_execute(vote.number, context);
     }
 
-    /// Buffers a pre-prepare for a view that this replica has not entered. For each sequence number, the earlier view wins, so
-    /// a Byzantine replica cannot evict an entry by naming a view that never starts.
+    /// Buffers a pre-prepare for a view that this replica has not entered yet. The buffer holds one per sequence number, and
+    /// prefers the one for the lower view. Otherwise a Byzantine replica could evict an entry by naming a far-off view that never
+    /// starts.
     fn buffer_early_pre_prepare(
         &mut self,
         from: ActorId,
@@ -333,9 +335,10 @@ impl Replica {
         }
     }
 
-    /// Checks *committed-local*: returns the view and digest of 2f+1 matching commits. The paper also requires the request to
-    /// be prepared locally, but 2f+1 signed commits prove that f+1 honest replicas have prepared it. A lagging replica may
-    /// therefore accept them from any sender and for any view.
+    /// Returns the view and request digest for which this replica holds 2f+1 matching commits at sequence number `number`, if
+    /// any. The PBFT paper's *committed-local* also requires the request to be prepared locally, but 2f+1 signed commits prove
+    /// that f+1 honest replicas have prepared it. A lagging replica may therefore accept such commits from any sender and for any
+    /// view.
     fn find_commit_quorum(&self, number: SequenceNumber, context: &Context<'_>) -> Option<(View, Digest)> {
         let settings = context.settings();
         let slot = self.votes_by_slot.get(&number)?;
@@ -385,7 +388,8 @@ impl Replica {
         }
     }
 
-    /// Applies a request to the store. It takes effect only once, even if it has several sequence numbers.
+    /// Applies `request` to the key-value store and returns the result. If the request has already executed at another sequence
+    /// number, the store does not change and the cached response is returned.
     fn apply_request(&mut self, request: &Request, context: &Context<'_>) -> ExecutionResult {
         let Request { client, timestamp, .. } = *request;
         let seen = self.store.cached_response(client, timestamp);
@@ -404,8 +408,9 @@ impl Replica {
         ExecutionResult { client, timestamp, response, text: request.short_label(), again }
     }
 
-    /// Resets the view-change timeout after progress (section 4.5.2). Only a request's first execution counts as progress, or a
-    /// Byzantine primary could keep reordering the same request forever.
+    /// Resets the view-change timeout to its initial value after progress (PBFT paper, section 4.5.2). Only a request's first
+    /// execution counts as progress. Otherwise a Byzantine primary could stay in charge by proposing the same request again and
+    /// again.
     pub(super) fn reset_view_change_backoff(&mut self, context: &Context<'_>) {
         self.has_executed_since_view_change = true;
         self.view_change_timeout = context.settings().patience;
