@@ -52,7 +52,7 @@ impl WorkloadMix {
     }
 }
 
-/// A client's workload state. Each generated value is unique, which makes histories easy to check.
+/// Generates one client's random requests. Every value that it writes is unique, which makes histories easy to check.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct WorkloadGenerator {
     value_generator: UniqueValueGenerator,
@@ -134,8 +134,9 @@ pub const PUSH_COMMAND: CommandSpec = CommandSpec::request(
     "The client adds an item to the end of a list.",
 );
 
-/// Parses a user command, such as `get`, `put` or `cas`, into a request. `args` has a form such as `list=milk`, `x`, `x=1→2` or
-/// `x 1 2`, optionally followed by a target node, as in `to n1`.
+/// Parses a user's `get`, `put`, `append`, `push` or `cas` command into a request. `args` is a key for `get` (`x`), a key and
+/// value for a write (`x=1`), or a key with old and new values for `cas` (`x=1→2` or `x 1 2`). A trailing `to n1` sends the
+/// request only to that node.
 ///
 /// # Errors
 /// Returns a message that shows the expected syntax.
@@ -174,7 +175,8 @@ pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, Stri
     Ok(StoreRequest { operation, only })
 }
 
-/// Returns the user command that would repeat `operation`.
+/// Returns the command that a user would type to repeat `operation`, such as `put c1 list=milk`, or `None` if there is no such
+/// command.
 pub fn to_user_command(operation: &timeline_data::OperationRecord) -> Option<String> {
     let OperationRecord { client, key, .. } = operation;
     let given = |at: usize| operation.input.get(at).map(Value::to_string);
@@ -195,7 +197,8 @@ fn require_non_empty(word: &str) -> Result<Arc<str>, String> {
     if word.is_empty() { Err("a key or value is missing".to_owned()) } else { Ok(word.into()) }
 }
 
-/// Builds a compare-and-set. An expected value of `nothing` means that the key is absent.
+/// Builds a compare-and-set from a user's arguments. If `from` is empty or the word `nothing`, the key is expected to be absent.
+/// Returns an error if `to` is empty.
 fn compare_and_set(key: Arc<str>, from: &str, to: &str) -> Result<Operation, String> {
     let from = (from != ABSENT_VALUE_TEXT && !from.is_empty()).then(|| from.into());
     Ok(Operation::Cas { key, from, to: require_non_empty(to)? })

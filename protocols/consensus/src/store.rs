@@ -8,14 +8,15 @@
 use sim::prelude::*;
 use std::borrow::Cow;
 
-/// The key that a command uses if it names none. Its value is a shopping list, and labels omit its name.
+/// The key that a command uses if it names none. The examples store a shopping list under it, with items such as `milk`. Labels
+/// of writes omit this key.
 pub const DEFAULT_KEY: &str = "list";
 
 /// How an absent value is written in commands and labels.
 pub const ABSENT_VALUE_TEXT: &str = "nothing";
 
-/// The separator before each item of a list. Client values contain no spaces, so a list splits unambiguously. The store and the
-/// checkers can therefore treat adding an item as an ordinary append.
+/// The space that precedes each item of a list stored as a string. Adding an item is then an ordinary string append, for both the
+/// store and the consistency checkers. Client values contain no spaces, so a list splits unambiguously.
 pub const LIST_ITEM_SEPARATOR: char = ' ';
 
 /// An operation on the store.
@@ -66,7 +67,8 @@ impl Operation {
         }
     }
 
-    /// A short label: the new value (`milk`) or the change (`milk→tea`), prefixed by the key unless it is [`DEFAULT_KEY`] (`x=1`).
+    /// A short label for the operation: the key for a get, the new value for a write (`milk`), or the change for a
+    /// compare-and-set (`milk→tea`). A value or change is prefixed with its key, as in `x=1`, unless the key is [`DEFAULT_KEY`].
     pub fn short_label(&self) -> String {
         let prefix = if &**self.key() == DEFAULT_KEY { String::new() } else { format!("{}=", self.key()) };
         match self {
@@ -123,8 +125,8 @@ pub enum Response {
 }
 
 impl Response {
-    /// The response as it is recorded in facts, such as `ok` or `too late`. This text must never change, because trace hashes
-    /// include it and goals match on it.
+    /// Returns the text that the run's trace records for this response, such as `ok` or `too late`. The text must never change,
+    /// because trace hashes include it and goals match against it.
     pub(crate) fn trace_text(&self) -> String {
         match self {
             Response::Done => "ok".to_owned(),
@@ -147,7 +149,8 @@ pub struct ClientSession {
 pub struct KeyValueStore {
     values: Arc<SortedMap<Arc<str>, Arc<str>>>,
     sessions: Arc<SortedMap<ActorId, ClientSession>>,
-    /// For each key, the number of the request that last wrote it. Empty unless the protocol calls [`KeyValueStore::record_write_sequence_number`].
+    /// For each key, the sequence number of the request that last wrote it. Empty unless the protocol calls
+    /// [`KeyValueStore::record_write_sequence_number`].
     #[serde(skip_serializing_if = "SortedMap::is_empty")]
     last_write_number_by_key: Arc<SortedMap<Arc<str>, u64>>,
 }
@@ -179,8 +182,8 @@ impl KeyValueStore {
         self.sessions.iter()
     }
 
-    /// Detects a duplicate. Returns the saved response for the client's latest request, [`Response::Superseded`] for an older
-    /// request, and `None` for a new one.
+    /// Returns the response to give if request `sequence` from `client` is a duplicate, or `None` if it is new. A repeat of the
+    /// client's last applied request gets the saved response, and an older request gets [`Response::Superseded`].
     pub fn cached_response(&self, client: ActorId, sequence: u64) -> Option<Response> {
         let session = self.sessions.get(&client)?;
         match sequence.cmp(&session.sequence) {

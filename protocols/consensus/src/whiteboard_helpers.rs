@@ -6,14 +6,15 @@ use std::ops::RangeInclusive;
 
 /// The maximum number of recent facts (events reported by actors) that are searched to draw one whiteboard diagram.
 pub(crate) const MAX_FACTS_SCANNED_PER_DIAGRAM: usize = 1_500;
-/// The maximum number of client requests that a whiteboard timeline shows, in addition to those that prove a violation.
+/// The maximum number of client requests that a timeline diagram shows. Requests in the counterexample to a violated guarantee
+/// are shown in addition.
 const MAX_SHOWN_REQUESTS: usize = 60;
-/// If a timeline shows more client requests than this, completed requests are drawn without a label, unless they prove a
-/// violation.
+/// The number of client requests above which a timeline omits the labels of completed requests. Requests in the counterexample to
+/// a violated guarantee keep their labels.
 const MAX_REQUESTS_BEFORE_HIDING_LABELS: usize = 12;
 
-/// The range of log indices to draw: the last `count` up to and including `last`, counting from 1. For a shorter log, the range
-/// extends to index 4.
+/// Returns the log indexes to draw: the last `count` up to and including `last`, where the first index is 1. The range always
+/// reaches at least index 4, even if the log is shorter.
 pub(crate) fn last_log_positions(last: u64, count: u64) -> RangeInclusive<u64> {
     last.saturating_sub(count) + 1..=last.max(4)
 }
@@ -62,7 +63,8 @@ fn is_read_after_acknowledged_write(write: &OperationRecord, read: &OperationRec
     is_earlier && write.function != "read" && read.function == "read"
 }
 
-/// One lane for each client, with its requests in `period`. Requests that prove a violation are highlighted.
+/// Builds one timeline row per client, with a bar for each of its requests in `period`. Requests in the counterexample to a
+/// violated guarantee are highlighted.
 pub(crate) fn client_lanes(past: &TraceSoFar<'_>, period: (Time, Time), clients: u16) -> Vec<Lane> {
     let proof = past.counterexample_operations();
     let mut requests = past.operations(period);

@@ -8,7 +8,8 @@ use quote::quote;
 use syn::punctuated::Punctuated;
 use syn::{DeriveInput, Expr, Ident, Token, Variant, parse::Parser};
 
-/// The expressions in a variant's `#[values(..)]` attribute, or else all its fields in order.
+/// Returns the expressions for the values that a fact variant records. They are the arguments of its `#[values(..)]` attribute
+/// or, if it has none, all its fields in order.
 fn field_value_expressions(variant: &Variant, fields: &[Ident]) -> syn::Result<Vec<TokenStream>> {
     let Some(args) = attribute_args(&variant.attrs, "values") else {
         return Ok(fields.iter().map(|field| quote!(#field)).collect());

@@ -17,7 +17,8 @@ struct InvariantArgs {
     name: LitStr,
     checked_only_after_faults_heal: bool,
     requires_guarantee_claim: bool,
-    /// The pattern after `when =`, which matches the facts that reach a coverage goal.
+    /// The pattern after `when =` in a `#[sometimes(..)]` attribute. The coverage goal counts as reached when an actor reports a
+    /// fact that matches it.
     goal_fact_pattern: Option<TokenStream>,
 }
 

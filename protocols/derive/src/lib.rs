@@ -33,13 +33,15 @@ pub fn settings(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_settings)
 }
 
-/// Derives a switch for each pothole (injectable bug) in a struct, with the guarantees that it breaks.
+/// Derives a lab's list of potholes (deliberate bugs) from a struct with one `bool` field per bug. Each field becomes an on/off
+/// parameter, and its `#[breaks(..)]` attribute gives the bug's title and the guarantees that it breaks.
 #[proc_macro_derive(Potholes, attributes(breaks))]
 pub fn potholes(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_pothole_switches)
 }
 
-/// Derives the names of the choices, and a parser for them, for an enum that is the type of a multiple-choice setting.
+/// Lets an enum be the type of a multiple-choice setting. It derives the list of choice names from the variants, and a parser for
+/// those names.
 #[proc_macro_derive(Choice, attributes(named, hidden))]
 pub fn choice(input: TokenStream) -> TokenStream {
     expand_derive(input, syntax_helpers::derive_choice_setting)
@@ -52,7 +54,8 @@ pub fn fact(input: TokenStream) -> TokenStream {
     expand_derive(input, facts::derive_fact)
 }
 
-/// Derives `sim::Message` for an enum of network messages, with a kind, label and detail per variant.
+/// Derives `sim::Message` for an enum of network messages. Each variant gets a kind (an ID based on its name), a display label
+/// from `#[says(..)]`, and a longer description from `#[detail(..)]`.
 #[proc_macro_derive(Message, attributes(says, detail, asks, routine, named, bytes))]
 pub fn message(input: TokenStream) -> TokenStream {
     expand_derive(input, messages::derive_message)

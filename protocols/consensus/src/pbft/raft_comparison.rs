@@ -11,8 +11,8 @@ use sim::figure::CurvePoint;
 use sim::kit::Experiment;
 use sim::prelude::*;
 
-/// The leader behaviours that the figure compares. Each has a label and the arguments of the `lie` command that produce it in
-/// Raft and in PBFT, or `None` for an honest leader.
+/// The leader behaviours that the Raft and PBFT chart compares, as `(label, Some((Raft argument, PBFT argument)))`. The arguments
+/// are for the `lie` command, which makes a node Byzantine. The honest leader has `None`.
 const BYZANTINE_LEADER_BEHAVIOURS: [(&str, Option<(&str, &str)>); 5] = [
     ("is honest", None),
     ("goes silent", Some(("silent", "silent"))),
@@ -29,8 +29,8 @@ pub(super) const BYZANTINE_BEHAVIOUR_LABELS: [&str; BYZANTINE_LEADER_BEHAVIOURS.
     BYZANTINE_LEADER_BEHAVIOURS[4].0,
 ];
 
-/// The name of the data series for the share of runs in which PBFT replicas diverge. Its reference values, all zero, follow from
-/// the paper's safety proof.
+/// The name of the chart series that shows the share of runs in which PBFT replicas diverge. The expected values for this series
+/// are all zero, because the paper proves that honest replicas never diverge.
 pub(super) const PBFT_DIVERGENCE_CURVE_NAME: &str = "PBFT differs";
 pub(super) const COMPARISON_CURVE_NAMES: [&str; 4] =
     ["Raft differs", "Raft answers", PBFT_DIVERGENCE_CURVE_NAME, "PBFT answers"];
@@ -46,14 +46,16 @@ const BYZANTINE_START_TIME: Time = Time::millis(2_000);
 const SHARED_EXPERIMENT_SETTINGS_TEXT: &str =
     "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
 
-/// How the comparison runs Raft: the lab, its own extra setting, and the role name by which a command selects the leader.
+/// The Raft side of the comparison with PBFT, as `(lab, setting, role)`. `setting` is applied in addition to the shared settings,
+/// and `role` is the word that selects the leader in a simulator command.
 const RAFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes=5", "leader");
-/// How the comparison runs PBFT: the lab, its own extra setting, and the role name by which a command selects the primary.
+/// The PBFT side of the comparison with Raft, as `(lab, setting, role)`. `setting` is applied in addition to the shared settings,
+/// and `role` is the word that selects the primary in a simulator command.
 const PBFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=tags", "primary");
 
-/// Runs one case of the comparison and returns two chart points, in percent: the runs in which nodes diverged, and the requests
-/// answered after `BYZANTINE_START_TIME`. `case_index / 2` selects the leader's behaviour; an even `case_index` runs Raft and an odd one
-/// PBFT.
+/// Runs one combination of protocol and leader behaviour, and returns two chart points. The first is the percentage of runs in
+/// which nodes diverged, and the second the percentage of requests after `BYZANTINE_START_TIME` that were answered. An even
+/// `case_index` runs Raft and an odd one PBFT, with the behaviour at index `case_index / 2`.
 pub(super) fn raft_pbft_comparison_points(case_index: u32) -> Vec<CurvePoint> {
     let (behaviour_index, is_pbft) =
         (case_index as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), case_index % 2 == 1);

@@ -18,7 +18,7 @@ pub enum Role {
     Primary(PrimaryState),
     /// The replica votes on the primary's pre-prepares.
     Backup,
-    /// The replica has asked for a new view, and takes part in no view until it starts.
+    /// The replica has asked for a view change. It takes part in no view until the new view starts.
     Changing,
 }
 
@@ -31,8 +31,8 @@ pub struct PrimaryState {
     pub proposed: SortedMap<ActorId, u64>,
 }
 
-/// The votes received for one sequence number: from each replica, the vote for the highest view. A replica's own vote counts
-/// only once it is durable.
+/// The PREPARE and COMMIT votes received for one sequence number. In each phase, only a replica's vote from the highest view is
+/// kept. A replica counts its own vote only once that vote is durable.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct SlotVotes {
     pub prepares: SortedMap<ActorId, Vote>,
@@ -54,7 +54,7 @@ pub struct PendingRequest {
 #[derive(Clone, Debug, Serialize)]
 struct PendingSync {
     id: SyncId,
-    /// The replica's own votes, which count once the fsync completes.
+    /// The replica's own votes that are waiting for this fsync. They count towards a quorum only once it completes.
     own_votes: SmallVec<[Vote; 2]>,
 }
 
@@ -87,14 +87,15 @@ pub struct Replica {
     pub(super) has_executed_since_view_change: bool,
     /// A round-robin counter that picks the replica to ask for a state transfer.
     pub(super) state_transfer_peer_cursor: u16,
-    /// The replica's progress when it last set the status timer. If it has advanced by the time the timer fires, the replica does
-    /// not ask for retransmissions.
+    /// How far the replica had got when it last set the status timer. If the replica has got further when the timer fires, it
+    /// does not ask for retransmissions.
     pub(super) progress_at_status_timer_start: Option<ReplicaStatus>,
     /// How many status messages the replica has sent since it last made progress.
     pub(super) status_count_since_progress: u32,
     /// Whether the replica has just restarted, and so does not know what it missed.
     pub(super) just_restarted: bool,
-    /// Whether this node is left out of the replica group, because the `three_f` pothole uses only 3f of the 3f+1 nodes.
+    /// Whether this node is left out of the replica group. That happens only with the deliberate bug `three_f`, which uses 3f of
+    /// the 3f+1 nodes.
     is_outside_replica_group: bool,
     pending_syncs: VecDeque<PendingSync>,
     /// Whether anything has been written since the last fsync was requested.
@@ -219,7 +220,8 @@ impl Replica {
         }
     }
 
-    /// Rebuilds the primary's state, so that it continues after every sequence number that has already been used.
+    /// Rebuilds the primary's state from the pre-prepares on disk. The next sequence number is higher than any that this replica
+    /// has accepted, checkpointed or executed.
     fn recover_primary_state(&self) -> PrimaryState {
         let disk = &self.durable_state;
         let last = disk.accepted.last_key_value().map_or(SequenceNumber(0), |(number, _)| *number);
@@ -259,7 +261,8 @@ impl Replica {
         context.report_fact(Fact::Refused { what: reason, from, named: claimed_signer });
     }
 
-    /// Stores a prepare or commit. For each replica, the first vote in the highest view wins.
+    /// Stores a PREPARE or COMMIT vote. It replaces the sender's earlier vote for the same phase and sequence number only if it
+    /// is from a higher view.
     pub(super) fn record_vote(&mut self, vote: Vote) {
         let slot = self.votes_by_slot.entry(vote.number).or_default();
         let votes = match vote.phase {
@@ -287,7 +290,8 @@ impl Replica {
         Vote { phase, view, number, digest, by: self.id, signature }
     }
 
-    /// Broadcasts a vote and counts it locally, both once it is durable.
+    /// Broadcasts this replica's vote and counts it towards the replica's own quorum. Both steps wait until all earlier disk
+    /// writes are durable.
     pub(super) fn broadcast_vote(&mut self, vote: Vote, context: &mut Context<'_>) {
         self.broadcast(&Message::Vote(vote.clone()), context);
         match self.pending_syncs.back_mut() {
@@ -373,7 +377,7 @@ impl Replica {
         self.is_outside_replica_group
     }
 
-    /// The persistent state, including writes that are not yet durable.
+    /// The in-memory copy of the state on disk. It includes writes that have not been fsynced yet.
     pub fn durable_state(&self) -> &Durable {
         &self.durable_state
     }

@@ -226,8 +226,9 @@ pub struct Potholes {
     pub count_signatures: bool,
 }
 
-/// The link bandwidth, in signed votes per second, that is used when [`Potholes::timers_for_small_messages`] is on and no
-/// bandwidth is set. With ML-DSA-44 signatures, it corresponds to 125 kB/s.
+/// The default link bandwidth when [`Potholes::timers_for_small_messages`] is on and the user has set none. It is given in signed
+/// votes per second, so that links are equally slow for every signature size. With ML-DSA-44 signatures, it corresponds to 125
+/// kB/s.
 const SLOW_LINK_VOTES_PER_SEC: u64 = 50;
 
 impl Settings {
@@ -278,9 +279,9 @@ impl Settings {
         u64::from(UNSIGNED_VOTE_BYTES + self.signatures.signature_size_bytes())
     }
 
-    /// Returns two transmission times on one link: for the largest possible VIEW-CHANGE, and for that message plus the largest
-    /// possible NEW-VIEW. The former holds a checkpoint proof and a certificate for each sequence number between the watermarks.
-    /// The latter holds 2f+1 VIEW-CHANGE messages and the new view's pre-prepares.
+    /// Returns how long one link takes to transmit `(VIEW-CHANGE, VIEW-CHANGE + NEW-VIEW)`, with each message at its maximum
+    /// size. The largest VIEW-CHANGE holds a checkpoint proof and a certificate for each sequence number between the watermarks.
+    /// The largest NEW-VIEW holds 2f+1 of those and the new view's pre-prepares.
     fn max_view_change_transmission_times(&self) -> (Span, Span) {
         let quorum = u64::from(self.quorum_size());
         let change = quorum * (1 + self.window);
@@ -288,8 +289,8 @@ impl Settings {
         (self.transmission_time(change), self.transmission_time(all))
     }
 
-    /// The time that a link takes to transmit `vote_count` signed votes, which timeouts must allow for. Returns zero if bandwidth
-    /// is unlimited or the `timers_for_small_messages` pothole is on.
+    /// The time that timeouts must allow for one link to transmit `vote_count` signed votes. Returns zero if bandwidth is
+    /// unlimited, or with the deliberate bug `timers_for_small_messages`, which makes timeouts ignore message size.
     pub fn transmission_time(&self, vote_count: u64) -> Span {
         if self.link == 0 || self.potholes.timers_for_small_messages {
             return Span::ZERO;
@@ -298,7 +299,8 @@ impl Settings {
         Span(u64::try_from(nanos).unwrap_or(u64::MAX))
     }
 
-    /// Counts the distinct signers of `votes`. The `count_signatures` pothole counts distinct signatures instead.
+    /// Counts the distinct replicas that signed `votes`. With the deliberate bug `count_signatures`, it counts distinct
+    /// signatures instead, so a replica that signs a vote in several ways counts several times.
     pub fn count_distinct_signers<'a>(&self, votes: impl Iterator<Item = &'a Vote>) -> usize {
         if self.potholes.count_signatures {
             let mut signatures: Vec<&[u64]> = votes.map(|vote| vote.signature.as_u64s()).collect();
@@ -347,8 +349,9 @@ impl Settings {
         self.f + 1
     }
 
-    /// The number of matching replies that a client waits for. With direct reads, a write must reach a quorum before it
-    /// completes, because a direct read consults only a quorum (Castro and Liskov 2002, section 5.1.3).
+    /// The number of matching replies that a client waits for: f+1, or 2f+1 if replicas answer reads without ordering them. Such
+    /// a read consults only a quorum, so a write must reach a quorum before it completes (Castro and Liskov 2002, section 5.1.3).
+    /// The deliberate bugs `first_reply` and `weak_reads` lower the number.
     pub fn required_replies(&self) -> u16 {
         if self.potholes.first_reply {
             1

@@ -59,7 +59,8 @@ pub enum Signature {
     Ed25519([u64; 8]),
     Tag(u64),
     MlDsa44(SignatureBytesWithDigest),
-    /// A keyed hash that simulates a signature of this scheme. The array holds the salt and the hash.
+    /// A simulated signature of the given scheme, made with a keyed hash instead of real cryptography. The array is `[salt,
+    /// hash]`, where the salt lets one signer make different valid signatures of one statement.
     Played(SignatureScheme, [u64; 2]),
 }
 
@@ -154,8 +155,8 @@ impl KeyPair {
         }
     }
 
-    /// Signs `statement`. Honest actors use salt 0, so their signatures are deterministic. Another salt gives a different but
-    /// equally valid signature.
+    /// Signs `statement`. Each `salt` gives a different valid signature, which lets a Byzantine replica sign one vote in several
+    /// ways. Honest actors always use 0, so their signatures are deterministic.
     pub fn sign(&self, statement: &SignedStatement, salt: u64) -> Signature {
         let bytes = statement.to_bytes();
         match self {

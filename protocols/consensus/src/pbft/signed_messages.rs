@@ -52,11 +52,13 @@ mod kind {
 pub enum VotePhase {
     /// The primary assigns the sequence number to a request.
     PrePrepare,
-    /// A backup accepts the assignment, and will accept no other for that number in this view.
+    /// A backup accepts the primary's assignment of a sequence number to a request. It will accept no other request for that
+    /// number in this view.
     Prepare,
     /// The sender has a prepared certificate for the request.
     Commit,
-    /// The vote's digest is that of the sender's state after executing all requests up to the vote's sequence number.
+    /// The sender has taken a checkpoint after executing all requests up to the vote's sequence number. The vote carries the
+    /// digest of that state.
     Checkpoint,
 }
 
@@ -191,9 +193,10 @@ pub struct Reply {
     pub client: ActorId,
     pub timestamp: u64,
     pub response: Response,
-    /// Whether this answers a direct read rather than an ordered request.
+    /// Whether this replies to a direct read, which a replica answers from its current state without assigning a sequence number.
     pub direct: bool,
-    /// For a direct read, the sequence number at which the key was last written. It distinguishes two writes of the same value.
+    /// The sequence number at which the key was last written, if this replies to a read that was answered without being ordered.
+    /// It distinguishes two writes of the same value.
     #[serde(skip_serializing_if = "is_zero")]
     pub written: u64,
     /// The replica that signed the reply.
@@ -312,7 +315,8 @@ impl ViewChange {
         SignedStatement([kind::VIEW_CHANGE_DOMAIN_TAG, view.0, stable.0, a, b, c, d, 0])
     }
 
-    /// The number of votes in the checkpoint proof and the certificates.
+    /// The number of signed votes inside this message: those in the checkpoint proof and in the prepared certificates. It is used
+    /// to compute the message's size.
     pub fn vote_count(&self) -> usize {
         self.proof.len() + self.prepared.iter().map(|proof| 1 + proof.prepares.len()).sum::<usize>()
     }
@@ -354,7 +358,8 @@ impl NewView {
         SignedStatement([kind::NEW_VIEW_DOMAIN_TAG, view.0, 0, a, b, c, d, 0])
     }
 
-    /// The number of votes in the pre-prepares and the VIEW-CHANGE messages.
+    /// The number of signed votes inside this message: its pre-prepares, plus the votes in its VIEW-CHANGE messages. It is used
+    /// to compute the message's size.
     pub fn vote_count(&self) -> usize {
         self.proposals.len() + self.changes.iter().map(|change| change.vote_count()).sum::<usize>()
     }
@@ -390,7 +395,7 @@ impl fmt::Display for NewView {
     }
 }
 
-/// The items as a list in prose, or `fallback` if there are no items.
+/// Joins `items` into a phrase such as "n1, n2 and n3", or returns `fallback` if there are none.
 fn join_or_fallback(items: impl Iterator<Item = String>, fallback: &str) -> String {
     let list = sim::kit::join_as_prose_list(items);
     if list.is_empty() { fallback.to_owned() } else { list }

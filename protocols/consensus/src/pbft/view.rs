@@ -65,7 +65,7 @@ fn join_or_none(items: impl Iterator<Item = impl ToString>) -> String {
     join_or_fallback(items, ", ", "none")
 }
 
-/// Shows the persistent state of a replica that is down.
+/// Adds what is on a crashed replica's disk to the display `view`: its view number, prepared certificates and stable checkpoint.
 fn describe_crashed_replica(durable: &Durable, view: &mut ActorView) {
     view.add_field("view", "view on disk", durable.view(), "");
     view.add_field("prepared", "prepared certificates", join_or_none(durable.prepared.keys()), "");
@@ -178,8 +178,8 @@ fn replica_log_row(id: ActorId, disk: &Durable, replica: Option<&Replica>, label
     LogRow { actor: id, cells, first: stable.0 + 1 }
 }
 
-/// The sequence number whose votes are shown: the lowest that has votes but that not every replica has executed, or else the
-/// highest.
+/// Picks the sequence number to show in the vote table: the lowest one with votes that some replica has not yet executed. If
+/// there is none, it picks the highest one with votes. Returns `None` if there are no votes.
 fn sequence_number_to_display(replicas: &[(ActorId, &Replica)]) -> Option<SequenceNumber> {
     let last = replicas.iter().filter_map(|(_, it)| it.votes_by_slot().keys().next_back()).max()?;
     let behind = replicas.iter().map(|(_, it)| it.last_executed()).min()?;

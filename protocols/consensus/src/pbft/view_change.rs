@@ -114,8 +114,9 @@ impl Replica {
         self.advance_view_change(context);
     }
 
-    /// Acts on the VIEW-CHANGE messages received so far: joins a later view, starts the timer, or starts the view as its
-    /// primary.
+    /// Takes the next step in a view change, given the VIEW-CHANGE messages received so far. If f+1 replicas ask for later views,
+    /// this replica joins the earliest of them. Otherwise, once a quorum asks for the view that it is changing to, it starts the
+    /// view-change timer and, if it is that view's primary, starts the view.
     fn advance_view_change(&mut self, context: &mut Context<'_>) {
         let (view, settings) = (self.view(), context.settings());
         let (weak, quorum) = (usize::from(settings.weak_quorum_size()), usize::from(settings.quorum_size()));

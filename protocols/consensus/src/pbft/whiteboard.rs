@@ -12,8 +12,8 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 
 /// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
 const MAX_SHOWN_SLOTS: u64 = 8;
-/// The names of the protocol's phases, in order. "request" stands for any message from a client; every other name is also the ID
-/// of a kind of message.
+/// The names of the phases in the sequence diagram, in order. Each is the kind ID of the messages in that phase, except
+/// "request", which covers every message from a client.
 const PHASE_NAMES: [&str; 7] =
     ["request", "pre-prepare", "prepare", "commit", "reply", "view-change", "new-view"];
 
@@ -39,8 +39,9 @@ struct SlotProgress<'a> {
 }
 
 impl SlotProgress<'_> {
-    /// Whether `other` has a different request at the same sequence number in a way that violates safety: both prepared in the
-    /// same view, or `self` executed and `other` either executed or is from the same or a later view.
+    /// Whether `self` and `other` violate safety by having different requests at the same sequence number. If `self` is prepared,
+    /// they do when `other` is prepared in the same view. If `self` is executed, they do when `other` is executed too, or is from
+    /// the same or a later view.
     fn conflicts_with(&self, other: &Self) -> bool {
         let binds = match self.stage {
             RequestStage::Executed => other.stage == RequestStage::Executed || other.view >= self.view,
@@ -67,8 +68,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
     Whiteboard { panels: vec![request_order_panel(cluster.settings, past, &facts), phases] }
 }
 
-/// Whether a `lie` command is in effect for `replica` at the time being drawn, which makes it Byzantine. Only recent commands are
-/// searched.
+/// Whether `replica` is Byzantine at the time that the diagram shows. It is if a `lie` command, which makes a node misbehave, is
+/// in effect for it. Only recent commands are searched.
 fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     let marks = &past.trace().story.marks;
     let count = marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time());
@@ -84,7 +85,8 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     is_lying == Some(true)
 }
 
-/// Builds the heading of a replica's row in the request grid, with its role and view at the time being drawn.
+/// Builds the heading of a replica's row in the table of requests by sequence number. It gives the replica's role and view at the
+/// time that the diagram shows.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
         Some((.., TimelineActorState::Role(Role { rank, version, .. }))) => match rank {
@@ -103,7 +105,7 @@ fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     DiagramItem::new(&text, style).selecting(id)
 }
 
-/// The steps that replicas have taken with sequence numbers, newest first.
+/// Returns a record for each time that a replica pre-prepared, prepared or executed a request in `facts`, newest first.
 fn replica_slot_progress<'a>(facts: &RecentFacts<'a>) -> Vec<SlotProgress<'a>> {
     use RequestStage::*;
     let mut entries = Vec::new();
@@ -188,8 +190,8 @@ fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<
     Panel::new(&title, Diagram::Lanes(message_lanes(settings, past, period, request)))
 }
 
-/// Builds a sequence diagram of the messages sent during `period`. If `request` is given, as the time of the primary's
-/// pre-prepare and its sequence number, the diagram shows that request's messages. Otherwise it shows view-change messages.
+/// Builds a sequence diagram of the messages sent during `period`. With `request` set to `(time of the pre-prepare, sequence
+/// number)`, it shows the messages for that request. With `None`, it shows view-change messages.
 fn message_lanes(
     settings: &Settings,
     past: &TraceSoFar<'_>,
@@ -246,8 +248,9 @@ fn time_of_send_decision(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> 
     Some(if matches!(event.kind, EventKind::DiskSynced) { record(event.trigger)?.at } else { event.at })
 }
 
-/// The kind of message that a replica sends when it reports `fact` about `wanted_number`: "prepare", "commit" or "reply". The
-/// primary's pre-prepare counts as "prepare". Returns `None` for any other fact.
+/// Returns the kind of message that a replica sends on reaching the step that `fact` reports for sequence number `wanted_number`.
+/// Pre-prepared gives "prepare" (which also stands for the primary's pre-prepare), prepared gives "commit", and executed gives
+/// "reply". Any other fact gives `None`.
 fn sent_message_kind(fact: &Fact, wanted_number: SequenceNumber) -> Option<&'static str> {
     match fact {
         Fact::PrePrepared { number, .. } if *number == wanted_number => Some("prepare"),

@@ -18,8 +18,8 @@ const MAX_CATCH_UP_ROUNDS: u32 = 10;
 /// `Err` holds the reason why the leader refuses a command.
 type AdminResult = Result<(), String>;
 
-/// The ID of the rule that explains `command` on Raft's rule card, the protocol summary shown to the user: "transfer" or
-/// "membership".
+/// Returns the ID of the rule that explains `command`: "transfer" or "membership". The rules make up the summary of Raft that the
+/// app shows to the user.
 fn explaining_rule_id(command: AdminCommand) -> &'static str {
     if matches!(command, AdminCommand::TransferLeadership) { "transfer" } else { "membership" }
 }
@@ -63,8 +63,9 @@ impl RaftNode {
 
     // --- members ---
 
-    /// Checks that this node is the leader and may start a membership change now, and otherwise returns the reason. The wording
-    /// of the reasons in this file is part of the trace's hash, so `names.rs` rewords them for display.
+    /// Checks that this node is the leader and may start a membership change now, and otherwise returns the reason. Do not reword
+    /// the reasons in this file, because that would change the hash of recorded runs. `names.rs` maps them to the text that users
+    /// see.
     fn check_can_reconfigure(&self, context: &mut Context<'_>) -> AdminResult {
         let Role::Leader(leader) = &self.role else { return Err("it does not lead".to_owned()) };
         if leader.transfer.is_some() {

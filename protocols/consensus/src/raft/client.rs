@@ -16,8 +16,9 @@ pub struct RaftClient {
 }
 
 impl RaftClient {
-    /// Handles a `NotLeader` response. The client follows the hint `leader` if it can, and otherwise retries after a heartbeat
-    /// interval.
+    /// Handles a `NotLeader` response by resending the request to `leader`, the node that the response suggests. The client
+    /// instead retries after a heartbeat interval if no other node is suggested, the request is only for one node, or there have
+    /// been too many redirects.
     fn on_redirect(client: &mut Client<Self>, leader: Option<ActorId>, context: &mut Context<'_>) {
         let Some(open) = client.outstanding_request() else { return };
         let from = open.node;
@@ -126,7 +127,8 @@ pub(super) fn schedule_membership_change(context: &mut Context<'_>) {
     }
 }
 
-/// Asks every node to add or remove a random server. Only the leader acts on the request.
+/// Starts a random membership change, and schedules the next one. The client picks a server to add or remove and sends that
+/// command to every node, but only the leader acts on it.
 pub(super) fn request_membership_change(context: &mut Context<'_>) {
     let nodes = context.node_count();
     let mut draw = context.new_rng();

@@ -22,7 +22,7 @@ pub struct Snapshot {
 /// One write to the disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// Enters a new term and clears the vote.
+    /// Stores a new current term and clears the stored vote.
     Term(Term),
     Vote(ActorId),
     /// Appends entries to the log.
@@ -42,7 +42,8 @@ pub struct Durable {
     pub term: Term,
     /// The candidate that this node has voted for in `term`, if any.
     pub vote: Option<ActorId>,
-    /// The entries after the snapshot, possibly preceded by some that it covers.
+    /// The log entries after the snapshot. It may also keep the last few entries that the snapshot includes, for lagging
+    /// followers.
     pub log: Log,
     pub snapshot: Option<Arc<Snapshot>>,
     /// Configurations in the log, oldest first.
@@ -72,7 +73,8 @@ impl Durable {
         }
     }
 
-    /// Stores a snapshot and discards the entries up to `base`, which it must cover.
+    /// Stores `snapshot` and discards the log entries up to and including `base`. `base` must not be later than the snapshot's
+    /// last entry.
     fn install_snapshot(&mut self, snapshot: &Arc<Snapshot>, base: EntryId) {
         let keeps_suffix = self.log.contains(snapshot.last);
         self.configurations_by_index.retain(|(index, _)| keeps_suffix && *index > snapshot.last.index);

@@ -82,8 +82,8 @@ impl RaftNode {
         }
     }
 
-    /// Whether the node may start an election: it is a voter, or its removal is not yet committed. Until then, it may be the
-    /// only node whose log is up to date (Ongaro 2014, §4.2.2).
+    /// Whether the node may start an election. A voter may, and so may a node whose removal is not yet committed, because it
+    /// could be the only node whose log is up to date (Ongaro 2014, §4.2.2).
     fn may_campaign(&self) -> bool {
         let was_voter = |index: LogIndex| self.configuration_at(index.previous()).is_voter(self.id);
         self.is_voter() || self.uncommitted_configuration_index().is_some_and(was_voter)

@@ -67,7 +67,8 @@ pub enum Fact {
     Granted { term: Term, voter: ActorId },
     #[says("{me} refuses to vote for {candidate} in term {term}")]
     Denied { term: Term, candidate: ActorId },
-    /// Entries were appended to the node's log. `oldest` is the term of the first of them.
+    /// The node appended the entries from index `from` up to and including `last` to its log. `oldest` is the term of the entry
+    /// at `from`.
     #[says("{me} appends {} to its log", describe_entry_range(EntryId { term: *oldest, index: *from }, *last))]
     #[values(last.index, last.term, from)]
     Appended {
@@ -93,7 +94,8 @@ pub enum Fact {
         /// The first newly committed index.
         from: LogIndex,
         index: LogIndex,
-        /// Whether this node, as the leader, committed the entry at `index` by counting the nodes that store it.
+        /// True if this node committed the entry at `index` as the leader, by counting the nodes that store it. False if it
+        /// learned of the commit from the leader.
         counted: bool,
         /// Set if the leader committed an entry from an earlier term by counting replicas, which is unsafe (§5.4.2). Holds the
         /// entry's term and the leader's term.
@@ -148,7 +150,8 @@ pub enum Fact {
     #[matters]
     Deduplicated {
         client: ActorId,
-        /// Whether the request was superseded by a later one, so that the client is no longer waiting for it.
+        /// Whether a later request from the same client has already been applied, so that the client no longer waits for this
+        /// one.
         #[serde(skip)]
         late: bool,
     },
@@ -162,7 +165,8 @@ pub enum Fact {
     #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    /// The client was told that `node` is not the leader. `leader` is the node that it suggested instead, if any.
+    /// The client was told that `node` is not the leader. `text` is the label of its request, and `leader` is the node suggested
+    /// instead, if any.
     #[says("{node} {}", match leader {
         Some(leader) => format!("redirects {me}'s request “{text}” to the leader, {leader}"),
         None => format!("rejects {me}'s request “{text}”, because no leader is available"),
@@ -179,8 +183,8 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// Converts the reason for refusing an operator command from the wording recorded in the trace to the wording shown to the user,
-/// such as "cannot add n5, because …".
+/// Rewords the reason why an operator command was refused for display, as in "cannot add n5, because …". `reason` has the wording
+/// recorded in the trace, which cannot change because it is part of the trace's hash.
 pub(super) fn describe_admin_command_refusal(reason: &str) -> String {
     DisplayNames::new(DISPLAY_NAMES).current_wording(reason).into_owned()
 }

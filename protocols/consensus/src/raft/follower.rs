@@ -72,9 +72,9 @@ impl RaftNode {
         true
     }
 
-    /// Deletes the entry at `index` and all later ones. Returns false, deleting nothing, if that entry is committed, which
-    /// happens only with a pothole (a deliberate bug) or a Byzantine node. `matches_leader` affects only the report: it says that
-    /// the entry did not conflict with the leader's.
+    /// Deletes the entry at `index` and all later ones. If that entry is committed, which takes a deliberate bug or a Byzantine
+    /// node, it returns false and deletes nothing, unless the bug `prefix_truncates` skips this check. `matches_leader` is true
+    /// if the entry did not conflict with the leader's log, and affects only how the deletion is reported.
     fn try_truncate_log(&mut self, index: LogIndex, matches_leader: bool, context: &mut Context<'_>) -> bool {
         let committed = self.commit_index;
         // An implementation that truncates without checking for a conflict would not check the commit index either.

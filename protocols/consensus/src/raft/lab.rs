@@ -79,8 +79,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// An upper bound on a request's latency when there are no faults. It covers a redirect from a follower, replication and fsync
-/// on a majority (after the next heartbeat if `eager` is off), and the response.
+/// An upper bound on a request's latency when there are no faults. It covers a redirect from a follower, replication and fsync on
+/// a majority, and the response. If `settings.eager` is off, new entries wait for the next heartbeat, which adds one heartbeat
+/// interval.
 fn max_response_time(settings: &Settings) -> Span {
     let waits = if settings.eager { Span::ZERO } else { settings.heartbeat };
     settings.latency_max * 6 + settings.sync_max * 2 + settings.work * 10 + waits + max_fsync_stall(settings)

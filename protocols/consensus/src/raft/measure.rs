@@ -30,8 +30,8 @@ sim::measures! {
     messages = answers.messages_per_success();
 }
 
-/// The longest time, in milliseconds, from a leader's crash until another node hears from the next leader, as the paper
-/// measures it (Ongaro 2014, §9.3). Returns NaN if no leader crashed or the run ends before the failover completes.
+/// The longest failover in the run, in milliseconds. As in Ongaro 2014, §9.3, a failover lasts from a leader's crash until
+/// another node hears from the next leader. Returns NaN if no leader crashed or the run ends during a failover.
 fn longest_failover_ms(trace: &Trace) -> f64 {
     let mut longest = f64::NAN;
     for (index, crash) in trace.facts.iter().enumerate().filter(|(_, record)| record.is_crash()) {

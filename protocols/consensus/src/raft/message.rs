@@ -63,8 +63,9 @@ pub enum MessageBody {
         /// Whether this is the response to a heartbeat, an AppendEntries without entries.
         idle: bool,
     },
-    /// A rejected AppendEntries: the follower's log has no matching entry at index `previous`. The hints `term` and `first` let
-    /// the leader skip back a whole term at a time (§5.3).
+    /// The follower rejects an AppendEntries, because its log has no matching entry at index `previous`. `term` and `first` give
+    /// the term of its conflicting entry and that term's first index, so that the leader can skip back a whole term at a time
+    /// (§5.3).
     #[says("rejected")]
     #[detail("rejects the entries after index {previous}; {}", match term {
         Some(at) if first == previous => format!("the follower's entry {first} is from term {at}"),

@@ -21,7 +21,8 @@ struct ObservedLogEntry {
     /// A bit set of the nodes that hold the entry in their log or snapshot, indexed by node number.
     holding_nodes_bitmask: u32,
     is_acknowledged_to_client: bool,
-    /// The term of the node that first knew the entry to be committed.
+    /// The term in which the entry was first seen to be committed, or `None` if no node has committed it. This is the current
+    /// term of the node that committed it, which may be later than the entry's own term.
     committed_in_term: Option<Term>,
 }
 
@@ -30,14 +31,15 @@ impl ObservedLogEntry {
         self.holding_nodes_bitmask & node_bit(node) != 0
     }
 
-    /// Records that `node` does not hold the entry. Returns true if it held the last copy of an acknowledged entry.
+    /// Records that `node` does not hold this entry. Returns true if an acknowledged write is thereby lost: the entry was
+    /// acknowledged to a client, and `node` had the last copy.
     fn remove_holder_detecting_loss(&mut self, node: ActorId) -> bool {
         let held = self.is_held_by(node);
         self.holding_nodes_bitmask &= !node_bit(node);
         held && self.is_acknowledged_to_client && self.holding_nodes_bitmask == 0
     }
 
-    /// Names this version, which is at `index`: "entry 2 of term 1".
+    /// Names this entry, given its log index: "entry 2 of term 1".
     fn describe(&self, index: LogIndex) -> String {
         describe_entry(EntryId { term: self.entry.term, index })
     }
@@ -75,7 +77,8 @@ pub struct Monitor {
 struct DeduplicatedRetry {
     leader: ActorId,
     entry: EntryId,
-    /// The label of the retried operation, used to recognise the fact in which the client reports the reply.
+    /// The display label of the retried operation. When the client reports a reply, the monitor compares labels to check that the
+    /// reply is for this request.
     request_label: String,
 }
 
@@ -126,7 +129,7 @@ impl Monitor {
         }
         &mut self.nodes[at]
     }
-    /// The version of the entry at `index` that `node` holds.
+    /// The monitor's record of the entry that `node` holds at `index`, if it holds one.
     fn entry_held_by(&self, node: ActorId, index: LogIndex) -> Option<&ObservedLogEntry> {
         self.entries_by_index.get(index.0 - 1)?.iter().find(|version| version.is_held_by(node))
     }
@@ -174,8 +177,8 @@ impl Monitor {
         }
     }
 
-    /// Handles a duplicate request from `client` that the leader `node` recognised. Remembers the client's newest committed entry
-    /// as the original request, so that it can be marked as acknowledged when the reply arrives.
+    /// Handles the leader `node` recognising a request from `client` as a duplicate. The monitor takes the client's newest
+    /// committed entry to be the original request. It marks that entry as acknowledged later, when the client receives the reply.
     fn on_retry_deduplicated(&mut self, node: ActorId, client: ActorId) {
         let TrackedNode { is_leader: true, commit_index, .. } = *self.tracked_node_mut(node) else { return };
         let retry = (1..=commit_index.0).rev().find_map(|index| {
@@ -284,7 +287,8 @@ impl Monitor {
         self.entries_by_index.set(offset, versions);
     }
 
-    /// Records that a node has lost its entries from `from` to `to`. An acknowledged entry must remain on some node.
+    /// Records that `node` has lost its entries at indexes `from` to `to`, inclusive. Reports a violation if it had the last copy
+    /// of an entry that was acknowledged to a client.
     fn record_lost_entries(
         &mut self,
         node: ActorId,
@@ -324,8 +328,9 @@ impl Monitor {
         self.tracked_node_mut(node).is_leader = false;
     }
 
-    /// Brings the monitor's record of the entries that `node` holds after `base` into line with `log`, its actual log. Sets
-    /// the recorded commit index to `base`.
+    /// Updates the monitor's record of `node` to match its actual `log`, after a start or the installation of a snapshot. `base`
+    /// is the index up to which a snapshot has replaced the log. Only later entries are compared, and `base` becomes the node's
+    /// recorded commit index.
     fn resync_with_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
@@ -356,8 +361,8 @@ impl Monitor {
         self.resync_with_log(node, last.index, log, report);
     }
 
-    /// Records that `node`, which now holds the committed entry at index `at`, no longer holds any uncommitted entry there. Reports
-    /// a violation if it had the last copy of an acknowledged entry.
+    /// Records that the committed entry at index `at` has replaced whatever uncommitted entry `node` held there. Reports a
+    /// violation if the replaced entry had been acknowledged to a client and this was its last copy.
     fn record_conflicting_entries_lost(&mut self, node: ActorId, at: LogIndex, report: &mut MonitorReport) {
         let Some(mut versions) = self.entries_by_index.get(at.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
@@ -370,8 +375,8 @@ impl Monitor {
         self.entries_by_index.set(at.0 - 1, versions);
     }
 
-    /// Records that a leader has acknowledged one of its entries to a client. A leader of a later term that has already
-    /// committed an entry must hold it.
+    /// Records that the leader `node` has acknowledged `entry` to a client. Checks that every current leader of a later term
+    /// holds the entry, if that leader has already committed anything.
     fn on_acknowledged_to_client(&mut self, node: ActorId, entry: EntryId, report: &mut MonitorReport) {
         let offset = entry.index.0.saturating_sub(1);
         let Some(mut versions) = self.entries_by_index.get(offset).cloned() else { return };
@@ -406,8 +411,9 @@ impl Monitor {
         }
     }
 
-    /// Records that the leader `node` has committed up to `index`. At its first commit, checks that it holds all writes
-    /// acknowledged in earlier terms: clients are now served from its log, so a copy on another node is not enough.
+    /// Records that the leader `node` has committed up to `index`. At the leader's first commit, checks that it holds every write
+    /// that was acknowledged to a client in an earlier term. A copy on another node is not enough, because clients are now served
+    /// from this leader's log.
     fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         if !self.commit_index_by_term.contains_key(&term) {

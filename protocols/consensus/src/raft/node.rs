@@ -68,13 +68,13 @@ pub struct LeaderState {
     pub transfer: Option<LeadershipTransfer>,
     /// The new server that is catching up before it becomes a voter, if any.
     pub joining: Option<JoiningServer>,
-    /// How long the leader may go without hearing from a majority before it steps down, or `None` if the quorum check is off.
-    /// Only the inspector uses this field, to explain why the node still leads.
+    /// How long the leader may go without hearing from a majority before it steps down, or `None` if `check_quorum` is off. This
+    /// field is only for display: the app uses it to explain why the node is still the leader.
     #[serde(skip)]
     pub patience: Option<Span>,
 }
 
-/// One instant on both of a node's clocks. Only the monotonic clock is safe for leases.
+/// One instant, as read from a node's monotonic clock and from its wall clock. Only the monotonic clock is safe for leases.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct ClockReadings {
     pub monotonic: Time,
@@ -275,8 +275,8 @@ impl RaftNode {
         }
     }
 
-    /// Rejects a request from an older term, so that its sender learns the current term (§5.1). Stale responses are dropped,
-    /// except those to a pre-vote.
+    /// Handles a message from an older term. A request is rejected, so that its sender learns the current term (§5.1). A response
+    /// to a pre-vote is processed as usual, and any other response is dropped.
     fn reject_stale_term(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
         use MessageBody::*;
         let (mine, theirs) = (self.term(), message.term);
@@ -462,7 +462,7 @@ impl RaftNode {
         &self.role
     }
 
-    /// The persistent state, including writes that are not yet durable.
+    /// The in-memory copy of the state on disk. It includes writes that have not been fsynced yet.
     pub fn durable_state(&self) -> &Durable {
         &self.durable_state
     }
@@ -519,8 +519,8 @@ impl RaftNode {
         }
     }
 
-    /// Whether the node has heard from a leader within the minimum election timeout. For a leader, whether it has heard from a
-    /// majority.
+    /// Whether the node has heard from a leader within the minimum election timeout. If the node is itself the leader, whether it
+    /// has heard from a majority within that time.
     pub(super) fn has_recent_leader_contact(&self, context: &Context<'_>) -> bool {
         let is_recent = |at| context.monotonic_time().since(at) < context.settings().election_min;
         let Role::Leader(leader) = &self.role else {
@@ -533,8 +533,8 @@ impl RaftNode {
 }
 
 impl LeaderState {
-    /// The latest time, on the leader's clock, such that a majority of `members` has responded at or after it. The leader, `me`,
-    /// always counts as having responded. Returns `None` if it is the only voter.
+    /// When the leader, `me`, last heard from a majority of `members`, on its own clock. The leader counts towards the majority,
+    /// and the time is that of the oldest response needed to complete it. Returns `None` if the leader is the only voter.
     pub(super) fn majority_last_heard_at(&self, me: ActorId, members: &Configuration) -> Option<Time> {
         let heard = |node| if node == me { Time::MAX } else { self.last_heard_at(node) };
         members.majority_value(heard).filter(|heard| *heard < Time::MAX)

@@ -18,9 +18,11 @@ pub struct PendingRead {
     key: Arc<str>,
     /// The read index, which must be applied before the read is answered.
     read_index: LogIndex,
-    /// The heartbeat round that a majority must acknowledge.
+    /// The heartbeat round that a majority must acknowledge to confirm that this node is still the leader and may answer the
+    /// read.
     heartbeat_round: u64,
-    /// How this node confirmed that it is still the leader for this read, or `None` if it has not yet done so.
+    /// How the node confirmed, after this read arrived, that it is still the leader. `None` while the read waits for
+    /// confirmation.
     confirmation: Option<ReadConfirmation>,
 }
 
@@ -63,7 +65,8 @@ impl RaftNode {
         })
     }
 
-    /// Confirms the reads that were waiting for a round up to `confirmed_round`, which a majority has acknowledged.
+    /// Records that a majority has acknowledged heartbeat round `confirmed_round`, which proves that this node was still the
+    /// leader. Marks the reads that waited for that round or an earlier one as confirmed, and answers those that are ready.
     pub(super) fn confirm_reads(&mut self, confirmed_round: u64, context: &mut Context<'_>) {
         let Role::Leader(leader) = &mut self.role else { return };
         for read in leader.reads.iter_mut().filter(|read| read.heartbeat_round <= confirmed_round) {

@@ -179,8 +179,8 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// Reads the settings from `parameters`, then adjusts those that would prevent an enabled pothole (an injected bug) from
-    /// showing.
+    /// Reads the settings from `parameters`. If a pothole (a deliberate bug) is enabled, overrides any setting that would hide
+    /// its effect.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;

@@ -65,7 +65,8 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     }
 }
 
-/// Explains why a leader has not stepped down, whether or not a majority still responds. Times are on the leader's own clock.
+/// Returns a phrase that tells the user why this node is still the leader. `heard_at` is when a majority last responded, on the
+/// leader's own clock, or `None` if the leader is the only voter.
 fn explain_why_still_leader(raft: &RaftNode, leader: &LeaderState, heard_at: Option<Time>) -> String {
     let Some(majority_heard_at) = heard_at else { return "it is the only voter".to_owned() };
     let silent = leader.rounds.iter().filter(|(_, sent)| sent.monotonic > majority_heard_at).count();

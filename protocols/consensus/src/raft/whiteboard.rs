@@ -10,12 +10,14 @@ use sim::timeline_data::TimelineActorState;
 const MAX_SHOWN_ENTRIES: u64 = 12;
 /// The maximum number of role changes shown for each server.
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
-/// The whiteboard warns that leadership is unstable if at least this many leaders were elected in the time range that it shows.
+/// The number of elected leaders at which the timeline diagram starts to warn that leadership is unstable. Only elections in the
+/// time range shown count.
 const MIN_ELECTIONS_FOR_INSTABILITY_WARNING: usize = 4;
 type TimeRange = (Time, Time);
 /// The term and the winner of an election.
 type Election = (u64, ActorId);
-/// When a server entered a state, when it left it, and the state.
+/// A period that a server spent in one state, as `(start, end, state)`. The state is a Raft role, or a condition such as down or
+/// paused.
 type RoleInterval = (Time, Time, TimelineActorState);
 
 /// A server's log, read from its disk if the server is down.
@@ -123,7 +125,8 @@ fn log_entry_cell(server: &ServerLog<'_>, index: LogIndex, lost: &[LostEntry]) -
     Some(DiagramItem::new(&format!("{text}\nterm {}", entry.term), style).tooltip(detail))
 }
 
-/// The acknowledged or committed entries of earlier terms that `leader` lacks. Empty unless the run has had a violation.
+/// Returns the entries of earlier terms that `leader` lacks although they were committed or acknowledged to a client. It searches
+/// only if the run has violated an invariant, and otherwise returns an empty list.
 fn lost_entries(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: &RaftNode) -> Vec<LostEntry> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let log = &leader.durable_state().log;
@@ -150,8 +153,8 @@ fn entry_text(payload: &EntryPayload) -> String {
     format!("{prefix}{}", payload.short_label())
 }
 
-/// The start and end of the time range that the whiteboard's timeline shows. It covers several election timeouts, and is extended
-/// back to include the requests that prove a recent violation.
+/// Returns the start and end of the time range that the timeline diagram shows, normally several election timeouts. If a
+/// violation is shown, the range starts early enough to include the requests in its counterexample.
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
     let elapsed = past.focus_time().since(Time::ZERO);
     let length = (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5));
@@ -203,9 +206,9 @@ fn other_leader_of_term(leaders: &[Election], term: u64, leader: ActorId) -> Opt
     leaders.iter().find(|(other, id)| *other == term && *id != leader).map(|(_, id)| *id)
 }
 
-/// Builds the timeline lane of `server`, with a bar for each role that it had during `period`. Roles other than leader are
-/// labelled only if they fill more than a third of it. `leaders` holds the term and winner of each election, so that two leaders
-/// of one term can be highlighted.
+/// Builds the timeline row of `server`, with a bar for each role that it had during `period`. A role other than leader is
+/// labelled only if it lasts for more than a third of `period`. `leaders` lists each election's term and winner, so that two
+/// leaders of one term can be highlighted.
 fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange, leaders: &[Election]) -> Lane {
     let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
     let mut lane = Lane::new(heading.selecting(server));
@@ -233,8 +236,8 @@ fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange, leader
     lane
 }
 
-/// Returns a note for the user if `leader` cannot commit, because no majority has responded for a long time, although a majority
-/// still regards it as the leader.
+/// Returns a note for the user if `leader` is stalled: it cannot commit, but nobody replaces it. That is the case if no majority
+/// has responded for three maximum election timeouts, yet a majority still regards it as the leader.
 fn describe_stalled_leader(cluster: &Cluster<'_, RaftStore>, leader: &RaftNode) -> Option<String> {
     let Role::Leader(state) = leader.role() else { return None };
     let (now, _) = cluster.clock_readings(leader.id)?;

@@ -88,8 +88,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// If the option `name` is set, generates a method of that name that passes `arguments` to the function that the option
-    /// specifies.
+    /// Generates a method called `name` that passes `arguments` to the function given in the `#[protocol(..)]` option of that
+    /// name. Does nothing if the option is not set.
     fn add_forwarding_method(&mut self, name: &str, signature: TokenStream, arguments: TokenStream) {
         if let Some(function) = self.options.get(name) {
             self.add_method(name, signature, quote!(#function(#arguments)));
@@ -239,8 +239,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// Generates the methods `faults` (the fault classes that the lab tolerates) and `claims` (the guarantees that it claims). A
-    /// `#[guarantees(..)]` attribute takes precedence over the options with those names.
+    /// Generates the methods `faults` (the fault classes that the lab tolerates) and `claims` (its guarantees). What a
+    /// `#[guarantees(..)]` attribute lists takes precedence over the `faults` and `claims` options of `#[protocol(..)]`.
     fn add_fault_model(&mut self, guarantees: Option<&GuaranteesAttribute>) {
         let listed = guarantees.and_then(|guarantees| guarantees.tolerated_faults.as_ref());
         let faults = match (listed, self.options.get("faults")) {
@@ -269,7 +269,9 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// Generates the `Protocol` methods that handle events, apply disk writes, and check and reproduce user commands.
+    /// Generates the `Protocol` methods for events, disk writes and user commands. `handle` dispatches an event, `apply_write`
+    /// applies a disk write, and `check_verb` validates a user command. `by_hand` returns the user command that repeats a
+    /// recorded operation.
     fn add_event_handlers(&mut self) {
         let signature = quote!((actor: &mut Self::Actor, event: Event, context: &mut Context<'_>));
         self.add_method("handle", signature, quote!(actor.handle(event, context);));
@@ -293,8 +295,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// Generates the `Protocol` methods that define how Byzantine nodes alter or withhold messages, for each of the corresponding
-    /// options that is set.
+    /// Generates the `Protocol` methods that define how Byzantine nodes alter or withhold messages, such as `bend` and
+    /// `withholds`. Each is generated only if the `#[protocol(..)]` option of the same name is set.
     fn add_byzantine_methods(&mut self) {
         for name in ["lies_drawn", "lies_beyond"] {
             let signature = quote!((parameters: &::sim::Parameters) -> &'static [&'static str]);
