@@ -48,7 +48,7 @@ pub enum ParameterValue {
 /// The definition of one parameter of a lab.
 #[derive(Clone, Copy, Debug)]
 pub struct Parameter {
-    /// The parameter's ID in commands and links.
+    /// The ID that names the parameter in commands and in the URLs of shared runs.
     pub id: &'static str,
     /// The parameter's type and valid range.
     pub kind: ParameterKind,
@@ -266,9 +266,9 @@ pub enum ParameterError {
 pub struct Parameters {
     specs: &'static [Parameter],
     values: Arc<[ParameterValue]>,
-    /// The learner's program, if the run has one.
+    /// The program that the user wrote for the nodes to run, or `None` if the run has none.
     program: Option<ProgramSource>,
-    /// The aliases that may be used instead of IDs.
+    /// The user-facing aliases for parameters and their options, which parsing accepts as well as their IDs.
     names: DisplayNames,
 }
 
@@ -293,8 +293,8 @@ impl Parameters {
         }
     }
 
-    /// Returns these parameters set up to accept the aliases in `names`, as well as IDs, wherever a parameter or a value is
-    /// parsed from text.
+    /// Returns these parameters with `names` as their table of aliases. An alias is a user-facing name for a parameter or one of
+    /// its options, and parsing accepts it as well as the ID.
     pub fn with_name_aliases(self, names: DisplayNames) -> Self {
         Self { names, ..self }
     }
@@ -334,7 +334,8 @@ impl Parameters {
         })
     }
 
-    /// Describes the valid values of the parameter `spec`. Unlike [`Parameter::describe_range`], this shows aliases.
+    /// Describes the valid values of the parameter `spec`. Unlike [`Parameter::describe_range`], this lists a choice's options by
+    /// their user-facing aliases, where they have one, rather than by ID.
     pub fn describe_range(&self, spec: &Parameter) -> String {
         let ParameterKind::Choice(words) = spec.kind else { return spec.describe_range() };
         words.iter().map(|word| self.names.choice_alias_or_id(spec.id, word)).collect::<Vec<_>>().join(", ")
@@ -370,12 +371,12 @@ impl Parameters {
         self.values = values.into();
     }
 
-    /// The learner's program, if the run has one.
+    /// The program that the user wrote for the nodes to run, or `None` if the run has none.
     pub fn code(&self) -> Option<&ProgramSource> {
         self.program.as_ref()
     }
 
-    /// Sets the program that the nodes run. `None` selects the lab's own.
+    /// Sets a user-written program for the nodes to run. With `None`, they run the lab's default program.
     pub fn set_code(&mut self, code: Option<ProgramSource>) {
         self.program = code;
     }

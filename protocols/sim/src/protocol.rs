@@ -53,17 +53,18 @@ pub enum Event<P: Protocol> {
         /// True if the disk is full, which leaves earlier writes intact, and false if it is broken.
         full: bool,
     },
-    /// One of the lab's own commands, such as a client request, addressed to this actor.
+    /// A command that the lab defines, such as `put`, was addressed to this actor. Built-in commands such as `crash` do not
+    /// arrive this way.
     Verb {
         /// The command's name.
         verb: std::sync::Arc<str>,
-        /// The command's arguments after the actor's name. If the command is addressed to a node, as in `add n6`, that node's
-        /// name is included as the first argument, even if another actor handles the command.
+        /// The command's arguments. For a command to a client, they are the words after the client's name. For a command to a
+        /// node, as in `add n6`, the node's name is the first argument, even if another actor handles the command.
         words: Vec<std::sync::Arc<str>>,
     },
 }
 
-/// What an actor learns about its earlier incarnations and its disk when it starts.
+/// What an actor is told when it starts: how often it has started before, and whether its disk is damaged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RecoveryInfo {
     /// The number of times that the actor has started before, so 0 on its first start.
@@ -75,8 +76,8 @@ pub struct RecoveryInfo {
 }
 
 impl RecoveryInfo {
-    /// The first request number of this incarnation. It exceeds those of earlier incarnations, so a late response cannot
-    /// match a new request.
+    /// The number from which the actor should count its requests after this start. It exceeds the numbers used before any earlier
+    /// crash, so a late response cannot match a new request.
     pub fn first_request_number(&self) -> u64 {
         u64::from(self.starts) << 32
     }
@@ -125,7 +126,8 @@ impl<'a, P: Protocol> Cluster<'a, P> {
 /// A function that draws a lab's diagram from the cluster's state and the run so far.
 pub type DrawWhiteboardFn<P> = fn(&Cluster<'_, P>, &TraceSoFar<'_>) -> Whiteboard;
 
-/// Returns the display titles and aliases of a protocol's IDs, including its potholes.
+/// Returns the table that maps the internal IDs in protocol `P` to the titles and aliases that users see. It covers
+/// [`Protocol::NAMES`] and the protocol's potholes (planted bugs).
 pub(crate) fn display_names_for<P: Protocol>() -> DisplayNames {
     DisplayNames::new(P::NAMES).with_potholes(P::potholes())
 }
@@ -157,11 +159,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// The lab's ID, title and description.
     const ABOUT: LabDescription = Self::INFO.about;
 
-    /// Display titles and aliases for the lab's IDs; see [`crate::names`].
+    /// The user-facing names of the lab's parameters, guarantees, timers, commands and so on. Each entry maps one internal ID to
+    /// a title to display and, optionally, an alias that users can type; see [`crate::names`].
     const NAMES: &'static [Name] = &[];
 
-    /// The origin of the data in each reference curve. These are the curves in [`Protocol::figures`] that the lab's results are
-    /// compared with.
+    /// Where the numbers of each reference curve come from: a publication, a published formula or this project's own
+    /// measurements. Reference curves are the ones in [`Protocol::figures`] that the lab's results are compared with.
     const CURVE_SOURCES: &'static [CurveProvenance] = &[];
 
     /// The lab's rule card: a Markdown summary of the protocol's rules, in the style of figure 2 of the Raft paper. Set it with
@@ -171,28 +174,31 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// The function that draws the lab's diagram of the current state, if the lab has one.
     const WHITEBOARD: Option<DrawWhiteboardFn<Self>> = None;
 
-    /// Compares two running nodes field by field, so that the search for failures can recognise new states. Without this, the
-    /// search compares the fields of their [views](Protocol::view).
+    /// A function that compares the states of two running nodes field by field. The automated search for failing runs uses it to
+    /// tell whether a run has reached a cluster state not seen before. If it is `None`, the search compares the fields of the
+    /// nodes' [views](Protocol::view).
     const NODE_COMPARATOR: Option<crate::compare::NodeComparator<Self::Actor>> = None;
 
     /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     fn parameters() -> &'static [Parameter] {
         Self::INFO.parameters
     }
-    /// The potholes (planted bugs): the assignment that enables each one, and the guarantees that it breaks.
+    /// The lab's potholes (planted bugs). Each gives the `PARAM=VALUE` assignment that enables it and the guarantees that it
+    /// breaks.
     fn potholes() -> &'static [Pothole] {
         Self::INFO.potholes
     }
-    /// The guarantees (`always`) and coverage goals (`sometimes`), in the order in which the monitor indexes them.
+    /// The properties that the lab checks. Each is a guarantee, which must always hold, or a coverage goal, a situation that some
+    /// run should reach. The [`Monitor`] refers to each by its index in this list.
     fn invariants() -> &'static [Invariant] {
         Self::INFO.invariants
     }
-    /// The IDs of the guarantees that apply only after all faults have healed.
+    /// The IDs of the guarantees that are promised only once every injected fault has ended.
     fn once_mended() -> &'static [&'static str] {
         Self::INFO.once_mended
     }
-    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if [`Protocol::claims`] lists
-    /// it for the run's parameters.
+    /// The IDs of the guarantees that hold only with some settings. Violating one of them counts as a failure only if
+    /// [`Protocol::claims`] lists it for the run's parameters.
     fn only_claimed() -> &'static [&'static str] {
         Self::INFO.only_claimed
     }
@@ -206,12 +212,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
     /// The guarantees that the lab offers with these parameters, and the faults that each tolerates.
     fn claims(parameters: &Parameters) -> Vec<GuaranteeClaim>;
-    /// The kinds of fault that random fault injection may use. With no pothole enabled, the guarantees in [`Protocol::claims`]
-    /// must tolerate all of them.
+    /// The kinds of fault that random fault injection may use. The guarantees in [`Protocol::claims`] must hold under all of
+    /// them, unless a pothole (a planted bug) is enabled.
     fn faults(parameters: &Parameters) -> Vec<FaultClass>;
-    /// Returns a warning for each conflict in which settings contradict or override one another. Each is one sentence that names
-    /// the settings' IDs and says what the run does instead. Such settings are never rejected, because links from earlier
-    /// releases may contain them.
+    /// Returns a warning for each group of settings that contradict or override one another. Each warning is one sentence that
+    /// names the settings' IDs and says what the run does instead. Such settings are never rejected, because URLs of runs shared
+    /// from earlier releases may contain them.
     fn setting_warnings(_parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
@@ -220,8 +226,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn model(_parameters: &Parameters) -> &'static str {
         Self::ABOUT.model
     }
-    /// The source of the program that nodes run unless the learner supplies one in [`Parameters::code`]. `None` if the lab's
-    /// nodes do not run a program.
+    /// The source code of the default program for the lab's nodes, or `None` if they do not run a program. A user's own program
+    /// in [`Parameters::code`] replaces it.
     fn code(_parameters: &Parameters) -> Option<&'static str> {
         None
     }
@@ -244,7 +250,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn lies_drawn(_parameters: &Parameters) -> &'static [&'static str] {
         Self::lies()
     }
-    /// The Byzantine behaviours that no guarantee tolerates with these parameters, even from a single node.
+    /// The names of the Byzantine behaviours (from [`Protocol::lies`]) that the protocol does not tolerate with these parameters.
+    /// No guarantee is promised once even a single node behaves in one of these ways.
     fn lies_beyond(_parameters: &Parameters) -> &'static [&'static str] {
         &[]
     }
@@ -252,13 +259,13 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn timers() -> &'static [&'static str] {
         Self::INFO.timers
     }
-    /// In a lab whose nodes run a program, the names of the timers that the program sets. The `fire` command accepts them in
-    /// addition to [`Protocol::timers`].
+    /// The names of the timers that the nodes' program sets, or `None` if the lab's nodes do not run a user-editable program. The
+    /// `fire` command accepts these names in addition to [`Protocol::timers`].
     fn program_timers(_parameters: &Parameters) -> Option<ProgramTimers> {
         None
     }
-    /// Returns the timer that the program running on `actor` calls `name`, if there is one. The `fire` command uses this to find
-    /// it.
+    /// Looks up a timer by the `name` that it has in the user-written program running on `actor`. The `fire` command uses this to
+    /// find the timer. Returns `None` if there is no such timer.
     fn find_program_timer(_actor: &Self::Actor, _name: &str) -> Option<Self::Timer> {
         None
     }
@@ -296,13 +303,13 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         10_000
     }
 
-    /// The heap memory that the simulator uses for an actor's volatile and durable state, in bytes. The larger the states, the
-    /// fewer snapshots (keyframes) playback keeps.
+    /// The heap memory that the simulator uses for an actor's volatile and durable state, in bytes. The larger it is, the fewer
+    /// snapshots of the simulation (keyframes) are kept for seeking within a run.
     fn heap_bytes(_actor: Option<&Self::Actor>, _durable: &Self::Durable) -> u64 {
         0
     }
 
-    /// Applies one write to the durable state. Only a lab without disks can leave this out.
+    /// Applies one write to the durable state. The default does nothing, so every lab that writes to disk must implement this.
     fn apply_write(_durable: &mut Self::Durable, _write: &Self::Write) {}
 
     /// Creates an actor's state, at time zero or from its disk alone after a crash. Clients start only once.
@@ -313,7 +320,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn handle(actor: &mut Self::Actor, event: Event<Self>, context: &mut Context<'_, Self>);
 
     /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`. If several
-    /// actors claim the role, returns the one with the best claim.
+    /// actors believe that they have it, the lab picks the most current, such as Raft's leader with the highest term.
     fn who(_role: &str, _cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         None
     }
@@ -329,8 +336,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         false
     }
 
-    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
-    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it. For example,
+    /// `signatures=tags` replaces real signatures with a cheap stand-in. The automated search for failing runs applies them.
     fn quick() -> &'static [&'static str] {
         Self::INFO.quick
     }
@@ -340,7 +347,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::INFO.quiet
     }
 
-    /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`.
+    /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`. `None` if the
+    /// lab offers no such command.
     fn by_hand(_operation: &OperationRecord) -> Option<String> {
         None
     }
@@ -365,8 +373,9 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::check_verb(verb, words)
     }
 
-    /// Returns the reason why the request `verb` with the arguments `args` is unsupported with these settings, even though it
-    /// passes validation. Returns `None` if it is supported.
+    /// Returns why these settings do not support the request `verb` with the arguments `args`, or `None` if they do. This is for
+    /// requests that [`Protocol::check_verb`] accepts. A violation that follows such a request is reported as outside the lab's
+    /// guarantees.
     fn unsupported_request(
         _settings: &Self::Settings,
         _verb: &str,
@@ -381,8 +390,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         None
     }
 
-    /// Returns the message as a node with the Byzantine behaviour `how` (one of [`Protocol::lies`]) would falsify it for the
-    /// recipient `to`, or `None` if the behaviour does not apply to it. `draw` is a random number for any choice that the
+    /// Returns the falsified copy of `message` that a Byzantine node sends to `to`, or `None` if its behaviour does not apply to
+    /// this message. `how` names the behaviour, one of [`Protocol::lies`]. `draw` is a random number for any choice that the
     /// behaviour makes.
     fn bend(_message: &Self::Message, _how: &str, _to: ActorId, _draw: u64) -> Option<Self::Message> {
         None
@@ -394,14 +403,15 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         false
     }
 
-    /// If a node with the Byzantine behaviour `how` may censor this incoming message, returns the client that it originates from.
-    /// The node ignores the message only if that client is a target: one named by the command that made the node Byzantine, or
-    /// else the first client.
+    /// Returns the client that an incoming message originates from, if a node with the Byzantine behaviour `how` may censor the
+    /// message. The node then ignores the message only if it targets that client. Its targets are the clients named in the
+    /// command that made it Byzantine, or by default the first client.
     fn overlooked(_message: &Self::Message, _how: &str) -> Option<ActorId> {
         None
     }
 
-    /// Fills in the protocol-specific parts of an actor's display, such as its role, term and inspector fields.
+    /// Fills in the protocol-specific parts of an actor's display, such as its role, its term and the named state variables that
+    /// the inspector panel lists. `state` is `None` while the actor is down.
     fn view(actor: ActorId, state: Option<&Self::Actor>, durable: &Self::Durable, view: &mut ActorView);
 
     /// Builds the state panels shown below the cluster diagram, such as the one with Raft's logs. The first is shown by default.

@@ -57,8 +57,8 @@ pub enum RandomPurpose {
     Workload,
 }
 
-/// A constant that is hashed into the random keys when a run is reseeded, so that they differ from the keys of a newly seeded
-/// run.
+/// A constant that is mixed into the seed hashes when a run is reseeded. It keeps the resulting random numbers distinct from
+/// those of a run that starts with a new seed.
 const RESEED_DOMAIN_SEPARATOR: u64 = 0x7265_6472_6177;
 
 impl RandomPurpose {
@@ -79,8 +79,8 @@ impl SeedHashByPurpose {
         Self(keys)
     }
 
-    /// Returns these key prefixes with `extra_seed` mixed in, which changes all later random numbers of the run. The `redraw` command
-    /// uses this to try an alternative future.
+    /// Returns these hashes with `extra_seed` mixed into each, which changes all later random numbers of the run. The `redraw`
+    /// command uses this to try an alternative future.
     pub fn reseeded_with(mut self, extra_seed: u32) -> Self {
         for key in &mut self.0 {
             *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), extra_seed.into());

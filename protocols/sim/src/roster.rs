@@ -83,7 +83,8 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// Assigns these actors an [`ActorKind`] with this name and icon. A later call overrides an earlier one.
+    /// Declares what these actors are in the architecture, such as brokers or consumers, and which icon they are drawn with. For
+    /// an actor named in several calls, the last one wins.
     #[must_use]
     pub fn with_kind(mut self, name: &'static str, icon: ActorIcon, actors: &[ActorId]) -> Self {
         self.actor_kinds.extend(actors.iter().map(|actor| (*actor, ActorKind { name, icon })));

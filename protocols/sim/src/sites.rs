@@ -43,7 +43,8 @@ impl Sites {
         self.iter().find(|(_, there)| *there == members).map(|(name, _)| name)
     }
 
-    /// Returns the extra one-way latency between two sites.
+    /// Returns the one-way latency that is added to a link's own latency when its ends are at these two sites. It is zero if none
+    /// has been set.
     pub fn latency_between(&self, from: &str, to: &str) -> Span {
         let is = |(ends, _): &&([Arc<str>; 2], Span)| {
             let [one, other] = ends;
@@ -72,7 +73,8 @@ impl Sites {
         true
     }
 
-    /// Sets the extra one-way latency between each pair of these sites. Returns true if anything changed.
+    /// Sets the one-way latency between each pair of these sites, which is added to each link's own latency. Returns true if
+    /// anything changed.
     pub fn set_latency_between(&mut self, names: &[Arc<str>], latency: Span) -> bool {
         let mut changed = false;
         for (at, one) in names.iter().enumerate() {
@@ -105,9 +107,12 @@ impl Sites {
     }
 }
 
-/// Parses the recorded commands in `records` and replaces each site name with the site's members at that point, starting from
-/// `initial_sites`. Returns each resulting command with the record that it came from. Roles such as `@leader` are left
-/// unresolved, and a partition that names a single site does not list its other side.
+/// Parses the commands in `records` and replaces each site name with the actors that were at that site when the command ran.
+/// Returns each resulting command with the record that it came from. Site membership starts as `initial_sites` and follows the
+/// recorded `site` commands.
+///
+/// Roles such as `@leader` are left unresolved. A one-sided partition such as `cut east` lists only the site's members, not the
+/// actors that they are cut off from.
 pub fn expand_sites_in_recorded_commands<'a>(
     initial_sites: &Sites,
     records: impl IntoIterator<Item = &'a ExecutedCommand>,
@@ -196,7 +201,8 @@ impl SiteCommandExpander<'_> {
         self.expand_selector(&who).into_iter().map(for_one).collect()
     }
 
-    /// Expands the groups of a partition. A single site is isolated from all other nodes and from the clients at other sites.
+    /// Replaces the site names in a partition's groups with their members. If there is only one group and it names a site, as in
+    /// `cut east`, this adds the other side: all other nodes, and the other clients that belong to a site.
     fn expand_partition_groups(&self, groups: &[Vec<ActorSelector>]) -> Vec<Vec<ActorSelector>> {
         let mut spelled: Vec<Vec<ActorSelector>> =
             groups.iter().map(|group| self.expand_selectors(group)).collect();

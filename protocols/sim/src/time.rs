@@ -14,7 +14,8 @@ pub struct Time(pub u64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Span(pub u64);
 
-/// A point between two events of a run: a virtual time, and how many of the events at exactly that time have already happened.
+/// A point between two events of a run. Several events can share one virtual time, so it holds both a time and how many of the
+/// events at that time have already happened.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct RunPosition {
     /// The virtual time of the position.
@@ -109,7 +110,7 @@ impl Span {
 }
 
 impl RunPosition {
-    /// Before anything happened.
+    /// The position at the start of a run, before its first event.
     pub const START: RunPosition = RunPosition { at: Time::ZERO, after: 0 };
 
     /// Returns the position just before the first event at time `at`.

@@ -11,7 +11,8 @@ use smallvec::SmallVec;
 use std::fmt;
 use std::sync::Arc;
 
-/// A value in a fact, an operation or a field.
+/// A dynamically typed value. It is used for the arguments and results of client operations, the data in the events that a
+/// protocol reports, and the displayed fields of an actor's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Value {
     /// An absent key or an unknown result.
@@ -44,7 +45,8 @@ impl From<ActorId> for Value {
     }
 }
 
-/// Conversion into a [`Value`], for the fields of facts.
+/// Converts a type into a [`Value`], so that it can be a field of a [`Fact`](crate::protocol::Fact) (an event that a protocol
+/// reports).
 pub trait ToValue {
     /// Converts `self` into a [`Value`].
     fn to_value(&self) -> Value;
@@ -131,7 +133,8 @@ impl fmt::Display for Value {
     }
 }
 
-/// The visual category of a role. Protocols name their own roles, but all share these few shapes.
+/// The drawing style for a role. Each protocol names its own roles and maps them to these few categories, so that, for example, a
+/// primary is drawn like a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RoleCategory {
     /// A leader, coordinator or primary, drawn with a crown and a thick ring.
@@ -168,12 +171,12 @@ pub struct TimelineLane {
     pub bands: Vec<ActorStatePeriod>,
 }
 
-/// A period in which an actor stays in one state.
+/// A period on the timeline in which an actor stays in one [`TimelineActorState`], such as down, paused or running as leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActorStatePeriod {
     /// When the period starts.
     pub from: Time,
-    /// The event that started it.
+    /// The event that started the period.
     pub event: EventId,
     /// The actor's state during the period.
     pub state: TimelineActorState,
@@ -212,7 +215,7 @@ pub enum MessageOutcome {
     ReceiverDown,
     /// The receiver's queue was full.
     QueueFull,
-    /// Never sent, because the sender crashed before the required sync completed.
+    /// The message was never sent. It was waiting for a disk sync (fsync), and the sender crashed before that completed.
     NeverSent,
 }
 
@@ -242,11 +245,11 @@ impl MessageOutcome {
 pub struct MessageArrow {
     /// When the message was sent.
     pub sent: Time,
-    /// When it was delivered or lost, or [`Time::MAX`] while it is in flight.
+    /// When the message was delivered or lost, or [`Time::MAX`] while it is in flight.
     pub ended: Time,
     /// The event that sent it.
     pub sent_by: EventId,
-    /// The event that delivered or lost it, once it has ended.
+    /// The event in which the message was delivered or lost. It is a placeholder while the message is in flight.
     pub end_event: EventId,
     /// The actor that sent the message.
     pub from: ActorId,
@@ -429,25 +432,25 @@ pub enum OperationOutcome {
 pub struct OperationRecord {
     /// The operation's ID.
     pub id: OperationId,
-    /// The client that invoked it.
+    /// The client that invoked the operation.
     pub client: ActorId,
     /// The process ID in the history. After an unknown outcome, a client continues as a new process.
     pub process: u64,
     /// The kind of operation: `read`, `write`, `cas`, `append`.
     pub function: &'static str,
-    /// The key it accesses. Empty if the object has no keys.
+    /// The key that the operation accesses. Empty if the data has no keys, as with a single register.
     pub key: Arc<str>,
     /// The arguments: a write's value, or the old and new values of a compare-and-set.
     pub input: SmallVec<[Value; 1]>,
     /// The returned values.
     pub output: SmallVec<[Value; 1]>,
-    /// When it was invoked.
+    /// When the client invoked the operation.
     pub invoked: Time,
-    /// The event that invoked it.
+    /// The event in which the client invoked the operation.
     pub invoked_by: EventId,
     /// When the client got a response or gave up.
     pub completed: Option<Time>,
-    /// The event that completed it.
+    /// The event in which the client got a response or gave up, or `None` while the operation is pending.
     pub completed_by: Option<EventId>,
     /// The operation's outcome so far.
     pub outcome: OperationOutcome,
@@ -458,8 +461,8 @@ pub struct OperationRecord {
 }
 
 impl OperationRecord {
-    /// Returns the label with the result: `read: milk`. A read-only transaction shows the values it read; other transactions
-    /// show no result.
+    /// Returns the operation's `label` followed by its result, as in `read: milk`, or the label alone if there is no successful
+    /// result. A read-only transaction shows the values that it read; other transactions show no result.
     pub fn result_label(&self) -> String {
         if self.function == "txn" {
             // The last element identifies the version of an append-only list.
@@ -492,7 +495,7 @@ impl OperationRecord {
 pub struct ExecutedCommand {
     /// When the command ran.
     pub at: Time,
-    /// The command's event.
+    /// The event in which the command ran.
     pub event: EventId,
     /// The command's first word, such as `cut`.
     pub word: Arc<str>,
@@ -507,7 +510,8 @@ pub struct ExecutedCommand {
 }
 
 impl ExecutedCommand {
-    /// Whether the command is a client request, which the client's lane already shows as an operation.
+    /// Whether the command makes a client send a request, as `put c1 list=milk` does. The timeline already shows such a command
+    /// as an operation in that client's row.
     pub fn is_client_request(&self) -> bool {
         let second = self.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
         second.is_some_and(ActorId::is_client) && !KERNEL_COMMAND_IDS.contains(&&*self.word)
@@ -532,8 +536,8 @@ pub struct TimelineData {
     pub marks: Vec<ExecutedCommand>,
     /// The sites (regions or data centres) and their members at the start of the run.
     pub sites: Sites,
-    /// Each event, with its time, at which the cluster became free of faults without a `heal` command, because the last fault
-    /// expired or was repaired individually.
+    /// The moments at which the cluster became free of faults without a `heal` command, as (event, time). This happens when the
+    /// last fault expires or is repaired individually.
     pub whole: Vec<(EventId, Time)>,
     /// The virtual time up to which the timeline has been recorded.
     pub end: Time,
@@ -565,8 +569,9 @@ impl TimelineData {
         low..high.max(low)
     }
 
-    /// Restores the message arrows to their state just before `first_undone_event`, at time `rewind_time`. Only the first `arrow_count` arrows and
-    /// their message kinds are kept. Messages that were delivered or lost at or after `first_undone_event` are in flight again.
+    /// Rewinds the message arrows to just before `first_undone_event`, which happened at `rewind_time`. Only the first
+    /// `arrow_count` arrows and their message kinds are kept. Messages that were delivered or lost in that event or a later one
+    /// are in flight again.
     pub(crate) fn rewind_arrows(
         &mut self,
         arrow_count: usize,

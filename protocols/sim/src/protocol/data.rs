@@ -9,7 +9,8 @@ use std::fmt::Debug;
 /// A message between actors. It is plain data, and should keep large payloads in shared slices so that it is cheap to
 /// clone.
 pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
-    /// The message's kind, such as `append` or `vote`. Selectors and the timeline use it.
+    /// The message's kind, such as `append` or `vote`. The timeline uses it, and so do commands that select a message, as in
+    /// `drop n1→n3 append`.
     fn kind(&self) -> &'static str;
 
     /// Whether this is a request (drawn filled) rather than a response (drawn hollow).
@@ -18,7 +19,8 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
     /// A label of about two words for the cluster diagram, such as `add milk` or `ok`.
     fn label(&self) -> String;
 
-    /// The full contents in the protocol's usual notation, such as `append after 1@1 [2@1]`.
+    /// Describes the message's full contents in the protocol's own terms, such as `vote granted in term 3`. The default is
+    /// [`Message::label`].
     fn detail(&self) -> String {
         self.label()
     }
@@ -40,19 +42,21 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
     }
 }
 
-/// The values that a fact carries, such as a term and a log index.
+/// The values that a [`Fact`] (an event that a protocol reports) carries, such as a term and a log index.
 pub type FactValues = SmallVec<[Value; 3]>;
 
 /// An event that a protocol reports, such as "n2 becomes the leader". Facts are always recorded. Monitors, the timeline,
 /// metrics and lesson conditions read them.
 pub trait Fact: Clone + Debug + Serialize + Send + Sync + 'static {
-    /// The fact's ID in lesson conditions, such as `leader` or `committed`.
+    /// The ID of this kind of event, such as `leader` or `committed`. A lesson uses it to wait for the event, as in `until:
+    /// fact(removed, *, n3)`.
     fn name(&self) -> &'static str;
 
-    /// The fact's values, such as a term and a log index. Lesson conditions match them by position, so their order matters.
+    /// The values that this event carries, such as a term and a log index. Their order matters, because a lesson that waits for
+    /// the event matches them by position.
     fn values(&self) -> FactValues;
 
-    /// The actor's new role, if this fact changes it.
+    /// The role that the reporting actor takes on with this event, such as leader. `None` if the event does not change its role.
     fn role(&self) -> Option<Role> {
         None
     }
@@ -60,15 +64,18 @@ pub trait Fact: Clone + Debug + Serialize + Send + Sync + 'static {
     /// The sentence that users see, such as `n2 became leader of term 3`.
     fn sentence(&self, actor: ActorId) -> String;
 
-    /// Whether the fact is significant, so that stepping to the next significant event stops at it.
+    /// Whether a user who steps through a run by significant events should stop at this one. By default, only a change of role is
+    /// significant.
     fn matters(&self) -> bool {
         self.role().is_some()
     }
 }
 
-/// A protocol's timers. The kernel stores each as a `u64`, and commands refer to it by name, as in `fire n2 election`.
+/// Identifies one of a protocol's timers, such as the election timeout. The simulator stores it as a `u64`, and commands refer to
+/// it by name, as in `fire n2 election`.
 pub trait Timer: Copy + Eq + Debug + Send + Sync + 'static {
-    /// Encodes the timer as a number, which is part of the trace hash.
+    /// Encodes the timer as a number. The number goes into the hash that fingerprints a run, so changing the encoding changes
+    /// that hash.
     fn pack(self) -> u64;
     /// Decodes the result of [`Timer::pack`].
     fn unpack(packed: u64) -> Self;

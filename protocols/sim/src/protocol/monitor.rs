@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 /// An event that a [`Monitor`] observes.
 #[derive(Clone, Debug)]
 pub enum MonitorEvent<'a, P: Protocol> {
-    /// An actor reported a fact.
+    /// An actor reported a [`Fact`](super::Fact): a protocol-level event, such as becoming the leader.
     Fact(&'a P::Fact),
     /// An actor crashed (its volatile state is gone).
     Crashed,
@@ -21,8 +21,8 @@ pub enum MonitorEvent<'a, P: Protocol> {
     Disturbed,
 }
 
-/// Checks a run's invariants incrementally, from the events that it observes. Its state is copied with every keyframe, so
-/// it should be cheap to clone.
+/// Checks a run's invariants incrementally, from the events that it observes. It is copied into every keyframe (a snapshot of the
+/// simulation, used for seeking), so it should be cheap to clone.
 pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     /// Creates a monitor for a new run.
     fn new(settings: &P::Settings, parameters: &Parameters) -> Self;
@@ -51,7 +51,8 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         }
     }
 
-    /// Checks a fact that `actor` has reported.
+    /// Called when `actor` reports a protocol-level event, such as becoming the leader, so that the monitor can check it. `state`
+    /// is the actor's state after its handler, or `None` if it is down.
     fn on_fact(
         &mut self,
         _at: Time,
@@ -62,7 +63,8 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     ) {
     }
 
-    /// Called when `actor` starts or restarts. `state` is what it has recovered from its disk.
+    /// Called when `actor` starts or restarts. `state` is the state that it has just built from its disk; the simulator always
+    /// passes `Some` here.
     fn on_start(
         &mut self,
         _at: Time,
@@ -78,10 +80,11 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     /// Called when a fault is injected.
     fn on_fault(&mut self) {}
 
-    /// Called once for each actor when the last fault has healed.
+    /// Called when the last fault has healed. The simulator notifies the monitor separately for each actor, so one healing causes
+    /// several calls with the same `at`.
     fn on_heal(&mut self, _at: Time) {}
 
-    /// The monitor's record of how long the cluster has been healthy, if it has one for [`Monitor::observe`] to update.
+    /// The monitor's [`ClusterHealth`], if it keeps one. The default [`Monitor::observe`] updates it on every event.
     fn health(&mut self) -> Option<&mut ClusterHealth> {
         None
     }
@@ -100,8 +103,8 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     /// Called with the new settings when a parameter changes during the run.
     fn set(&mut self, _settings: &P::Settings) {}
 
-    /// The monitor's next deadline, so that it can detect an expected fact that never comes. It is queried after every
-    /// event.
+    /// The time at which [`Monitor::on_due`] should next be called, if any. This lets the monitor notice that an expected event
+    /// has not happened by its deadline. It is queried after every event.
     fn due(&self) -> Option<Time> {
         None
     }
@@ -113,7 +116,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
 
 /// An index into [`Protocol::invariants`]: a variant of the lab's invariant enum, or a plain number.
 pub trait Place {
-    /// Returns the invariant's zero-based index in the lab's list.
+    /// Returns the invariant's zero-based index in [`Protocol::invariants`].
     fn place(self) -> usize;
 }
 
@@ -123,7 +126,8 @@ impl Place for usize {
     }
 }
 
-/// Collects a monitor's findings for one event. Invariants are identified by their index in [`Protocol::invariants`].
+/// Collects the violations and the reached coverage goals that a [`Monitor`] reports for one event. Both are identified by their
+/// index in [`Protocol::invariants`]. It also gives the monitor clock readings and the cluster's health.
 #[derive(Debug, Default)]
 pub struct MonitorReport {
     pub(crate) violations: SmallVec<[(u16, String); 1]>,
@@ -134,7 +138,8 @@ pub struct MonitorReport {
 }
 
 impl MonitorReport {
-    /// Creates an empty report, given the monotonic clocks of the observed actor and of [`Monitor::reference`].
+    /// Creates an empty report that holds two readings of monotonic clocks. The first is from the actor being observed. The
+    /// second is from the actor that [`Monitor::reference`] returns, if any.
     pub fn with_clocks(actor_monotonic_time: Time, reference_clock_time: Option<Time>) -> Self {
         Self { actor_monotonic_time, reference_clock_time, ..Self::default() }
     }
@@ -144,18 +149,19 @@ impl MonitorReport {
         self.actor_monotonic_time
     }
 
-    /// The current reading of the monotonic clock of [`Monitor::reference`].
+    /// The current monotonic clock reading of the actor that [`Monitor::reference`] returns. It is `None` if there is no such
+    /// actor, and always in [`Monitor::on_due`].
     pub fn reference_clock_time(&self) -> Option<Time> {
         self.reference_clock_time
     }
 
-    /// Records whether the cluster is currently free of faults.
+    /// Returns this report with the value that [`Self::is_cluster_healthy`] will return.
     pub fn with_cluster_healthy(self, is_cluster_fault_free: bool) -> Self {
         Self { is_cluster_healthy: is_cluster_fault_free, ..self }
     }
 
-    /// Whether the cluster is free of faults, because they were healed or have expired. Valid only if
-    /// [`Monitor::looks_around`] is true.
+    /// Whether the cluster is free of faults, because they were healed or have expired. It is computed only if the monitor asks
+    /// for it by returning true from [`Monitor::looks_around`], and is false otherwise.
     pub fn is_cluster_healthy(&self) -> bool {
         self.is_cluster_healthy
     }
@@ -170,8 +176,8 @@ impl MonitorReport {
         self.violations.iter().map(|(place, sentence)| (usize::from(*place), &**sentence))
     }
 
-    /// Reports that the run reached a coverage goal: an invariant that must be true at some point in some run, rather than
-    /// always.
+    /// Reports that the run reached a coverage goal: a situation that at least one run should reach, such as a leader change.
+    /// `invariant` is the goal's entry in [`Protocol::invariants`].
     pub fn goal_reached(&mut self, invariant: impl Place) {
         self.reached_goals.push(invariant.place() as u16);
     }
@@ -188,7 +194,7 @@ impl MonitorReport {
         }
     }
 
-    /// Reports the coverage goal as reached if `is_reached` is true.
+    /// Calls [`Self::goal_reached`] for `invariant` if `is_reached` is true.
     pub fn goal_reached_if(&mut self, is_reached: bool, invariant: impl Place) {
         if is_reached {
             self.goal_reached(invariant);
@@ -228,10 +234,12 @@ impl ClusterHealth {
         self.healthy_since.is_none()
     }
 
-    /// Updates the state from an event, and returns true if the event is a fault, a crash or a heal.
+    /// Updates the cluster's health from an event. Returns true if the event is an injected fault, a crash or the healing of all
+    /// faults.
     ///
-    /// A node that aborts counts as a fault, but no heal is reported when it comes back. To notice that recovery, the
-    /// monitor must return [`ClusterHealth::is_faulty`] from [`Monitor::looks_around`].
+    /// A node that crashes itself (aborts), for example on a failed assertion, counts as a fault, but no heal is reported when it
+    /// restarts. To notice that recovery, the monitor must return [`ClusterHealth::is_faulty`] from [`Monitor::looks_around`],
+    /// which makes the simulator put the cluster's health in `report`.
     pub fn observe<P: Protocol>(
         &mut self,
         at: Time,

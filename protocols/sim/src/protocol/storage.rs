@@ -4,7 +4,8 @@ use super::Protocol;
 use crate::kernel::ActorIndex;
 use std::collections::VecDeque;
 
-/// One node's disk. The durable state results from applying a prefix of all writes; the rest are still in the cache.
+/// One node's simulated disk. Writes become durable in the order in which they were issued. Until then they wait in a cache, and
+/// a crash may lose them.
 #[derive(Clone, Debug)]
 pub struct Disk<P: Protocol> {
     durable: P::Durable,
@@ -75,14 +76,15 @@ impl<P: Protocol> Disk<P> {
         self.contents_with_unsynced = None;
     }
 
-    /// Erases the contents, but keeps the write count.
+    /// Erases the disk's contents, including unsynced writes. [`Self::total_write_count`] keeps its value rather than restarting
+    /// at 0.
     pub(crate) fn wipe(&mut self) {
         *self = Self { durable_write_count: self.total_write_count(), ..Self::default() };
     }
 }
 
-/// Stores the payloads of the messages in flight, indexed by message handle, and the actors' disks, indexed by actor index. They
-/// are kept outside the kernel because their types depend on the protocol.
+/// Holds the payloads of the messages in flight and the actors' disks. The simulator's core is not generic over the protocol, so
+/// it cannot hold these itself. It refers to them by index: a message handle or an actor index.
 #[derive(Clone)]
 pub struct ProtocolTypedStorage<P: Protocol> {
     pub(crate) messages: Vec<Option<P::Message>>,

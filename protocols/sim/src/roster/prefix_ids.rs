@@ -4,8 +4,8 @@ use super::{ActorKind, Roster};
 use crate::english::capitalized;
 use crate::ids::ActorId;
 
-/// Space-separated nouns that say what an actor is, as in "leader n1". An ID next to one of them, or next to the name of one of
-/// the roster's kinds, gets no prefix.
+/// Space-separated nouns that say what an actor is, as in "leader n1". [`Roster::label_ids_with_actor_kinds`] adds no label to an
+/// ID that is already next to one of them, or next to the name of one of the roster's kinds.
 const SPACE_SEPARATED_ROLE_NOUNS: &str = "node client server replica leader follower candidate primary backup learner voter member peer \
                      proposer acceptor coordinator participant owner holder head tail shard worker";
 
@@ -48,13 +48,14 @@ impl Roster {
         text
     }
 
-    /// Whether the roster has more than one actor of this kind, as with the brokers of a cluster. Always true for the default
-    /// client kind.
+    /// Whether the roster has more than one actor of this kind, as with the brokers of a cluster. It is always true for
+    /// [`ActorKind::CLIENT`], the default for clients, whose actors the roster need not list.
     fn has_several_actors_of_kind(&self, kind: ActorKind) -> bool {
         kind == ActorKind::CLIENT || self.actor_kinds.iter().filter(|(_, other)| *other == kind).count() > 1
     }
 
-    /// Whether the words around an ID say what the actor is: "broker n1", "n1, the leader" or "n1 is the controller".
+    /// Whether the words around an ID already give the actor's kind or role, so that no label need be added. Examples are "broker
+    /// n1", "n1, the leader" and "n1 is the controller".
     fn context_already_names_actor_role(
         &self,
         words_before: &[&str],

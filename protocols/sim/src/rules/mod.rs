@@ -69,7 +69,7 @@ pub struct RuleFiring {
     pub explanation: String,
     /// Where the rule is in the source code.
     pub source_location: &'static Location<'static>,
-    /// If the rule calls a learner's program, the lines of the program that ran, in ascending order and counted from 1.
+    /// The 1-based numbers of the lines that ran, in ascending order, if the rule called a user-written program. Otherwise empty.
     pub executed_program_line_numbers: Vec<u32>,
 }
 
@@ -79,7 +79,7 @@ pub struct RuleFiring {
 pub struct RuleCard {
     /// The lab's ID.
     pub lab_id: String,
-    /// The paper or manual that the rules' sections refer to.
+    /// The paper or manual that the rules come from. Each [`Rule::citation_section`] names a section of it.
     pub cited_document: String,
     /// Each role's name and what it does.
     pub roles: Vec<(String, String)>,
@@ -98,7 +98,8 @@ impl RuleCard {
     }
 }
 
-/// A state variable that a rule card lists, such as `votedFor`.
+/// A variable in the protocol's state, such as Raft's `votedFor`, as listed in the lab's summary of the protocol (its
+/// [`RuleCard`]).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StateVariable {
@@ -128,7 +129,7 @@ pub struct Rule {
 }
 
 impl Rule {
-    /// Whether the pothole with this ID changes the rule.
+    /// Whether the pothole (planted bug) with this ID changes any line of the rule's pseudocode.
     pub fn is_changed_by_pothole(&self, pothole: &str) -> bool {
         self.pseudocode_lines.iter().flat_map(|line| &line.changes).any(|change| change.pothole_id == pothole)
     }
@@ -138,9 +139,9 @@ impl Rule {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PseudocodeLine {
-    /// The correct line, with its indentation. Empty for a line that only a pothole adds.
+    /// The correct line, with its indentation. Empty if the line exists only while a pothole (planted bug) is enabled.
     pub text: String,
-    /// The buggy versions of this line, one for each pothole that changes it.
+    /// The buggy versions of this line, one for each pothole (planted bug) that changes it.
     pub changes: Vec<BuggyLineVariant>,
 }
 
@@ -148,8 +149,9 @@ pub struct PseudocodeLine {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BuggyLineVariant {
-    /// The pothole's ID.
+    /// The ID of the pothole (planted bug) that makes this change.
     pub pothole_id: String,
-    /// The buggy line, indented like the line above it. Empty if the pothole removes the line.
+    /// The line as it reads while the pothole (planted bug) is enabled. It has the indentation of the correct line that it
+    /// replaces or follows. Empty if the pothole removes the line.
     pub buggy_line: String,
 }

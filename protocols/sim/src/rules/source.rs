@@ -8,7 +8,8 @@ use std::panic::Location;
 pub struct LabSource {
     /// The lab's ID.
     pub lab_id: &'static str,
-    /// The files in the lab's folder, followed by the files that the labs of its crate share.
+    /// The lab's source files. Those in its own folder come first, followed by those that it shares with the other labs in its
+    /// crate.
     pub files: &'static [SourceFile],
 }
 
