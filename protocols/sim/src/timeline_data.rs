@@ -11,8 +11,8 @@ use smallvec::SmallVec;
 use std::fmt;
 use std::sync::Arc;
 
-/// A dynamically typed value. It is used for the arguments and results of client operations, the data in the events that a
-/// protocol reports, and the displayed fields of an actor's state.
+/// A dynamically typed value, such as an argument or result of a client operation, or a field of an event that a protocol
+/// reports.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Value {
     /// An absent key or an unknown result.
