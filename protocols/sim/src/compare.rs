@@ -31,8 +31,8 @@ impl FieldComparison {
         }
     }
 
-    /// Merges the comparisons of two parts of a value into a comparison of the whole. `Equal` defers to the other result, and two
-    /// other results that disagree give `Conflicting`.
+    /// Merges the comparisons of two parts of a value into a comparison of the whole. If either is `Equal`, the result is the
+    /// other one. Otherwise the result is their common value if they agree, and `Conflicting` if they do not.
     pub fn combine(self, other: Self) -> Self {
         match (self, other) {
             (FieldComparison::Equal, relation) | (relation, FieldComparison::Equal) => relation,

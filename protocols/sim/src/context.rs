@@ -239,8 +239,8 @@ impl<P: Protocol> Context<'_, P> {
         self.kernel.rule_firings.is_some()
     }
 
-    /// Records which lines of a learner's program ran, by attaching their numbers to the latest [rule firing](Self::rule) of the
-    /// current event. Does nothing if this event has no recorded firing.
+    /// Records the numbers of the lines of a learner's program that ran. They are attached to the record of the latest call to
+    /// [`Self::rule`] in the current event. Does nothing if there is no such record.
     pub fn record_executed_program_lines(&mut self, lines: Vec<u32>) {
         let last = self.kernel.rule_firings.as_mut().and_then(|firings| firings.last_mut());
         if let Some(firing) = last.filter(|firing| firing.event == self.current_event) {
@@ -329,8 +329,8 @@ impl<P: Protocol> Context<'_, P> {
         );
     }
 
-    /// Returns the ID of this node's Byzantine behaviour, or `None` if it is honest. A behaviour that only alters outgoing
-    /// messages need not check this, and can be implemented in [`Protocol::bend`] instead.
+    /// Returns the ID of this node's Byzantine behaviour, or `None` if it is honest. To implement a behaviour that only tampers
+    /// with outgoing messages, a lab can define [`Protocol::bend`] instead of calling this in its handlers.
     pub fn byzantine_behaviour(&self) -> Option<&str> {
         self.kernel.byzantine_behaviour_of(self.actor_index)
     }
@@ -342,14 +342,14 @@ impl<P: Protocol> Context<'_, P> {
             .is_some_and(|target| self.kernel.byzantine_behaviour_towards(self.actor_index, target).is_some())
     }
 
-    /// The number of nodes, including spares.
+    /// The number of nodes, including spare nodes, which are switched off when the run begins.
     pub fn node_count(&self) -> u16 {
         self.kernel.node_count()
     }
 }
 
-/// Records a rule firing and its note for [`Context::rule`]. It is a separate, non-generic function so that it is compiled once
-/// rather than for every lab and call site.
+/// Does the work of [`Context::rule`]: records that an actor applied a protocol rule, with the explanation `text`. It is a
+/// separate, non-generic function so that it is compiled once rather than for every lab and call site.
 #[cold]
 #[inline(never)]
 #[track_caller]

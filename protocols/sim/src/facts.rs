@@ -32,7 +32,7 @@ pub struct FactRecord<'a> {
     pub values: LazyFactValues<'a>,
     /// The sentence that describes the fact to the user.
     pub sentence: LazyFactDescription<'a>,
-    /// Whether the fact is significant: when the user steps to the next significant event, playback stops at this fact.
+    /// Whether playback stops at this fact when the user skips to the next significant event.
     pub matters: bool,
 }
 
@@ -64,8 +64,8 @@ pub struct LazyFactDescription<'a> {
     cache: OnceCell<String>,
 }
 
-/// Where a fact's contents are stored: at an index in the list of protocol facts or, if the kernel reported the fact, in a
-/// ready-made sentence.
+/// A reference to a fact's contents. For a fact from the protocol, this is its list and its index in that list. For a fact from
+/// the kernel, it is the sentence that describes it.
 #[derive(Clone, Copy)]
 enum FactContentsRef<'a> {
     ProtocolFact(&'a dyn FactColumn, usize),
@@ -128,7 +128,7 @@ impl PartialEq for FactRecord<'_> {
     }
 }
 
-/// The metadata stored for every fact.
+/// The protocol-independent part of a reported fact: its time, event and actor, and where its contents are stored.
 #[derive(Clone, Copy, Debug)]
 struct FactMetadata {
     at: Time,
@@ -141,7 +141,8 @@ struct FactMetadata {
     is_significant: bool,
 }
 
-/// All facts of a run, in order.
+/// All the facts of a run, in the order reported. A fact is something that an actor or the kernel reported, such as becoming
+/// leader or crashing.
 #[derive(Default)]
 pub struct FactLog {
     metadata: PagedVec<FactMetadata>,
@@ -149,7 +150,8 @@ pub struct FactLog {
     protocol_facts: Option<Box<dyn FactColumn>>,
     /// The name and user-facing description of each fact that the kernel reported, such as a crash.
     kernel_facts: Vec<(&'static str, Arc<str>)>,
-    /// The display titles and aliases of the lab that reported these facts; see [`Trace::names`](crate::Trace::names).
+    /// The lab's table of user-facing names for its IDs, such as those of its facts and roles. See
+    /// [`Trace::names`](crate::Trace::names).
     pub(crate) display_names: DisplayNames,
 }
 
@@ -249,17 +251,19 @@ impl FactLog {
         Some((place.at, place.actor, place.storage_index as usize))
     }
 
-    /// Returns the number of leading facts whose time satisfies `is_early_enough`, by binary search.
+    /// Returns how many facts at the start of the log have a time that satisfies `is_early_enough`. This is a binary search, so
+    /// the predicate must be true up to some time and false after it.
     pub(crate) fn count_leading_facts_by_time(&self, is_early_enough: &dyn Fn(Time) -> bool) -> usize {
         partition_point(&self.metadata, |index| is_early_enough(index.at))
     }
 
-    /// Returns the index of the first fact at or after an event.
+    /// Returns the index of the first fact that was reported during `event` or a later event. Returns the log's length if there
+    /// is none.
     pub fn first_fact_index_from_event(&self, event: EventId) -> usize {
         partition_point(&self.metadata, |index| u64::from(index.event_index) < event.0)
     }
 
-    /// Iterates over the facts of one event.
+    /// Iterates over the facts that were reported while `event` was being handled.
     pub fn iter_for_event(&self, event: EventId) -> crate::paged_vec::Iter<'_, FactLog> {
         self.range(
             self.first_fact_index_from_event(event)
@@ -342,7 +346,7 @@ trait FactColumn: Send + Sync {
     fn as_any_ref(&self) -> &dyn Any;
 }
 
-/// The facts that a protocol reported, stored in the protocol's own type `F`.
+/// The list of facts (notable occurrences, such as becoming leader) that a protocol reported, stored as its own type `F`.
 #[derive(Clone)]
 struct TypedFactColumn<F> {
     facts: PagedVec<F>,

@@ -29,7 +29,7 @@ pub struct PlotSeries {
     pub quantity: PlottedQuantity,
 }
 
-/// A quantity that changes over the time of a run.
+/// A quantity that a [`Plot`] can draw against simulated time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlottedQuantity {
     /// Successful operations per second.
@@ -43,7 +43,7 @@ pub enum PlottedQuantity {
     Latency(u16),
     /// The term, view or epoch of each node's current role.
     TermOrViewNumber,
-    /// One numeric value of a fact, as last reported by each actor.
+    /// A number that actors report as part of a fact, such as a queue length. The plot uses each actor's most recent report.
     Fact {
         /// The fact's name.
         name: &'static str,
@@ -63,19 +63,20 @@ pub struct Figure {
     pub title: &'static str,
     /// The citation, with the figure or table number.
     pub source: &'static str,
-    /// A sentence or two on what the figure shows, and why our version differs from the paper's if it does.
+    /// A sentence or two on what the figure shows. If the simulated figure differs from the paper's, it also says why.
     pub doc: &'static str,
     /// The horizontal axis.
     pub x: Axis,
     /// The vertical axis.
     pub y: Axis,
-    /// The reference curves (or table columns) that the simulated ones are compared with. Despite the field's name, some are
-    /// derived from a formula or are our own; [`crate::Protocol::CURVE_SOURCES`] says which.
+    /// The reference curves that the simulated ones are compared with. For a table, each column is one curve. Not all were
+    /// published: some are derived from a formula, and some are this project's own numbers. [`crate::Protocol::CURVE_SOURCES`]
+    /// says which.
     pub published: &'static [ReferenceCurve],
     /// How the simulated curves, which are compared with the reference curves, are computed.
     pub ours: FigureReproductionMethod,
-    /// A description, for users, of how far the tests allow our results to deviate from the reference values, such as `medians
-    /// within a quarter`.
+    /// Text that tells users how far the tests allow the simulated results to deviate from the reference values, such as `within
+    /// 3 %`.
     pub tolerance: &'static str,
 }
 
@@ -88,8 +89,8 @@ pub struct Axis {
     pub unit: &'static str,
     /// Whether the scale is logarithmic.
     pub log: bool,
-    /// For a categorical axis, the names of the values 0, 1, 2, …. A figure with a categorical `x` is drawn as grouped bars,
-    /// with the published value next to ours.
+    /// For a categorical axis, the names of the values 0, 1, 2, …. A figure with a categorical `x` is drawn as grouped bars, with
+    /// the published value next to the simulated one.
     pub categories: &'static [&'static str],
 }
 
@@ -118,7 +119,8 @@ pub enum CurveDataSource {
 pub struct CurveProvenance {
     /// The figure's ID.
     pub figure_id: &'static str,
-    /// The curve's name. An empty name stands for every reference curve that has no entry of its own.
+    /// The curve's name. If it is empty, this provenance is the default for the figure's reference curves that are not listed by
+    /// name.
     pub curve_name: &'static str,
     /// Whether the curve's numbers were published, derived from a published formula, or produced by this project.
     pub provenance: CurveDataSource,
@@ -127,7 +129,7 @@ pub struct CurveProvenance {
 /// A computed point of a figure, as `(curve index, x, y)`.
 pub type CurvePoint = (usize, f64, f64);
 
-/// How Potholes computes its own version of a published figure.
+/// How the simulator computes the curves that reproduce a published figure.
 #[derive(Clone, Copy, Debug)]
 pub enum FigureReproductionMethod {
     /// The cumulative distribution of a per-run measure over many seeds, with one curve for each entry of `settings` and the
@@ -143,8 +145,8 @@ pub enum FigureReproductionMethod {
         /// How long each run is.
         length: Span,
     },
-    /// A parameter sweep: for each value of `parameter` on the x axis, plots a statistic (such as the mean) of a measure over
-    /// many seeds.
+    /// A parameter sweep. For each value of `parameter` on the x axis, it simulates many seeds and computes the number `measure`
+    /// from each run. It plots a statistic of those numbers, such as the mean.
     Along {
         /// The ID of the parameter that varies along the x axis.
         parameter: &'static str,
@@ -180,7 +182,8 @@ pub struct CurveScenario {
     pub name: &'static str,
     /// Parameter assignments, such as `election_min=150ms`.
     pub set: &'static [&'static str],
-    /// Timed commands: `2s crash @leader`. With a range, as in `2s..2.075s crash @leader`, each seed picks a random time.
+    /// The commands to issue in each run, each preceded by its time, such as `2s crash @leader`. If the time is a range, as in
+    /// `2s..2.075s crash @leader`, each seed picks a random time within it.
     pub at: &'static [&'static str],
 }
 

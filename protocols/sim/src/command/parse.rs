@@ -40,7 +40,8 @@ pub fn parse_command(text: &str) -> Result<Command, CommandError> {
     Ok(command)
 }
 
-/// Parses a scheduled command, as stored in scripts and links: `1.5s cut n1 n2 | n3`, `off 2s+3 crash n1`.
+/// Parses a command preceded by its time, as stored in scripts and links, such as `1.5s cut n1 n2 | n3`. In `off 2s+3 crash n1`,
+/// `off` marks the command as disabled, and `+3` runs it after three of the events at 2 s.
 ///
 /// # Errors
 /// As for [`parse_command`], or if the text does not start with a time.

@@ -85,7 +85,8 @@ pub struct LinkQualityOverrides {
 pub enum ClockChange {
     /// `step +200ms`: steps the wall clock by this many nanoseconds.
     Step(i64),
-    /// `drift 200ppm`: sets the drift of both clocks, in parts per billion.
+    /// `drift 200ppm`: sets the drift rate of the actor's wall clock and monotonic clock. The value is stored in parts per
+    /// billion, so 200 ppm is 200,000.
     Drift(i64),
 }
 
@@ -117,10 +118,12 @@ pub enum Command {
         who: ActorSelector,
         /// How many unsynced writes survive, or `None` for a random number.
         keep: Option<u32>,
-        /// Whether the first lost write is left partly written (torn), which the node is told at recovery.
+        /// Whether the first of the unsynced writes that the crash loses is left partly written (torn). The node learns of a torn
+        /// write when it recovers.
         torn: bool,
     },
-    /// `restart n1`: starts a crashed node, which recovers from its disk alone. Also starts a spare.
+    /// `restart n1`: starts a crashed node, which recovers only what is on its disk. It also starts a spare node, which is
+    /// switched off when the run begins.
     Restart(ActorSelector),
     /// `pause n1 [for 300ms]`: freezes an actor. Its incoming events are queued.
     Pause {
@@ -165,7 +168,7 @@ pub enum Command {
         who: ActorSelector,
         /// The ID of the Byzantine behaviour to start, or `off` to make the actor honest again.
         how: Arc<str>,
-        /// The actors that it misbehaves towards. Empty means all.
+        /// The actors towards which the Byzantine actor misbehaves. Empty means all actors.
         to: Vec<ActorSelector>,
         /// How long the actor misbehaves, or `None` if it does until another command stops it.
         span: Option<Span>,
@@ -207,9 +210,11 @@ pub enum Command {
         /// The ID of the Byzantine behaviour that alters the message.
         how: Arc<str>,
     },
-    /// `hold n1→n2`, `hold all`: keeps messages on these links until they are delivered manually or released.
+    /// `hold n1→n2`, `hold all`: stops messages on these links from arriving. They wait until a `deliver` or `release` command
+    /// lets them through.
     Hold(LinkSelector),
-    /// `release`, `release n1→n2`: delivers the held messages now, in their original arrival order.
+    /// `release`, `release n1→n2`: ends a `hold`, and delivers the messages that it held back now, in their original arrival
+    /// order.
     Release(LinkSelector),
     /// `fire n2 election`: fires a timer now.
     Fire {
@@ -225,12 +230,13 @@ pub enum Command {
         /// The setting's new value, as the user typed it.
         value: Arc<str>,
     },
-    /// `redraw 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected.
-    /// The same number always gives the same future.
+    /// `redraw 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected. The
+    /// number is the new seed, so the same number always gives the same choices.
     Redraw(u32),
     /// `heal` ends all faults. `heal n1 n2 n3` ends only the faults of these nodes.
     Heal(Vec<ActorSelector>),
-    /// A lab's own command (a *verb*) or a manual client request: `put c1 x=1`, `transfer n2`, `add n6`.
+    /// A command that the lab defines, such as `transfer n2` or `add n6`. This includes requests that the user makes a client
+    /// send, such as `put c1 x=1`.
     Verb {
         /// The command's first word.
         verb: Arc<str>,
@@ -239,8 +245,8 @@ pub enum Command {
         /// The arguments after the target, such as `x=1` in `put c1 x=1`.
         words: Vec<Arc<str>>,
     },
-    /// `site east n1 n2 c1`: defines a site with exactly these members. Its name can then be used in place of an actor: `cut
-    /// east | west`, `crash east`, `link east→west loss 10%`, `@leader in east`.
+    /// `site east n1 n2 c1`: defines a site (a location, such as a data centre) with exactly these members. Its name can then be
+    /// used in place of an actor: `cut east | west`, `crash east`, `link east→west loss 10%`, `@leader in east`.
     Site {
         /// The site's name.
         name: Arc<str>,
@@ -433,8 +439,8 @@ pub const COMMAND_ALIASES: &[(&str, &str)] = &[
     ("reseed", "redraw"),
 ];
 
-/// Returns the name that users see for the built-in command with ID `word`, such as `partition` for `cut`. A word without an
-/// alias is returned unchanged.
+/// Returns the name that users see for a built-in command, given its ID. For example, the ID `cut` is shown as `partition`. Any
+/// word that has no such alias is returned unchanged.
 pub fn display_name_for_command(word: &str) -> &str {
     COMMAND_ALIASES.iter().find(|(_, id)| *id == word).map_or(word, |(alias, _)| alias)
 }
@@ -445,7 +451,7 @@ pub fn command_id_for_alias(word: &str) -> &str {
     COMMAND_ALIASES.iter().find(|(alias, _)| *alias == word).map_or(word, |(_, id)| id)
 }
 
-/// The kernel's commands as they are shown to users.
+/// Iterates over the names of the simulator's built-in commands as users see them, such as `partition` instead of the ID `cut`.
 pub fn kernel_command_display_names() -> impl Iterator<Item = &'static str> + Clone {
     KERNEL_COMMAND_IDS.iter().map(|word| display_name_for_command(word))
 }

@@ -80,7 +80,8 @@ struct CommandValidator<'a> {
     byzantine_behaviours: &'static [&'static str],
     lab_commands: &'static [CommandSpec],
     lab_command_validator: LabCommandValidator,
-    /// The run's sites, or `None` if sites are not checked.
+    /// The names of the sites (locations, such as data centres) that the run defines. `None` when validating saved commands,
+    /// which may name sites that no longer exist.
     site_names: Option<&'a [&'a str]>,
 }
 
@@ -160,8 +161,9 @@ impl CommandValidator<'_> {
         }
     }
 
-    /// Checks that `name` is one of the lab's timers or one that the learner's program sets. If the lab runs such a program, only
-    /// newly typed commands are checked, so that a saved run stays valid when the program renames a timer.
+    /// Checks that `name` is one of the lab's timers, or one that the learner's program sets. If the nodes run such a program,
+    /// any name is accepted in a saved command, so that a saved run stays valid when the program renames a timer. Any name is
+    /// also accepted if the program computes its timer names.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
         let Some(ProgramTimers { literal_timer_names, has_computed_timer_names }) =
             (self.timers_of_user_program)(self.parameters)

@@ -80,14 +80,16 @@ impl ActorSelector {
     }
 }
 
-/// Whether `word` is a valid name for a message kind, timer, Byzantine behaviour, parameter or verb.
+/// Whether `word` is a valid name for a message kind, timer, Byzantine behaviour, parameter or lab-specific command. A name
+/// starts with a letter and has at most 40 ASCII letters, digits, underscores and hyphens.
 pub(super) fn is_valid_name(word: &str) -> bool {
     word.len() <= 40
         && word.starts_with(|c: char| c.is_ascii_alphabetic())
         && word.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_' || b == b'-')
 }
 
-/// Parses a duration, subject to the time module's limit of 1000 hours.
+/// Parses a duration such as `300ms`. Returns `None` if it is malformed or longer than 1000 hours, the most that parsing a
+/// [`Span`] allows.
 fn parse_duration(word: &str) -> Option<Span> {
     word.parse().ok()
 }
@@ -162,7 +164,7 @@ impl<'a> WordCursor<'a> {
         }
     }
 
-    /// The position of the next word, where the command's name is word 1.
+    /// The number of the next word within the command, for error messages. The command's name is word 1.
     fn next_word_ordinal(&self) -> u16 {
         (self.next_index + 2) as u16
     }

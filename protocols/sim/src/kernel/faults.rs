@@ -31,7 +31,8 @@ pub(crate) enum ProtocolDependentEffect {
     WipeDisk(ActorIndex),
     /// Copy the payload of the message `from_handle` to its duplicate, `to_handle`.
     CopyMessagePayload { from_handle: u32, to_handle: u32 },
-    /// Tell the monitor that a `heal` command has finished. `is_whole_cluster` is false if it covered only some nodes.
+    /// Tell the lab's monitor, which checks its guarantees, that a `heal` command has ended the faults. `is_whole_cluster` is
+    /// false if the command covered only some nodes.
     NotifyMonitorOfHeal { is_whole_cluster: bool },
 }
 
@@ -372,14 +373,15 @@ impl Kernel {
         (lie.targets.is_empty() || lie.targets.contains(&to)).then(|| Arc::clone(&lie.behaviour))
     }
 
-    /// Returns an actor's Byzantine behaviour, regardless of its targets.
+    /// Returns the ID of an actor's Byzantine behaviour, or `None` if the actor is honest. The behaviour is returned even if it
+    /// applies only towards some actors.
     #[inline]
     pub(crate) fn byzantine_behaviour_of(&self, actor_index: ActorIndex) -> Option<&str> {
         self.actor(actor_index).byzantine_fault.as_ref().map(|lie| &*lie.behaviour)
     }
 
-    /// Whether a Byzantine node that censors clients censors `client`. It censors the clients that its `lie` command names, or
-    /// c1 if the command names none.
+    /// Whether `client` is a victim of `byzantine_node`, assuming that the node's behaviour is to censor clients. The victims are
+    /// the clients named in the `lie` command that made it Byzantine, or `c1` if it names none.
     pub(crate) fn is_censoring_client(&self, byzantine_node: ActorIndex, client: ActorId) -> bool {
         let Some(lie) = &self.actor(byzantine_node).byzantine_fault else { return false };
         let mut named = lie
@@ -478,7 +480,8 @@ impl Kernel {
         self.deliver_held_messages(&directions) || any
     }
 
-    /// Delivers the messages held on these links now, one nanosecond apart, in their original arrival order.
+    /// Delivers the messages that a `hold` command stopped on these links. They arrive from now on, one nanosecond apart, in
+    /// their original arrival order. Returns whether there were any.
     fn deliver_held_messages(&mut self, directions: &[(ActorIndex, ActorIndex)]) -> bool {
         let mut held: Vec<u32> = self.in_flight_messages.matching_handles(|flight| {
             flight.stage == DeliveryStage::HeldOnLink && directions.contains(&(flight.from, flight.to))
@@ -493,7 +496,7 @@ impl Kernel {
         !held.is_empty()
     }
 
-    /// Delivers a message now, even over a held link.
+    /// Delivers a message now, even if a `hold` command is blocking its link.
     fn deliver_message_now(&mut self, handle: u32) {
         let flight = *self.in_flight_messages.get(handle);
         self.reschedule_arrival(handle, self.now(), PlannedDeliveryOutcome::Deliver);
@@ -603,17 +606,18 @@ impl Kernel {
 
     // --- heal ---
 
-    /// Restarts random fault injection (chaos) after a `heal` that the chaos plan itself issued, so that the plan's Byzantine
-    /// faults can follow. A user's `heal` stops chaos permanently.
+    /// Resumes random fault injection, which every `heal` stops. Called after each randomly generated command, so that a
+    /// generated `heal` does not cancel the Byzantine faults planned after it. A user's `heal` stops random faults permanently.
     pub(crate) fn resume_random_faults(&mut self) {
         if std::mem::take(&mut self.is_chaos_stopped) {
             self.update_next_command();
         }
     }
 
-    /// Stops random fault injection (chaos), ends partitions, message loss, holds, pauses, slowdowns, clock drift, Byzantine
-    /// behaviour and disk faults, and restarts crashed nodes. If `selectors` is not empty, only the selected nodes, the clients
-    /// and the links among them are healed. Lost data and clock offsets remain.
+    /// Carries out a `heal` command: stops random fault injection, ends the active faults and restarts crashed nodes. That covers
+    /// partitions, degraded or held links, pauses, slowdowns, clock drift, Byzantine behaviour and disk faults. Lost data and
+    /// clock offsets remain. If `selectors` is not empty, only the selected nodes, the clients and the links among them are
+    /// healed.
     ///
     /// A node with an unreported disk failure would abort later, and nothing would restart it, so it is crashed and restarted
     /// now.
@@ -677,8 +681,8 @@ impl Kernel {
         effects.push(ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster });
     }
 
-    /// Whether no fault is active and the run's random fault injection (chaos) is either off or stopped by a heal. Faults may
-    /// have been healed or have ended by themselves.
+    /// Whether no fault is active and random fault injection is off or has been stopped by `heal`. It does not matter whether
+    /// earlier faults were healed or ended by themselves.
     pub fn is_cluster_fault_free(&self) -> bool {
         let is_well = |actor_index: ActorIndex| {
             let actor = self.actor(actor_index);
@@ -696,7 +700,8 @@ impl Kernel {
             && self.actor_indices().all(is_well)
     }
 
-    /// Removes the partitions among the `healed` actors. Their partitions from other actors remain, as separate partitions.
+    /// Reconnects the `healed` actors with each other. A healed actor that was cut off from an actor outside that list stays cut
+    /// off from it, so one partition may be split into several.
     fn heal_partitions_among(&mut self, healed: &[ActorIndex]) {
         let cuts = std::mem::take(&mut self.links.partitions);
         for cut in cuts {

@@ -16,7 +16,7 @@ pub(crate) enum PlannedDeliveryOutcome {
 /// The delivery stage of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeliveryStage {
-    /// Waiting for the sender's sync. It has no message ID yet.
+    /// The message will be sent when its sender's disk sync completes. It gets its message ID only then.
     AwaitingSync,
     InFlight,
     /// The message is waiting on a link that a `hold` command has blocked.
@@ -49,8 +49,8 @@ pub(crate) struct InFlightMessage {
     pub may_cross_held_link: bool,
     /// Changes whenever the arrival is rescheduled, which invalidates older queue entries.
     pub arrival_generation: u32,
-    /// The message's sequence number among the messages, timers and other events that its sender scheduled at the same instant.
-    /// It breaks ties in the event order and keys the message's random draws.
+    /// The message's sequence number among all the events that its sender scheduled at the same simulated time, including timers.
+    /// It breaks ties in the event order. It is also part of the seed for random choices about the message, such as its latency.
     pub send_order_within_instant: u32,
 }
 
@@ -95,8 +95,8 @@ impl InFlightMessages {
         }
     }
 
-    /// Marks a message as finished and frees its handle. Its payload, which is stored outside the kernel, remains until the
-    /// handle is reused.
+    /// Removes a message that has been delivered or lost, and frees its handle. Its payload is stored outside the kernel and
+    /// remains there until the handle is reused.
     #[inline]
     pub fn remove(&mut self, handle: u32) {
         self.heap_bytes = self.heap_bytes.saturating_sub(u64::from(self.get(handle).heap_bytes));
@@ -115,7 +115,8 @@ impl InFlightMessages {
         self.heap_bytes
     }
 
-    /// Returns the handles of the sent messages that satisfy `predicate`, in arbitrary order.
+    /// Returns the handles of the messages in flight that satisfy `predicate`, in arbitrary order. Messages that still wait for
+    /// their sender's disk sync are left out.
     pub fn matching_handles(&self, predicate: impl Fn(&InFlightMessage) -> bool) -> Vec<u32> {
         let on_its_way = |flight: &InFlightMessage| {
             !matches!(flight.stage, DeliveryStage::AwaitingSync | DeliveryStage::Finished)
@@ -124,7 +125,8 @@ impl InFlightMessages {
         (0..).zip(&self.slab).filter(|(_, flight)| on_its_way(flight)).map(|(handle, _)| handle).collect()
     }
 
-    /// Returns the handles of all sent messages still in flight, oldest first.
+    /// Returns the handles of the messages in flight, oldest first. Messages that still wait for their sender's disk sync are
+    /// left out.
     pub fn handles_oldest_first(&self) -> Vec<u32> {
         let mut live = self.matching_handles(|_| true);
         live.sort_by_key(|handle| self.get(*handle).id);

@@ -6,7 +6,7 @@ use crate::ordered::SortedMap;
 use crate::time::{Span, Time};
 use std::sync::Arc;
 
-/// The state of one directed link that every message must check.
+/// The faults on one directed network link. They are looked up for every message that is sent over it.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Link {
     /// The number of partitions that block this link.
@@ -17,7 +17,7 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    /// Whether the link is neither partitioned nor held.
+    /// Whether messages can cross the link: neither a partition nor a `hold` command blocks it.
     #[inline]
     pub fn is_open(self) -> bool {
         self.blocking_partition_count == 0 && !self.is_holding_messages
@@ -37,7 +37,8 @@ struct QualityOverride {
 pub(crate) struct LinkQueueState {
     /// When the sender will finish transmitting its backlog.
     pub busy_until: Time,
-    /// The latest scheduled arrival on an in-order link.
+    /// When the last message sent on this in-order link is due to arrive. The next message is scheduled after it, so that it
+    /// cannot overtake.
     pub latest_scheduled_arrival: Time,
 }
 
@@ -168,12 +169,13 @@ impl LinkTable {
         }
     }
 
-    /// Iterates over the directed links whose quality is overridden.
+    /// Iterates over the links, as `(from, to)`, whose delay, loss, duplication, reordering or bandwidth a command has changed.
     pub fn links_with_quality_override(&self) -> impl Iterator<Item = (ActorIndex, ActorIndex)> {
         self.quality_overrides.keys().copied()
     }
 
-    /// Returns the links, as `(from, to)`, whose current quality override was set by the fault with this generation number.
+    /// Returns the links, as `(from, to)`, whose current conditions (such as delay and loss) were set by one particular fault.
+    /// `fault_generation` is the number that identifies that fault.
     pub fn links_overridden_by_fault(&self, fault_generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
         let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == fault_generation;
         self.quality_overrides.iter().filter(by).map(|(link, _)| *link).collect()

@@ -46,13 +46,16 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use step::NextCommand;
 
-/// An actor's index in the cluster. Nodes come first, then spares, then clients.
+/// An actor's index in the cluster. The initial nodes come first, then the spare nodes (which start switched off), then the
+/// clients.
 pub(crate) type ActorIndex = u16;
 
-/// A run stops as stuck after this many events at one instant.
+/// The maximum number of events at one simulated time. A run that reaches it is stopped, because its events keep triggering each
+/// other without time advancing.
 pub(crate) const MAX_EVENTS_PER_INSTANT: u32 = 1_000_000;
 
-/// A run stops as stuck with more messages than this in flight, before held or delayed messages exhaust memory.
+/// The maximum number of messages in flight. A run that exceeds it is stopped, so that messages piling up behind a `hold` or a
+/// long delay cannot exhaust memory.
 pub(crate) const MAX_MESSAGES_IN_FLIGHT: usize = 100_000;
 
 /// The protocol-independent state of one run.
@@ -60,7 +63,7 @@ pub(crate) const MAX_MESSAGES_IN_FLIGHT: usize = 100_000;
 pub struct Kernel {
     rng_key_prefixes: SeedHashByPurpose,
     now: Time,
-    /// The number of events so far at the current instant, excluding commands.
+    /// The number of events processed since simulated time last advanced, excluding commands.
     event_count_at_current_instant: u32,
     event_count: u64,
     /// The extra CPU cost that handlers have reported during the current call to `advance`, in units of one typical event. It
@@ -68,14 +71,15 @@ pub struct Kernel {
     pub(crate) extra_cpu_event_equivalents: u64,
     /// Why a handler has halted the run, if one has.
     pub(crate) halt_reason: Option<Arc<str>>,
-    /// The protocol rules that have fired while events are replayed in order to explain them. `None` outside such a replay.
+    /// A record of each protocol rule that an actor applied, used to explain events to the user. It is collected only while
+    /// events are replayed for that purpose, and is otherwise `None`.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
-    /// What remains of the run's resource budgets: token buckets, shared by all nodes, that limit what untrusted programs may
-    /// use.
+    /// The remaining balance of each resource budget. A budget is a token bucket, shared by all nodes, that limits what the
+    /// user-written programs on them may consume.
     pub(crate) remaining_program_budgets: crate::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
     pub(crate) actor_counts: ActorCounts,
-    /// The number of nodes, including spares.
+    /// The number of nodes, including spare nodes, which are switched off when the run begins.
     node_count: u16,
     pub(crate) network: Arc<Network>,
     pub(crate) disk_sync_latency_range: (Span, Span),
@@ -94,7 +98,7 @@ pub struct Kernel {
     next_scripted_command_index: u32,
     pub(crate) chaos_commands: Arc<[TimedCommand]>,
     next_chaos_command_index: u32,
-    /// The next command from either `scripted_commands` or `chaos_commands`.
+    /// The command that is due next, whether it comes from the run's script or from the randomly generated faults.
     next_scripted_or_chaos_command: Option<NextCommand>,
     /// The timer expiry, disk notification or lab command that the next `KernelStep::HandleInput` passes to its actor. Messages
     /// use `KernelStep::DeliverMessage` instead.
@@ -103,7 +107,7 @@ pub struct Kernel {
     issued_lab_commands: Arc<Vec<IssuedLabCommand>>,
     /// Whether a `heal` command has stopped the run's random fault injection (`chaos_commands`).
     is_chaos_stopped: bool,
-    /// The time of the last heal of the whole cluster.
+    /// When a `heal` command last ended the faults of the whole cluster. `None` if none has.
     pub(crate) healed_at: Option<Time>,
 }
 
@@ -257,7 +261,7 @@ impl Kernel {
         matches!(self.actor(actor_index).status, ActorStatus::Up | ActorStatus::Paused)
     }
 
-    /// Gives each actor its inherent clock skew and drift, at the start of the run.
+    /// Gives each actor's clock the offset and drift that it has without any injected fault. Called at the start of the run.
     pub(crate) fn init_clock_inaccuracies(
         &mut self,
         mut error_for_actor: impl FnMut(ActorId, &mut KeyedRng) -> InherentClockError,
@@ -445,8 +449,9 @@ impl Kernel {
         id
     }
 
-    /// Returns the position in the run at which to schedule a command that the user issues now. It picks the roundest time from
-    /// now until just before the next event (1.2 s rather than 1.1873 s), or the current position if there is no gap.
+    /// Returns the position in the run at which to schedule a command that the user issues now. Among the times from now until
+    /// just before the next event, it picks the one with the fewest digits, such as 1.2 s rather than 1.1873 s. If the next event
+    /// is due immediately, it returns the current position.
     pub(crate) fn position_for_user_command(&mut self) -> RunPosition {
         let now = self.run_position();
         match self.peek_next_time_and_actor() {

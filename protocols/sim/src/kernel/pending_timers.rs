@@ -9,21 +9,23 @@ use crate::time::{Span, Time};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
-/// Up to this many timers, a linear search is as fast as an index lookup.
+/// The maximum number of pending timers that an actor searches linearly. With more, it builds an index, which would be no faster
+/// below this size.
 const MAX_TIMERS_FOR_LINEAR_SEARCH: usize = 16;
 
 /// A pending timer.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingTimer {
     pub packed_timer_id: u64,
-    /// Changes whenever the timer is set, which invalidates an earlier expiry still queued at a busy node.
+    /// A number that changes each time the timer is set or rescheduled. An expiry that waits in a busy node's queue carries this
+    /// number, and is discarded if the number has changed since.
     pub generation: u32,
     /// The expiry time on the node's monotonic clock.
     pub deadline: Time,
     pub duration: Span,
     pub is_shown_in_ui: bool,
-    /// The timer's sort key in the event queue, which includes its due time in simulated time. If the clock's rate changes, only
-    /// that time changes.
+    /// The timer's sort key in the event queue, which includes the simulated time at which it is due. If the clock's drift
+    /// changes, the due time is recomputed and the key's tie-breakers stay the same.
     pub event_queue_key: EventQueueKey,
     pub set_by_event: EventId,
 }
@@ -38,13 +40,15 @@ pub(crate) struct TimerQueueEntry {
 #[derive(Clone, Copy, Debug)]
 struct TimerSlot {
     timer: PendingTimer,
-    /// The timer's queue entry, which is never later than its due time. `None` once the entry has been popped.
+    /// The timer's entry in the event queue, or `None` once that has been popped. The entry may be due before the timer, but
+    /// never after it, because postponing a timer leaves its old entry in place.
     queue_entry: Option<TimerQueueEntry>,
     /// The timer's sequence number among the actor's timers; lower is older. Rescheduling a pending timer does not change it.
     creation_order: u32,
 }
 
-/// Finds a timer's index in `PendingTimers::timer_slots` from its packed ID or from the generation of its event queue entry.
+/// Lookup tables for finding a timer's index in `PendingTimers::timer_slots`. One is keyed by the timer's ID (the protocol's
+/// timer encoded as a `u64`), and the other by the generation number of its event queue entry.
 #[derive(Clone, Debug, Default)]
 struct TimerLookupIndex {
     index_by_timer_id: BTreeMap<u64, usize>,
@@ -94,7 +98,7 @@ impl PendingTimers {
         self.index_of(packed_id).map(|index| &self.timer_slots[index].timer)
     }
 
-    /// Returns the timer at index `index` and its queue entry.
+    /// Returns the timer at `index`, and its entry in the event queue if it has one.
     #[inline]
     pub fn timer_mut_with_queue_entry(
         &mut self,
@@ -112,7 +116,8 @@ impl PendingTimers {
         }
     }
 
-    /// Returns the index of the timer whose event queue entry has this generation.
+    /// Returns the index of the timer that an event queue entry belongs to, if any. `generation` is the number that identifies
+    /// the entry.
     #[inline]
     pub fn index_for_queue_generation(&self, generation: u32) -> Option<usize> {
         match &self.lookup_index {
@@ -123,7 +128,8 @@ impl PendingTimers {
         }
     }
 
-    /// Whether the event queue entry with this generation belongs to a pending timer and matches that timer's current due time.
+    /// Whether the event queue entry identified by `generation` is up to date. It is not if its timer has been cancelled, or
+    /// rescheduled to another time.
     pub fn is_queue_entry_current(&self, generation: u32) -> bool {
         let alarm = self.index_for_queue_generation(generation).map(|index| &self.timer_slots[index]);
         alarm.is_some_and(|alarm| {

@@ -13,9 +13,9 @@ use crate::time::Time;
 /// The maximum number of children of an entry in the heap.
 const HEAP_ARITY: usize = 4;
 
-/// The sort key of a scheduled event. Events are ordered by due time, then by target actor, originating actor, the originator's
-/// sequence number within that instant, and the time of scheduling. The middle three are packed into one word, so a comparison
-/// involves only three integers.
+/// The sort key of a scheduled event. Events are ordered by due time. Ties are broken by target actor, originating actor, the
+/// originator's sequence number and finally the time of scheduling. The two actors and the sequence number are packed into one
+/// `u64`, so a comparison involves only three integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EventQueueKey {
     due_nanos: u64,
@@ -57,8 +57,8 @@ impl EventQueueKey {
     }
 }
 
-/// Something that the event queue holds until it is due. Its generation or incarnation, if it has one, reveals whether it has
-/// become stale in the meantime.
+/// An event that waits in the event queue until it is due. Most variants carry a generation or incarnation number. If that no
+/// longer matches the current one, for example after a crash or a rescheduling, the event is stale and is skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ScheduledEvent {
     /// A message arrives or is lost.

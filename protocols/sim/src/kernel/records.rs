@@ -58,7 +58,8 @@ impl Kernel {
         trace.history.push((event, HistoryStep::Completed(operation)));
     }
 
-    /// Records a fact that the kernel itself reports about an actor, such as a crash.
+    /// Records in the trace something that the simulator observed about an actor, such as a crash. `name` is the kind of fact,
+    /// such as `crashed`, and `description` is the sentence shown to the user.
     pub(crate) fn record_kernel_fact(
         &mut self,
         actor_index: ActorIndex,

@@ -43,7 +43,8 @@ impl Kernel {
         }
     }
 
-    /// Returns the handle of the selected message. Held messages count, but those queued at their receiver do not.
+    /// Returns the handle of the message in flight that `selector` selects, if any. A message that a `hold` command has stopped
+    /// can be selected, but one that has already reached its receiver's queue cannot.
     pub(crate) fn resolve_message_handle(&self, selector: &MessageSelector) -> Option<u32> {
         let from = selector.from.as_ref().map(|who| self.resolve_actor(who));
         let to = selector.to.as_ref().map(|who| self.resolve_actor(who));

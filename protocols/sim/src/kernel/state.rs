@@ -32,7 +32,7 @@ pub(crate) enum QueuedActorInput {
     LabCommand(u32),
 }
 
-/// A lab-specific command, such as `put x=1`, that was issued to an actor.
+/// A lab-specific command that was issued to an actor, stored without its target. For `put c1 x=1`, it holds `put` and `x=1`.
 #[derive(Clone, Debug)]
 pub(crate) struct IssuedLabCommand {
     pub command_name: Arc<str>,
@@ -44,7 +44,8 @@ pub(crate) struct IssuedLabCommand {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingSync {
     pub id: SyncId,
-    /// The number of writes that the sync covers, counted from the start of the run.
+    /// The number of writes that the node had issued since the start of the run when this sync began. All writes up to that count
+    /// are durable once it completes.
     pub cumulative_writes_covered: u64,
     pub triggering_event: EventId,
 }

@@ -33,8 +33,8 @@ pub(crate) enum KernelStep {
     BootActor { actor_index: ActorIndex },
     /// A temporary fault has ended. Holds the ID of the event that recorded its end.
     FaultEnded(EventId),
-    /// The kernel handled the event itself, so the caller has no handler to run. Message handles may have been freed, for example
-    /// because a message was lost.
+    /// The kernel handled the event itself, so the caller has no handler to run. The event may have removed messages from the set
+    /// in flight, for example by losing one, so their handles may now be free for reuse.
     HandledByKernel,
 }
 
@@ -49,7 +49,8 @@ pub(crate) enum ActorInputAdmission {
     ActorQueueFull,
 }
 
-/// The next command to run: which list it is in (chaos or scripted), its index in that list, and when it is due.
+/// Identifies the next command to run, and says when it is due. It is either in the run's script or in the list of randomly
+/// generated faults.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NextCommand {
     is_from_chaos: bool,
@@ -242,7 +243,8 @@ impl Kernel {
         }
     }
 
-    /// Advances time to a popped entry and dispatches it. If the entry is stale, returns `None` and leaves time unchanged.
+    /// Advances time to `time` and dispatches `scheduled`, which was just taken from the event queue. If the event has been
+    /// cancelled or rescheduled since it was queued, returns `None` and leaves time unchanged.
     #[inline]
     fn dispatch_scheduled_event(
         &mut self,
@@ -298,7 +300,8 @@ impl Kernel {
 
     // --- per-actor queues ---
 
-    /// Offers an event to an actor, and queues it if the actor is not idle.
+    /// Adds `input` to the actor's queue unless the actor is idle. The result says whether the caller must handle the input now,
+    /// it was queued, or the queue was full.
     #[inline]
     pub(crate) fn queue_input_unless_idle(
         &mut self,
@@ -330,8 +333,8 @@ impl Kernel {
         ActorInputAdmission::Queued
     }
 
-    /// Returns the step that handles `input` if the actor is idle, and otherwise queues it. Only for inputs other than messages,
-    /// which are exempt from the limit on queue length.
+    /// Returns the step that handles `input` if the actor is idle, and otherwise queues the input. Do not pass a message: this
+    /// function ignores a full queue, and only messages are subject to the limit on queue length.
     #[inline]
     fn dispatch_or_queue(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(actor_index, input) {
@@ -353,7 +356,8 @@ impl Kernel {
         }
     }
 
-    /// Dispatches the next queued event of an actor that has become idle, unless that event was cancelled.
+    /// Takes the next input from the queue of an actor that has become idle, and returns the step that handles it. A timer expiry
+    /// is discarded if the timer has since been cancelled or set again.
     fn dispatch_next_queued_input(&mut self, actor_index: ActorIndex) -> KernelStep {
         let now = self.now;
         let actor = self.actor_mut(actor_index);
@@ -372,7 +376,8 @@ impl Kernel {
         self.input_to_kernel_step(actor_index, input)
     }
 
-    /// Schedules a wake-up for when the actor becomes idle, if it has queued events.
+    /// If inputs are waiting in the actor's queue, schedules an event to handle the next one when the actor becomes idle. Does
+    /// nothing if the actor is not running or that event is already scheduled.
     #[inline]
     pub(crate) fn schedule_wakeup_if_needed(&mut self, actor_index: ActorIndex) {
         let actor = self.actor(actor_index);
