@@ -20,7 +20,7 @@ pub enum EventKind {
     ActorStarted,
     /// A message was delivered, and its receiver handled it.
     Deliver(MessageId),
-    /// A timer fired. Holds the packed timer.
+    /// A timer fired. Holds the timer's ID, the number that [`Timer::pack`](crate::protocol::Timer::pack) encodes it as.
     Timer(u64),
     /// A disk sync (fsync) completed.
     DiskSynced,
@@ -28,7 +28,8 @@ pub enum EventKind {
     DiskFailed,
     /// A command ran. Holds its index in [`TimelineData::marks`].
     Command(u32),
-    /// An actor handled a lab-specific command or a client request that was issued by hand.
+    /// An actor handled a command that is specific to its lab, such as `add n6`. This includes client requests that are issued as
+    /// commands rather than by the workload.
     LabCommand,
     /// A temporary fault expired.
     FaultEnded,
@@ -78,7 +79,8 @@ pub struct CausalLinks {
     pub at: Time,
     /// The actor that handled it, or `None` for events such as commands.
     pub actor: Option<ActorId>,
-    /// Whether the event is an actor's start or a timer firing. A command at the same virtual time may have caused such an event.
+    /// Whether the event is of a kind that a command can cause immediately: an actor's start or a timer firing. A search for its
+    /// causes must then also consider the commands at the same virtual time.
     pub at_once: bool,
     /// The event that sent the message, set the timer or requested the disk sync. This event's own ID if there is none.
     pub trigger: EventId,
@@ -99,9 +101,11 @@ impl CausalLinksBlock<'_> {
         self.packed_events.iter().map(PackedEvent::causal_links)
     }
 
-    /// Returns a bitmask of the block's events that were handled by a member of `actors`, with the first event in the lowest bit.
-    /// Returns `None` if any of those events may have been caused from outside `actors`. That can be ruled out only for message
-    /// deliveries, disk syncs, and timers that are the first event at their virtual time.
+    /// Returns a bitmask of the block's events that a member of `actors` handled, with the first event in the lowest bit. Returns
+    /// `None` unless each of those events is certain to have been caused by a member too.
+    ///
+    /// An event's cause is certain only for a message delivery, a disk sync, or a timer that is the first event at its virtual
+    /// time.
     #[inline]
     pub fn internally_caused_event_mask(&self, actors: &ActorSet) -> Option<u64> {
         // Check every event, to avoid branching.
@@ -121,9 +125,11 @@ impl CausalLinksBlock<'_> {
 pub struct ActorSet {
     /// Membership, indexed by raw actor ID.
     is_member_by_actor_id: Vec<bool>,
-    /// For each [`actor_hash_bucket`], whether the set contains every actor in that bucket.
+    /// For each bucket of actors (those with the same [`actor_hash_bucket`]), whether all of them are in the set. Stored events
+    /// record only the bucket of the actor that triggered them, so this shows whether that actor is certain to be a member.
     contains_whole_hash_bucket: [bool; 256],
-    /// For each value of [`actor_hash_bucket`], how many of the run's actors hash to it and are not in the set.
+    /// For each bucket of actors (those with the same [`actor_hash_bucket`]), how many of them are not in the set. Only the run's
+    /// actors are counted.
     non_member_count_by_bucket: [u16; 256],
 }
 
@@ -157,16 +163,18 @@ impl ActorSet {
     }
 }
 
-/// Hashes an actor's ID to a nonzero byte. Several actors may share a bucket.
+/// Hashes an actor's ID to a nonzero byte, its *bucket*, which is small enough to store in every [`PackedEvent`]. Several actors
+/// may share a bucket.
 #[inline]
 fn actor_hash_bucket(actor: ActorId) -> u8 {
     (actor.raw() % 255) as u8 + 1
 }
 
-/// A value that [`actor_hash_bucket`] never returns. It marks an event whose cause cannot be attributed to a single actor.
+/// The value stored in place of an [`actor_hash_bucket`] when an event's cause cannot be attributed to a single actor. That
+/// function never returns this value.
 const UNATTRIBUTED_CAUSE_BUCKET: u8 = 0;
 
-/// The stored form of an [`EventRecord`], half its size.
+/// The compact form in which an [`EventLog`] stores an [`EventRecord`]. It takes half as much memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct PackedEvent {
     at: Time,
@@ -178,8 +186,8 @@ struct PackedEvent {
     /// The [`ActorId::raw`] value of the actor that handled the event, or 0 if no actor did.
     raw_actor_id: u16,
     kind_tag: u8,
-    /// The [`actor_hash_bucket`] of the actor whose event triggered this one, or [`UNATTRIBUTED_CAUSE_BUCKET`] if this event may have
-    /// another cause, such as a command.
+    /// A one-byte hash ([`actor_hash_bucket`]) of the actor whose event triggered this one. It is [`UNATTRIBUTED_CAUSE_BUCKET`]
+    /// if this event may have another cause, such as a command.
     triggering_actor_hash_bucket: u8,
 }
 
@@ -205,7 +213,7 @@ const TIMER_ID_OVERFLOW_MARKER: u32 = u32::MAX;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EventLog {
     packed_events: PagedVec<PackedEvent>,
-    /// The packed timers that need more than 32 bits, sorted by event index.
+    /// The timer IDs that are too large for a [`PackedEvent`], as (event index, timer ID) pairs sorted by event index.
     overflow_timer_ids_by_event: Vec<(u32, u64)>,
 }
 
@@ -277,9 +285,11 @@ impl EventLog {
         });
     }
 
-    /// Returns the [`actor_hash_bucket`] of the actor that triggered `record`, the event about to be appended. Returns
-    /// [`UNATTRIBUTED_CAUSE_BUCKET`] if the event may have another cause. For example, a command may have started an actor, or fired a
-    /// timer that is not the first event at its virtual time.
+    /// Returns a one-byte hash ([`actor_hash_bucket`]) of the actor that triggered `record`, the event about to be appended.
+    /// Returns [`UNATTRIBUTED_CAUSE_BUCKET`] if the event may have another cause, such as a command.
+    ///
+    /// For example, a command can start an actor or fire a timer. A timer is known not to have been fired by one only if it is
+    /// the first event at its virtual time.
     #[inline]
     fn hash_bucket_of_triggering_actor(&self, record: EventRecord) -> u8 {
         let plain = match record.kind {
@@ -335,7 +345,7 @@ impl EventLog {
     }
 }
 
-/// An invocation or completion in the history that the consistency checkers read.
+/// The invocation or completion of a client operation. The consistency checkers read a run as a sequence of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HistoryStep {
     /// An operation was invoked.
@@ -373,7 +383,8 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Returns the lookup table of user-facing titles and aliases for the lab that produced this trace.
+    /// Returns the display names of the lab that produced this trace. They map internal IDs to the titles that users read and the
+    /// aliases that they can type.
     pub fn names(&self) -> crate::names::DisplayNames {
         self.facts.display_names
     }
@@ -404,10 +415,11 @@ impl Trace {
         self.facts.range(..end).rev().filter(move |fact| fact.name == name)
     }
 
-    /// Discards everything from event `event_count` on and makes `end` the timeline's end time, so that a new branch of the run
-    /// can continue from there. `allocated_message_id_count` is the number of messages that had left their senders by then. The caller must
-    /// supply it, because a message that waited for a disk sync or was duplicated by a command leaves later than the event that
-    /// sent it.
+    /// Discards everything from event `event_count` on, so that a new branch of the run can continue from there. `end` becomes
+    /// the timeline's end time.
+    ///
+    /// `message_count` is the number of messages that had left their senders by then. The caller must supply it, because a
+    /// message that waited for a disk sync or was duplicated by a command leaves later than the event that sent it.
     pub fn truncate(&mut self, event_count: EventId, message_count: MessageId, end: Time) {
         let before = |event: EventId| event < event_count;
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
@@ -453,7 +465,7 @@ pub struct DecisionNote {
 /// Where a running simulation writes its records: a [`Trace`], a list of [`DecisionNote`]s, or nowhere.
 #[derive(Default)]
 pub struct TraceRecorder<'a> {
-    /// The trace to extend, when this part of the run executes for the first time.
+    /// The trace to append records to. It is `None` during a replay, because the trace already holds those records.
     pub trace: Option<&'a mut Trace>,
     /// The list that receives the actors' explanations of their decisions, or `None` if they are not being collected.
     pub notes: Option<&'a mut Vec<DecisionNote>>,

@@ -16,7 +16,7 @@ pub enum ActorStatus {
     Up,
     /// Crashed.
     Down,
-    /// A spare that has not been started.
+    /// Not started yet, like a spare node that waits to be added to the cluster.
     NotStarted,
     /// Frozen until it is resumed.
     Paused,
@@ -34,25 +34,28 @@ impl ActorStatus {
     }
 }
 
-/// A named value of an actor: a row of the inspector, and what lesson conditions read.
+/// One named piece of an actor's state, such as whom it voted for. The inspector panel shows it as a row, and lessons can test
+/// its value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InspectorField {
-    /// The field's ID in lesson conditions, such as `committed`.
+    /// The name by which lessons refer to the field in their conditions, such as `committed` in `field(n1, committed)`.
     pub id: &'static str,
     /// The field's label in the inspector, such as `voted for`.
     pub name: &'static str,
     /// The field's value, formatted for display.
     pub value: String,
-    /// The name of the fact that changes this field, used to find its last change. Empty if there is none.
+    /// The name of the fact (a record that an actor adds to the trace) that is reported when this field changes. The inspector
+    /// uses it to show when the field last changed. Empty if there is none.
     pub since: &'static str,
 }
 
-/// The site (region or data centre) that an actor is in, with its distance from other sites.
+/// The site (region or data centre) that an actor is in, with the extra latency from there to other sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteView {
     /// The site's name.
     pub name: Arc<str>,
-    /// Each other site to which messages from this site take extra time, with that extra one-way latency.
+    /// The extra one-way latency from this site to other sites, as (site name, latency) pairs. Sites with no extra latency are
+    /// omitted.
     pub away: Vec<(Arc<str>, Span)>,
 }
 
@@ -67,8 +70,8 @@ pub struct ActorView {
     pub status: ActorStatus,
     /// Its current role, or `None` if it is down or has not reported one.
     pub role: Option<Role>,
-    /// Whether the actor still acts as leader although another leader has a newer term. The cluster diagram draws its crown
-    /// hollow.
+    /// Whether the actor is a stale leader: it still acts as leader although another leader has a newer term. The cluster diagram
+    /// draws its leader icon, a crown, as an outline only.
     pub stale: bool,
     /// A one-line summary of its state: `Leader of term 1`.
     pub headline: String,
@@ -143,8 +146,9 @@ impl ActorView {
         }
     }
 
-    /// Adds a named value for the inspector panel to list. `id` identifies it in lesson conditions, `name` is its label, and
-    /// `changed_by_fact` is the name of the fact that changes it (empty if there is none).
+    /// Adds a named value for the inspector panel to list, with the label `name`. Lessons refer to it by `id`, as in `field(n1,
+    /// committed)`. `changed_by_fact` names the trace record (fact) that the actor reports when the value changes, and is empty
+    /// if there is none.
     pub fn add_field(
         &mut self,
         id: &'static str,
@@ -221,9 +225,9 @@ pub enum LogCellState {
     Written,
     /// The entry is durable but not known to be committed. It has a solid outline.
     Durable,
-    /// This node knows that the entry is committed. It is filled.
+    /// This node knows that the entry is committed. Its cell is drawn filled with colour.
     Committed,
-    /// The entry has been applied to the state machine. Its cell is filled and marked.
+    /// The entry has been applied to the state machine. Its cell is filled with colour and has a notch in one corner.
     Applied,
     /// Compacted into a snapshot.
     Snapshot,
@@ -405,7 +409,8 @@ pub struct HashRingKey {
     pub name: Arc<str>,
     /// The replicas that store the key, with the primary first.
     pub owners: Vec<ActorId>,
-    /// The nodes that should store the key but do not, or that store it on behalf of another node. They are drawn separately.
+    /// The nodes that are out of step with `owners`. Such a node lacks the key although it should store it, or stores it although
+    /// it should not or on behalf of another node. They are drawn apart from the owners.
     pub strays: Vec<ActorId>,
 }
 
@@ -474,7 +479,7 @@ pub struct ClockOffsetRow {
 pub struct ClockReading {
     /// The reading minus true time, in nanoseconds.
     pub at: i64,
-    /// The name of the clock or event: `wall`, `hlc`.
+    /// The reading's label. It names a clock, such as `wall` or `hlc`, or whatever a timestamp belongs to, such as a transaction.
     pub name: Arc<str>,
     /// The colour or outline that highlights this element.
     pub tone: Emphasis,
@@ -492,7 +497,7 @@ pub struct PendingOperation {
 /// The whole cluster at one moment.
 #[derive(Clone, Debug)]
 pub struct ClusterView {
-    /// The moment of the snapshot.
+    /// The point in the run that this view shows: a virtual time, and how many of the events at that time have happened.
     pub moment: RunPosition,
     /// The number of events that have happened so far, which is also the ID of the next event.
     pub events: EventId,

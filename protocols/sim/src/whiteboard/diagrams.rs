@@ -15,8 +15,8 @@ pub struct Grid {
     /// Labelled vertical lines across all rows, such as a high watermark. Each is at the left edge of the column with the given
     /// index, or after the last column if the index equals the number of columns.
     pub column_markers: Vec<(usize, DiagramItem)>,
-    /// The index of a column to keep in view, such as the end of a log. Columns that do not fit are then left out. If this is
-    /// `None`, a grid that is too wide scrolls instead.
+    /// The index of a column to keep in view, such as the end of a log. A grid that is too wide then shows only the columns
+    /// around it. If this is `None`, such a grid scrolls instead.
     pub focused_column: Option<usize>,
 }
 
@@ -69,7 +69,8 @@ pub struct Lane {
     pub heading: DiagramItem,
     /// The intervals in this lane. Overlapping intervals are stacked, up to three deep.
     pub bars: Vec<IntervalBar>,
-    /// Events at single instants. A label that does not fit appears only in the tooltip; labels of violations are placed first.
+    /// Events at single instants, each drawn as a dot. A label that does not fit appears only in the tooltip. Labels in the
+    /// violation style get priority for the available space.
     pub points: Vec<(Time, DiagramItem)>,
 }
 

@@ -7,8 +7,9 @@ use crate::time::{Span, Time};
 use crate::timeline_data::{MessageArrow, MessageOutcome};
 
 impl TraceSoFar<'_> {
-    /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A
-    /// bar runs from the first blocked message until the partition ends. A lane belongs to the actor that its heading selects.
+    /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A bar
+    /// runs from the first blocked message until the partition ends. A lane's node is taken from the [`ClickAction::SelectActor`]
+    /// of its heading, and lanes without one are skipped.
     pub fn add_partition_bars(&self, lanes: &mut Swimlanes) {
         let messages = self.messages((lanes.start_time, lanes.end_time));
         if messages.iter().all(|(arrow, _)| arrow.end != MessageOutcome::LostToPartition) {

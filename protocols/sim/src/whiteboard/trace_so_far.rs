@@ -37,7 +37,7 @@ impl<'a> TraceSoFar<'a> {
     /// The maximum number of trace records, such as facts or messages, that one query reads. If its period has more, the oldest
     /// are skipped.
     pub const MAX_TRACE_RECORDS_PER_LOOKUP: usize = 8_000;
-    /// How long after a violation a diagram keeps its time in view, before it returns to following the current time.
+    /// How long a diagram keeps showing the moment of a violation before it returns to the current time.
     const VIOLATION_FOCUS_DURATION: Span = Span::secs(10);
 
     /// Creates a view of the first `event_count` events of a trace, as seen at time `now`.
@@ -64,8 +64,8 @@ impl<'a> TraceSoFar<'a> {
         recent.map_or(self.now, |violation| violation.at)
     }
 
-    /// Returns the (start, end) of a period of the given `length` for a timeline to show. It ends shortly after
-    /// [`TraceSoFar::focus_time`], unless it would then start before time zero, in which case it starts at zero.
+    /// Returns the (start, end) of the period that a timeline should show. The period has the given `length` and ends shortly
+    /// after [`TraceSoFar::focus_time`]. Early in a run, it is moved later so that it starts at time zero.
     pub fn timeline_window(&self, length: Span) -> (Time, Time) {
         let to = (self.focus_time() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)

@@ -122,7 +122,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Treats the cluster as healed if all its faults have expired or been repaired individually.
+    /// Records that the cluster has healed, if all its faults have now expired or been repaired one by one. It notes the time in
+    /// the trace and notifies the monitor. Does nothing if no fault was injected since the cluster last healed.
     pub(super) fn mark_healed_if_faults_ended(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
         if !self.has_unhealed_fault || !self.kernel.is_cluster_fault_free() {
             return;

@@ -123,7 +123,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Expands a command's sites and roles into commands that name actors by ID.
+    /// Rewrites a command as commands that name actors by ID. A site (a region or data centre) stands for all its members, and a
+    /// role such as `leader` for the actor that currently has it.
     fn resolve_sites_and_roles(&self, command: &Command) -> Vec<Command> {
         let everybody: Vec<ActorId> =
             self.kernel.actor_indices().map(|slot| self.kernel.actor_id(slot)).collect();
@@ -288,8 +289,9 @@ impl<P: Protocol> World<P> {
         self.run_handler(slot, event, recorder, |actor, context| P::handle(actor, input, context));
     }
 
-    /// Calls `handle` on the actor at `slot`, for an `event` that is already in the trace. It then passes the facts that the
-    /// handler reported to the monitor, and either accounts for its processing time or crashes the actor if it aborted.
+    /// Runs the event handler `handle` on the actor at index `slot`, for an `event` that is already in the trace. The facts that
+    /// the handler reports are passed to the monitor. The actor then stays busy for the handler's processing time, or crashes if
+    /// the handler aborted.
     #[inline(always)]
     fn run_handler(
         &mut self,
@@ -352,7 +354,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Notifies the monitor of an event, and records its findings.
+    /// Tells the invariant monitor that `happening` occurred at the actor with index `slot`, during `event`. It then records any
+    /// violations and coverage goals that the monitor reports.
     fn notify_monitor(
         &mut self,
         slot: ActorIndex,
@@ -371,8 +374,8 @@ impl<P: Protocol> World<P> {
         self.record_monitor_report(report, event, recorder);
     }
 
-    /// Records the violations and reached goals in a monitor's report as happening now, at `event`. Only the first occurrence of
-    /// each is kept.
+    /// Records the results in a monitor's report as happening now, at `event`. These are invariant violations and coverage goals
+    /// (conditions that some run should reach). Only the first occurrence of each is kept.
     fn record_monitor_report(
         &mut self,
         report: MonitorReport,
@@ -424,9 +427,11 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Crashes an actor. Its disk keeps the first `surviving_writes` unsynced writes, or a random number of them if that is
-    /// `None`. If any write is lost, `torn` leaves a torn (partial) write on the disk; with `None`, that also happens half of the
-    /// time.
+    /// Crashes an actor, which may lose some of its unsynced writes. Its disk keeps the first `surviving_writes` of them, or a
+    /// random number if that is `None`.
+    ///
+    /// If any write is lost, a torn (partial) write may remain on the disk. It always does if `torn` is set. Otherwise it does
+    /// half of the time, but only if `surviving_writes` is `None`.
     fn crash_actor(
         &mut self,
         slot: ActorIndex,
@@ -606,7 +611,7 @@ impl<P: Protocol> Running for World<P> {
     }
 }
 
-/// Returns a message's label and details for display.
+/// Returns a message's short label for the cluster diagram, and a description of its full contents.
 fn message_label_and_detail<M: Message>(message: &M) -> (String, String) {
     (message.label(), message.detail())
 }

@@ -8,7 +8,8 @@ use crate::protocol::{Protocol, display_names_for};
 use crate::view::ActorStatus;
 
 impl<P: Protocol> World<P> {
-    /// Explains why `command`, which expanded to `expanded_commands`, had no effect.
+    /// Explains why `command` had no effect. `expanded_commands` is the same command with its sites and roles replaced by actor
+    /// IDs.
     pub(super) fn explain_no_effect(&self, command: &Command, expanded_commands: &[Command]) -> String {
         let is_nobody = |who: &&ActorSelector| match who {
             ActorSelector::Site(name) => self.kernel.sites.members_of(name).is_empty(),
@@ -46,7 +47,7 @@ impl<P: Protocol> World<P> {
 
 const NO_MATCHING_TARGET_TEXT: &str = "the command had nothing to act on";
 
-/// Explains why a selector matched no actor.
+/// Explains to the user why `selector`, the role, site or ID that `command` names as a target, matched no actor.
 fn explain_unmatched_selector(
     kernel: &Kernel,
     names: DisplayNames,

@@ -61,7 +61,8 @@ fn build_actor_view<P: Protocol>(world: &World<P>, slot: ActorIndex) -> ActorVie
     view
 }
 
-/// The part of an actor's view that the kernel knows. It is not generic, so it is compiled once for all labs.
+/// Returns a view of the actor at index `slot` with only the parts that are the same in every lab, such as its status, clock and
+/// faults. The function is not generic, so it is compiled once for all labs.
 fn protocol_independent_actor_view(kernel: &Kernel, slot: ActorIndex) -> ActorView {
     let state = kernel.actor(slot);
     let mut view = ActorView::new(state.id);
@@ -165,7 +166,8 @@ fn in_flight_message_views(
     all
 }
 
-/// Returns the links to draw: between started nodes in a mesh, and between each client and each started node.
+/// Returns the pairs of actors between which the cluster diagram draws a link. Each client is linked to every node, and the nodes
+/// are linked to each other if the network's `mesh` flag is set. Actors that have not been started are left out.
 fn links_to_draw(kernel: &Kernel) -> Vec<(ActorId, ActorId)> {
     let here = |slot: &ActorIndex| kernel.actor(*slot).status != ActorStatus::NotStarted;
     let slots: Vec<ActorIndex> = kernel.actor_indices().filter(here).collect();
@@ -400,8 +402,9 @@ fn add_link_fault_views(
     }
 }
 
-/// Finds each pair of sites for which `links` contains every link from one site to the other, in one or both directions, and
-/// removes those links. Returns, for each pair, a selector for the removed links and the members of the two sites.
+/// Removes from `links` every group of links that connects one whole site to another, so that the group can be described by its
+/// sites. A group may run in one direction or both. Returns, for each such pair of sites, a selector for the removed links and
+/// the members of the two sites.
 fn extract_fully_linked_site_pairs(
     kernel: &Kernel,
     links: &mut Vec<(ActorIndex, ActorIndex)>,
@@ -458,7 +461,8 @@ pub(super) fn describe_command_without_executing<P: Protocol>(world: &World<P>, 
 
 const COMMAND_HAS_NO_EFFECT_TEXT: &str = "no effect";
 
-/// Describes how many nodes each affected node could reach after these commands.
+/// Describes how `expanded_commands` would change connectivity, without running them. It lists each node whose number of
+/// reachable nodes would change, as in "n1 will reach 2 of 5 nodes". The commands must name actors by ID.
 fn describe_reachability_after_commands(kernel: &Kernel, expanded_commands: &[Command]) -> String {
     let mut after = kernel.clone();
     for order in expanded_commands {

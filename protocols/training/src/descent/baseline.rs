@@ -3,12 +3,12 @@
 use super::{Model, Settings};
 use std::ops::RangeInclusive;
 
-/// The most steps that are trained before the first plotted one, when the loss chart computes a single machine's losses without a
-/// checkpoint to start from. The limit bounds the time that it takes to draw the chart in a long run.
+/// The most training steps that [`single_machine_losses`] runs to reach the loss chart's first step when it has no checkpoint to
+/// start from. The limit bounds the time that it takes to draw the chart in a long run.
 const MAX_STEPS_BEFORE_CHART: u64 = 400;
 
-/// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train. Training resumes from
-/// `checkpoint`, which must equal that machine's model at or before the first of `steps`.
+/// Returns the loss that training on a single machine reaches at each of `steps`, as (step, loss) pairs. That machine never uses
+/// stale gradients. Training resumes from `checkpoint`, which must equal its model at or before the first of `steps`.
 ///
 /// Without a checkpoint, it starts from the initial weights and skips all but [`MAX_STEPS_BEFORE_CHART`] of the earlier steps.
 /// Skipping changes the losses only at the lowest learning rates, where the model needs more steps to converge.

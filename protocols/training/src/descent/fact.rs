@@ -13,7 +13,7 @@ pub(super) const JOINING_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, 
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// The parameter server has started or restarted, and the checkpoint on its disk includes `step` training steps.
+    /// The parameter server has started or restarted. The checkpoint on its disk holds the model after `step` training steps.
     #[says("{me} starts as the parameter server, with {} saved", format_step_count(*step))]
     #[role(SERVER_ROLE)]
     Opens { step: u64 },
@@ -45,9 +45,11 @@ pub enum Fact {
     #[role(WORKER_ROLE)]
     #[minor]
     Joins { step: u64, generation: u32 },
-    /// A worker computed its gradient for training step `step`. Bit i of `share` is set if it used sample i of the batch. `seen`
-    /// is how many updates its weights included, which is less than `step` if they were stale. `generation` identifies the set of
-    /// workers.
+    /// A worker computed its gradient for training step `step`.
+    ///
+    /// `share` is a bitmask of the batch's samples that the worker used, with bit i for sample i. `seen` is the number of updates
+    /// that had been applied to its weights, which is less than `step` if they were stale. `generation` identifies the set of
+    /// workers that train together.
     #[says("{me} computes its gradient for step {} from {}{}", step + 1, describe_sample_count(share.count_ones()), describe_weight_staleness(*step, *seen))]
     #[values(step + 1, share.count_ones(), step - seen)]
     Computes { step: u64, generation: u32, share: u64, seen: u64 },

@@ -23,8 +23,8 @@ sim::figures! {
     }
 }
 
-/// Finds by binary search the largest learning rate at which training converges when gradients are `staleness` steps
-/// old. Returns one point of the figure, as (curve index, staleness, learning rate).
+/// Finds by binary search the largest learning rate at which training converges when gradients are `staleness` steps old. Returns
+/// the single point `(0, staleness, learning rate)`, where 0 selects the figure's only curve.
 fn find_max_stable_learning_rate(staleness: u32) -> Vec<CurvePoint> {
     let (mut learns, mut explodes) = (10, 300);
     while explodes - learns > 1 {

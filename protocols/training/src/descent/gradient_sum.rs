@@ -13,8 +13,8 @@ pub fn weight_range_of_chunk(chunk_index: usize, chunk_count: usize) -> Range<us
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct GradientSum {
     pub values: Vec<i64>,
-    /// The checksum, which should equal the total of `values`. It is summed separately, so a faulty addition shows as a
-    /// mismatch.
+    /// The checksum, which should equal the total of `values`. Adding two gradients adds their checksums instead of recomputing
+    /// the total, so a corrupted value still shows as a mismatch afterwards.
     pub check: i64,
     /// The number of workers whose gradients are included.
     pub of: u16,

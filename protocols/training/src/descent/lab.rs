@@ -4,7 +4,7 @@ use super::GradientExchange::RingAllReduce;
 use super::{Invariant, Settings};
 use sim::prelude::*;
 
-/// The name of the fault in which a worker silently corrupts its sums.
+/// The ID of the fault in which a worker silently corrupts the gradients that it sends.
 pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "miscount";
 
 pub(super) const ABOUT: LabDescription = LabDescription {
@@ -33,7 +33,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("read", "read c1", "The client asks how many training steps have been saved."),
 ];
 
-/// The fault classes that the lab tolerates and that chaos mode injects. One worker may corrupt its sums.
+/// Returns the kinds of fault that the lab tolerates, which are also those that chaos mode injects at random. Besides the
+/// standard ones, at most one worker may silently corrupt the gradients that it sends.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Lies { limit: 1 }])
 }
@@ -63,8 +64,8 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![clients, vec![Settings::SERVER_NODE], workers])
 }
 
-/// Returns the nodes' kinds and icons, and the connections to draw: every actor to the server and, in a ring, each
-/// worker to its neighbours.
+/// Returns how the cluster diagram presents the actors: each node's label and icon, and the connections to draw. The server is
+/// connected to every client and worker. In a ring all-reduce, each worker is also connected to its neighbours.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (server, workers) = ([Settings::SERVER_NODE], node_ids(2, settings.workers));
     let mut cast = Roster::default()

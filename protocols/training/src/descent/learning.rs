@@ -27,7 +27,8 @@ impl Model {
         self.step += 1;
     }
 
-    /// Trains the model for one step on the whole batch, without workers, using weights that are `staleness` steps old.
+    /// Trains the model for one step on the whole batch, as a single machine would. The gradient is computed from the weights of
+    /// `settings.staleness` steps earlier.
     pub fn train_single_machine_step(&mut self, settings: &Settings) {
         let weights = *self.weights_for_step(self.step, settings).unwrap_or(self.weights());
         let sum = gradient(&weights, settings.sample_range_for_step(self.step));

@@ -38,8 +38,8 @@ impl ClientRequest {
 }
 
 impl ServerResponse {
-    /// Returns the text that stands for this response in a run's trace. It must never change, because trace hashes include it and
-    /// the conditions that lessons check match on it.
+    /// Returns the text that stands for this response in a run's trace. The wording must never change, because it goes into trace
+    /// hashes and lessons match on it to detect the response.
     pub(super) fn hashed_trace_text(&self) -> String {
         match self {
             Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
@@ -61,15 +61,17 @@ pub enum Message {
     #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: ServerResponse },
 
-    /// A worker's heartbeat. `life` is its incarnation number, which rises with each restart, `step` is how many training steps
-    /// it has finished, and `goal` is the step that it has been told to train up to. If `generation` or `goal` is out of date,
-    /// the server sends the current one.
+    /// A worker's heartbeat to the server. If its `generation` or `goal` is out of date, the server replies with the current one.
+    ///
+    /// `life` is the worker's incarnation number, which rises with each restart. `generation` identifies the set of workers that
+    /// it trains with. `step` is how many training steps it has finished, and `goal` is the step that it has been told to train
+    /// up to.
     #[says("heartbeat")]
     #[detail("heartbeat from a worker in generation {generation} that has finished {}", format_step_count(*step))]
     #[routine]
     Here { life: u32, generation: u32, step: u64, goal: u64 },
-    /// Tells a worker to start a generation: `workers` train together in this ring order, from `model` up to step
-    /// `goal`.
+    /// Tells a worker to start training from `model` up to step `goal`. `workers` lists the workers that train together, in ring
+    /// order. `generation` is the number of that set of workers, which rises each time that training restarts.
     #[says("start at step {}", model.step + 1)]
     #[detail(
         "generation {generation} starts at step {} with {}; the target is step {goal}",
@@ -82,8 +84,9 @@ pub enum Message {
     #[asks]
     Goal { generation: u32, goal: u64 },
 
-    /// One slice (chunk) of the gradient sum of training step `step`, sent to the next worker in the ring. `hop`
-    /// numbers the sender's chunks in that step from 0, and `generation` identifies the set of workers.
+    /// Sends one chunk of the partial gradient sum for training step `step` to the next worker in the ring. `hop` is the chunk's
+    /// sequence number among those that the sender sends in that step, counting from 0. `generation` identifies the set of
+    /// workers that train together.
     #[says("step {}", step + 1)]
     #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]
@@ -94,8 +97,9 @@ pub enum Message {
     #[detail("request to resend the gradient chunk for step {}, hop {}", step + 1, hop + 1)]
     #[asks]
     Missing { generation: u32, step: u64, hop: u16 },
-    /// Sends a worker's gradient for training step `step` to the parameter server, which sums it with those of the other workers.
-    /// `generation` identifies the set of workers.
+    /// Sends a worker's gradient for training step `step` to the parameter server, which adds it to those of the other workers.
+    /// `generation` identifies the set of workers that train together, so that the server can ignore gradients from an earlier
+    /// set.
     #[says("push step {}", step + 1)]
     #[detail("one worker's gradient for step {}", step + 1)]
     #[bytes(wire_size_bytes(sum))]
@@ -111,8 +115,8 @@ pub enum Message {
     #[asks]
     Wrong { generation: u32, node: ActorId },
 
-    /// Asks the server to write `model` to disk as a checkpoint. It is ignored unless `generation` is the number of the
-    /// current set of workers.
+    /// Asks the server to write `model` to disk as a checkpoint. `generation` identifies the set of workers that trained it. The
+    /// server ignores the request if another set has since taken over.
     #[says("save {}", model.step)]
     #[detail("request to save a checkpoint after {}", format_step_count(model.step))]
     #[asks]

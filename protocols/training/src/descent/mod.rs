@@ -85,8 +85,9 @@ pub enum Timer {
     /// A worker sends its next heartbeat.
     #[named("beat")]
     Heartbeat,
-    /// A worker checks whether it has made progress since this timer last fired. If not, it asks the previous worker in the ring
-    /// for the missing gradient chunk, or resends its gradient or checkpoint request to the server.
+    /// A worker retries whatever it has been waiting for since this timer last fired. For a gradient sum, it asks the previous
+    /// worker in the ring for the missing chunk, or resends its own gradient to the server. For a checkpoint, it resends its
+    /// request to save.
     #[named("again")]
     ResendTimeout,
     /// The server checks which workers are alive.

@@ -71,8 +71,8 @@ pub(super) fn loss(weights: &Weights) -> u64 {
 pub struct Model {
     /// How many training steps have updated the weights, which is also the number of the next step, counting from 0.
     pub step: u64,
-    /// The weights after each of the latest training steps, oldest first, so the last entry is the current weights. Up to
-    /// `Settings::staleness` earlier entries are kept, because stale gradients are computed from them.
+    /// The weights after each of the latest training steps, oldest first. The last entry is the current weights. Up to
+    /// `Settings::staleness` older entries are kept, because workers may compute gradients from weights that many steps old.
     pub(super) weights_of_recent_steps: VecDeque<Weights>,
 }
 

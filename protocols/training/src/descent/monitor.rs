@@ -28,8 +28,8 @@ pub struct Monitor {
     settings: Settings,
     /// Plain gradient descent on one machine, which gives the weights that each checkpoint is compared with.
     single_machine_reference: ReferenceTrainer,
-    /// A single-machine trainer that applies each gradient `staleness` steps late, as the workers do. The monitor checks that
-    /// each checkpoint has this trainer's weights. `None` if `staleness` is 0.
+    /// A single-machine trainer that imitates the workers' stale gradients, or `None` if the `staleness` setting is 0. It applies
+    /// each gradient `staleness` steps after computing it. The monitor checks that each checkpoint has this trainer's weights.
     delayed_gradient_reference: Option<ReferenceTrainer>,
     /// The number of training steps in the checkpoint that the server last saved or restarted from.
     newest_checkpoint_step: u64,

@@ -2,7 +2,8 @@
 
 use sim::names::Name;
 
-/// The titles and aliases that users see for the lab's IDs, such as those of its settings, guarantees and messages.
+/// The display names of the lab's settings, guarantees, messages and other items. Each entry maps an internal ID, such as `rate`,
+/// to the title that users read ("Learning rate"). It may add an alias that users can type instead of the ID (`learning_rate`).
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("workers", "Workers").with_real_world_equivalent("PyTorch: world_size"),
     Name::setting("exchange", "Gradient exchange"),

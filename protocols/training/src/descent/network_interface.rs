@@ -20,8 +20,8 @@ struct GradientTransfer {
 pub(super) struct NetworkInterface {
     outgoing_transfers: VecDeque<GradientTransfer>,
     incoming_transfers: VecDeque<GradientTransfer>,
-    /// The ID (generation) of the set of workers that the node trains with. Only gradients with this ID use bandwidth: any others
-    /// are passed on at once.
+    /// The number (generation) of the set of workers that this node trains with. Gradients from any other generation skip the
+    /// queues and are passed on without delay.
     membership_generation: u32,
     /// The number of workers that train together. A ring splits a gradient into this many chunks, so each chunk takes
     /// that fraction of the gradient's transmission time.
@@ -33,11 +33,12 @@ pub(super) struct NetworkInterface {
 struct GradientMessageId {
     generation: u32,
     step: u64,
-    /// How many chunks the sender sent before this one in the same training step, or 0 for a message to or from the server.
+    /// The chunk's sequence number among those that its sender sends around the ring in one training step, counting from 0. A
+    /// message to or from the server holds a whole gradient and always has 0.
     hop: u16,
 }
 
-/// Returns `None` if the message carries no gradient.
+/// Returns the generation, step and chunk number that identify a gradient message, or `None` if the message carries no gradient.
 fn gradient_message_id(message: &Message) -> Option<GradientMessageId> {
     use Message::{Part, Push, Total};
     match *message {
@@ -69,8 +70,8 @@ impl NetworkInterface {
         context.cancel_timer(Timer::GradientReceiveFinished);
     }
 
-    /// Returns how long it takes to send or receive a message at the node's bandwidth, or `None` if the message passes without
-    /// delay. Only gradients take time, and only those whose generation (the ID of a set of workers) is the node's current one.
+    /// Returns how long it takes to send or receive `message` at the node's bandwidth, or `None` if it takes no time. Only
+    /// gradients take time, and only if they belong to the set of workers that the node currently trains with.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
         gradient_message_id(message).filter(|id| id.generation == self.membership_generation)?;
         let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
@@ -94,8 +95,9 @@ impl NetworkInterface {
         context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
     }
 
-    /// Delays incoming gradients by their transmission time. Returns the event that the node should handle now: a fully
-    /// received gradient, or any unrelated event. Returns `None` if the interface consumed the event.
+    /// Passes an event through the network interface, which delays incoming gradients by their transmission time. Returns the
+    /// event that the node should handle now: a fully received gradient, or any unrelated event. Returns `None` if there is
+    /// nothing to handle, as when a gradient was queued or a send finished.
     pub(super) fn queue_or_deliver_event(
         &mut self,
         event: Event,

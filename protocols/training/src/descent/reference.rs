@@ -16,8 +16,8 @@ pub(super) struct ReferenceTrainer {
     /// The index in the training set at which the next batch starts. It returns to 0 after each epoch.
     next_batch_start: u64,
     weights: Weights,
-    /// The weights from before each of the latest updates, oldest first. Each step computes its gradient from the
-    /// oldest, to imitate workers that lag behind. Empty for plain gradient descent.
+    /// The last `staleness_steps` versions of the weights before the current one, oldest first. Each step computes its gradient
+    /// from the oldest, to imitate workers that lag behind. It is empty for plain gradient descent.
     past_weights: VecDeque<Weights>,
 }
 

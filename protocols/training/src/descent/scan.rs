@@ -3,8 +3,8 @@
 use super::{Actor, DistributedTraining, Invariant, Model, Settings};
 use sim::protocol::Cluster;
 
-/// Retrains on a single machine, and returns the violated invariant and an explanation if the server's checkpoint
-/// differs. Returns `None` if they match, the server is down or it has no checkpoint.
+/// Checks the server's checkpoint against a model trained for as many steps on a single machine. If their weights differ, it
+/// returns the violated invariant and an explanation. Returns `None` if they match, the server is down or there is no checkpoint.
 pub(super) fn find_violations(cluster: &Cluster<'_, DistributedTraining>) -> Option<(Invariant, String)> {
     let saved = cluster.running(Actor::server).find_map(|(_, server)| server.stored_state().saved.clone())?;
     let synchronous = Settings { staleness: 0, ..cluster.settings.clone() };

@@ -39,8 +39,8 @@ pub struct ParameterServer {
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
     last_heartbeat_by_worker: SortedMap<ActorId, WorkerHeartbeat>,
-    /// The workers that are training now, each with how many times it had started when it was admitted (its
-    /// incarnation). A heartbeat with a higher count reveals a restart.
+    /// The workers that are training now, each with its incarnation number when it was admitted. That number counts the worker's
+    /// starts, so a heartbeat with a higher one reveals a restart.
     active_incarnations: SortedMap<ActorId, u32>,
     /// The checkpoint from which the current set of workers started. The server keeps it after saving newer ones, so that a
     /// worker that missed the start message still begins from the same model as the others.
@@ -178,9 +178,11 @@ impl ParameterServer {
 
     // --- membership ---
 
-    /// Restarts training from the last checkpoint if the set of usable workers has changed and is not empty. Losing a worker
-    /// causes a restart at once. A restart discards unsaved steps, so a new worker is admitted only when all requested steps are
-    /// saved or `just_checkpointed` is true.
+    /// Restarts training from the last checkpoint if the set of usable workers has changed and is not empty. A worker is usable
+    /// if it has sent a recent heartbeat and is not quarantined.
+    ///
+    /// Losing a worker causes a restart at once. A restart discards unsaved steps, so a new worker is admitted only when all
+    /// requested steps are saved or `just_checkpointed` is true.
     fn restart_on_membership_change(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
         let (now, patience) = (context.monotonic_time(), context.settings().patience);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);

@@ -115,8 +115,8 @@ pub struct Potholes {
     pub no_checksum: bool,
 }
 
-/// The most training steps that a client may request at once. The server also rejects requests while at least this many
-/// requested steps are unsaved.
+/// The most training steps that a client may request at once. The server also rejects new requests while at least this many
+/// requested steps are not yet in a checkpoint.
 pub const MAX_STEPS_PER_REQUEST: u64 = 5;
 /// How long the server excludes a worker from training after that worker has sent a corrupt gradient.
 pub const QUARANTINE_DURATION: Span = Span::secs(1);
@@ -176,9 +176,11 @@ impl Settings {
         membership_change + retries + training + disks + self.timeout * 2 + self.think * 2
     }
 
-    /// Returns true if the timeouts are long enough for the lab to guarantee progress. Clients must wait at least
-    /// [`Self::recovery_time_bound`] before they give up, and the server's worker timeout must exceed any silence of a worker
-    /// that is merely busy. The resend timeout must also be at least 64 times the processing time `work`.
+    /// Returns true if the timeouts are long enough for the lab to guarantee progress.
+    ///
+    /// Three conditions must hold. Clients must wait at least [`Self::recovery_time_bound`] before they give up. The server must
+    /// not time out a worker that is merely busy. The resend timeout must be at least 64 times the `work` setting, the time to
+    /// process one event.
     pub fn timeouts_allow_progress(&self) -> bool {
         let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
         let clients_wait = self.give_up >= self.recovery_time_bound();
