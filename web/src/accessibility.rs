@@ -49,7 +49,7 @@ pub struct AccessibleNode {
 /// The accessibility nodes of one frame.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct AccessibleNodes {
-    /// Every named node, in reading order.
+    /// Every element on screen that has an accessible name, in the order in which a screen reader reads them.
     pub in_reading_order: Vec<AccessibleNode>,
     /// The ID of the node with the keyboard focus, if that node has a name.
     pub focused_id: Option<u64>,
@@ -58,7 +58,7 @@ pub struct AccessibleNodes {
 }
 
 impl AccessibleNodes {
-    /// Reads a frame's tree. `zoom` is egui's zoom factor, in CSS pixels per point.
+    /// Collects the named nodes from one frame's AccessKit tree. `zoom` is egui's zoom factor, in CSS pixels per point.
     pub fn from_tree_update(update: &accesskit::TreeUpdate, zoom: f64) -> Self {
         let by_id: BTreeMap<u64, &accesskit::Node> = update.nodes.iter().map(|(id, n)| (id.0, n)).collect();
         let mut nodes = Self::default();
@@ -186,7 +186,7 @@ fn aria_role(role: Role) -> &'static str {
 /// events queued for the next one.
 #[derive(Default)]
 pub struct SharedAccessibilityState {
-    /// The nodes of the last frame.
+    /// The accessibility nodes of the most recently drawn frame.
     pub nodes: AccessibleNodes,
     /// Incremented whenever `nodes` changes.
     pub revision: u64,

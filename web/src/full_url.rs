@@ -4,7 +4,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use eframe::egui;
 
-/// An egui plugin that adds the page's URL to links that are copied.
+/// An egui plugin that turns a copied run link into a full URL. The app copies only the encoded run, so the plugin puts the
+/// page's address in front.
 pub struct FullUrlPlugin {
     /// The text that turns a run link into a full URL: the page's URL followed by `#`, or by `?r=` if the server generates link
     /// previews for chat apps.

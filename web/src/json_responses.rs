@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::accessibility::{AccessibleNodes, CssRect};
 
-/// The version of the response format, included in every document.
+/// The version of the JSON format in which the page's `window.potholes` API responds. Every response carries it as `"schema"`.
 pub const JSON_SCHEMA_VERSION: u32 = 1;
 
 /// An error response: `{"schema":1,"error":message}`.
@@ -23,8 +23,9 @@ fn rect_json(rect: CssRect) -> Value {
     json!({ "x": rect.x, "y": rect.y, "w": rect.width, "h": rect.height })
 }
 
-/// The accessibility nodes as JSON for `mirror.js`. IDs are strings, because they have 64 bits and JavaScript's integers have 53.
-/// Positions are rounded to whole pixels, so that sub-pixel movement does not update the DOM.
+/// Encodes the accessibility nodes as JSON for `mirror.js`, which turns them into DOM elements for screen readers. IDs are
+/// strings, because they have 64 bits and JavaScript's integers have 53. Positions are rounded to whole pixels, so that sub-pixel
+/// movement does not update the DOM.
 pub fn accessible_nodes_json(nodes: &AccessibleNodes, revision: u64) -> String {
     let all: Vec<Value> = nodes
         .in_reading_order

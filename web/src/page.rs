@@ -86,7 +86,7 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// Performs a headless run. The request and the response, including any error, are JSON.
+/// Simulates the run that the JSON `request` describes, without showing it in the app. Returns the result, or an error, as JSON.
 #[wasm_bindgen]
 pub fn run_json(request: &str) -> String {
     workbench::run_json_request(request)
@@ -122,7 +122,8 @@ pub fn crash_json() -> Option<String> {
     Some(crash.to_string())
 }
 
-/// Returns the link to the run as it was before the latest user input. Still works after a panic. Empty if the app never started.
+/// Returns the crash recovery link: the URL fragment that reopens the run as it was before the latest user input. It is still
+/// available after a panic, and is empty if the app never started.
 #[wasm_bindgen]
 pub fn saved_link() -> String {
     let link =
@@ -130,8 +131,8 @@ pub fn saved_link() -> String {
     running_app().and_then(link).unwrap_or_default()
 }
 
-/// Returns the link of the current run, including the command that the user gave most recently. Falls back to [`saved_link`] if
-/// the app has panicked.
+/// Returns the URL fragment that reopens the current run. Unlike [`saved_link`], it always includes the user's latest command.
+/// Falls back to [`saved_link`] if the app has panicked.
 #[wasm_bindgen]
 pub fn live_link() -> String {
     let live = running_app()
@@ -165,7 +166,8 @@ pub fn go_to(place: u32, link: Option<String>) {
     repaint();
 }
 
-/// Opens a link that the user has put in the address bar.
+/// Asks the app to open `link` in its next frame. `link` is a URL fragment without the `#`, such as one that the user has put in
+/// the address bar.
 #[wasm_bindgen]
 pub fn open_link(link: String) {
     if let Some(window) = running_app()
@@ -176,8 +178,8 @@ pub fn open_link(link: String) {
     repaint();
 }
 
-/// Returns the new URL fragment for the address bar, or `None` to leave it unchanged. The page must write it immediately; see
-/// [`WebShell::take_fragment_for_address_bar`].
+/// Returns the new URL fragment for the address bar, or `None` to leave it unchanged. The page must put it in the address bar at
+/// once, or a reload may not restore the user's work; see [`WebShell::take_fragment_for_address_bar`].
 #[wasm_bindgen]
 pub fn address() -> Option<String> {
     running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.take_fragment_for_address_bar()
@@ -190,7 +192,8 @@ pub fn start_needs_reading(link: &str) -> bool {
     potholes::fetched::must_await_lesson_download(link)
 }
 
-/// Whether the page should download the lessons and other texts: it has not tried yet, or the user has asked it to try again.
+/// Whether the page should now download the file of lessons and other texts. True until the first attempt has finished, and again
+/// when the user asks to retry.
 #[wasm_bindgen]
 pub fn wants_reading() -> bool {
     downloads::text_bundle_download_status() == LoadState::Loading
@@ -205,7 +208,8 @@ pub fn deliver_reading(file: String) -> bool {
     downloads::are_downloaded_texts_ready()
 }
 
-/// The ID of a lab whose source code the page should download.
+/// Returns the ID of a lab whose source code the app is waiting for, so that the page can download it. Returns `None` if no
+/// download is needed.
 #[wasm_bindgen]
 pub fn wanted_source() -> Option<String> {
     downloads::sources::lab_awaiting_source_download().map(str::to_owned)
@@ -219,7 +223,8 @@ pub fn deliver_source(lab: &str, file: String) {
     repaint();
 }
 
-/// Takes the text that the page should show for the user to copy manually because the clipboard is unavailable, if there is any.
+/// Takes the text that the app could not copy because the clipboard is unavailable, if there is any. The page shows it, so that
+/// the user can copy it manually.
 #[wasm_bindgen]
 pub fn to_copy() -> Option<String> {
     BY_HAND.with(|by_hand| by_hand.try_lock().ok()?.take())

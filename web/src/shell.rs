@@ -16,7 +16,7 @@ pub trait Workbench: eframe::App {
     /// Returns the URL fragment to show in the address bar, which reopens the current view. Returns `None` while the run is still
     /// being computed.
     fn address(&mut self) -> Option<String>;
-    /// Opens a URL fragment, or shows the user why it is invalid.
+    /// Opens the run or lesson that the URL fragment `link` encodes. If the link is invalid, shows the user why.
     fn open(&mut self, link: &str);
     /// Returns the open run's index in the app's navigation history, in which each opened run is one entry.
     fn place(&self) -> u32;
@@ -36,11 +36,11 @@ pub struct StateSharedWithWebPage {
     /// The most recently computed URL fragment for the address bar. With it, copying the URL shares the view and reloading
     /// restores it.
     pub url_fragment: Option<String>,
-    /// The open run's index in the navigation history, published for the page's JavaScript. Each run is an entry in the browser's
-    /// history.
+    /// The open run's index in the app's navigation history. The page's JavaScript reads it to give each run its own entry in the
+    /// browser's history.
     pub browser_history_index: u32,
-    /// A pending Back or Forward navigation, set by the page's JavaScript: the history index of the requested run, and a link to
-    /// open instead if the app no longer has that run.
+    /// A press of Back or Forward that the app has yet to handle, as `(history index, fallback link)`. The page's JavaScript sets
+    /// it. The app switches to the run at that index, or opens the link if it no longer has that run.
     pub pending_back_forward_navigation: Option<(u32, Option<String>)>,
 }
 
@@ -63,7 +63,8 @@ pub struct WebShell<W> {
 const RECOVERY_LINK_REFRESH_SECONDS: f64 = 1.0;
 
 impl<W: Workbench> WebShell<W> {
-    /// Wraps `workbench` and initialises `page_state` with its link and run index.
+    /// Wraps the app `workbench`. Initialises the crash recovery link and the history index in `page_state` from the run that the
+    /// app has open.
     pub fn new(workbench: W, page_state: SharedPageStateHandle) -> Self {
         {
             let mut page_state = page_state.borrow_mut();
@@ -84,20 +85,21 @@ impl<W: Workbench> WebShell<W> {
         self.workbench.state_json()
     }
 
-    /// Returns the link that opens the current run at the current time, including the command that the user gave most recently.
+    /// Returns the URL fragment that reopens the current run at the current playback time. Unlike the crash recovery link, it
+    /// always includes the user's latest command.
     pub fn current_run_link(&self) -> String {
         self.workbench.link()
     }
 
-    /// Returns the link of the previous run in the app's navigation history, if there is one.
+    /// Returns the URL fragment that reopens the previous simulation run in the app's navigation history, if there is one.
     pub fn previous_run_link(&self) -> Option<String> {
         self.workbench.left_link()
     }
 
-    /// What the page's address should say after `#`, or `None` if it should stay as it is.
+    /// Returns the URL fragment to put in the address bar, or `None` to leave it unchanged.
     ///
-    /// The workbench saves the address that it gave out last, and after a reload it restores its saved work only if the page has
-    /// that address. So the page must call this only when it is about to write the result.
+    /// Call this only when about to update the address bar. The app remembers the last fragment that it returned, and after a
+    /// reload it restores the user's saved work only if the page's URL has that fragment.
     pub fn take_fragment_for_address_bar(&mut self) -> Option<String> {
         let mut exchange = self.page_state.try_borrow_mut().ok()?;
         if exchange.link_to_open.is_some()

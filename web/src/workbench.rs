@@ -10,7 +10,7 @@ pub fn create_app(cc: &eframe::CreationContext<'_>, link: Option<&str>) -> Potho
     potholes::App::new(cc, link)
 }
 
-/// Performs a headless run. The request and the response, including any error, are JSON.
+/// Simulates the run that the JSON `request` describes, without showing it in the app. Returns the result, or an error, as JSON.
 pub fn run_json_request(request: &str) -> String {
     run::run_json_request(request, catalog::labs())
 }

@@ -4,7 +4,8 @@ use super::UserProgramProtocol;
 use super::invariants::Invariant;
 use sim::protocol::Cluster;
 
-/// Returns the violated invariant and the error message if the program failed to load, because then no node can run it.
+/// Returns a violation of `NoProgramError`, with the error message, if the learner's program failed to load. No node can run the
+/// program in that case.
 pub(super) fn find_violations(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<(Invariant, String)> {
     let program = &cluster.settings.program;
     let error = program.get().err().filter(|_| program.external.is_none())?;

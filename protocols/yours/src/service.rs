@@ -11,8 +11,8 @@ use serde_json::{Value as Json, json};
 use sim::prelude::*;
 use workload::MaelstromService;
 
-/// The number of bytes that a service can copy in about the CPU time of one typical simulator event. It converts a response's
-/// size to the CPU cost that is reported to the simulator.
+/// The number of response bytes that count as one unit of the CPU cost that a service reports to the simulator. Copying this many
+/// bytes takes about as long as one typical simulator event.
 const COPIED_BYTES_PER_COST_UNIT: u64 = 800;
 
 /// The state of a running Maelstrom service, such as `lin-kv`. It is copied on write, so snapshots of the run can share it.

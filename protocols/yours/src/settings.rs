@@ -25,7 +25,7 @@ pub enum WorkloadKind {
     TxnRwRegister,
 }
 
-/// The faults that a program must tolerate.
+/// The choice of faults that the learner's program must tolerate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum FaultModel {
     #[named("all")]
@@ -109,7 +109,8 @@ pub struct Settings {
     pub services: Vec<&'static str>,
 }
 
-/// The bugs that can be planted in the built-in programs.
+/// The deliberate bugs that can be switched on in the built-in example programs, which the nodes run if the learner supplies
+/// none.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The built-in counter program does not check whether it has already applied a request, so a duplicated request is counted
@@ -124,8 +125,7 @@ pub struct Potholes {
     pub forget_sync: bool,
 }
 
-/// The edit that plants one pothole (a deliberate bug) in a built-in program: a function that tells whether the pothole is
-/// enabled, the correct source line, and its buggy replacement.
+/// A text replacement that injects one deliberate bug into a built-in program, as `(is_enabled, correct line, buggy line)`.
 type BugInjectionEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
 
 const BUG_INJECTION_EDITS: [BugInjectionEdit; 3] = [
@@ -138,12 +138,13 @@ const BUG_INJECTION_EDITS: [BugInjectionEdit; 3] = [
     (|potholes| potholes.forget_sync, "            flush();\n", ""),
 ];
 
-/// The result of parsing the learner's program, or the external program that the nodes run instead. It holds neither until the
-/// settings have been fully built.
+/// The program that the nodes run: either the result of parsing a script, or an external program. The default value holds
+/// neither, and is filled in while the settings are built.
 #[derive(Clone, Debug, Default)]
 pub struct ParsedProgram {
     parse_result: Option<Arc<Result<Program, ProgramError>>>,
-    /// Set instead of `parse_result` if the nodes run an external program.
+    /// The external program that the nodes run in place of a script parsed by this crate, if any. When it is set, `parse_result`
+    /// is not.
     pub(crate) external: Option<Arc<ExternalProgram>>,
 }
 
@@ -159,12 +160,12 @@ impl ParsedProgram {
 }
 
 impl WorkloadKind {
-    /// Whether the workload replicates a set.
+    /// Whether clients add elements to a replicated set and read it back, as in the broadcast and grow-only set workloads.
     pub fn is_set_workload(self) -> bool {
         matches!(self, WorkloadKind::Broadcast | WorkloadKind::GSet)
     }
 
-    /// Whether the workload replicates a counter.
+    /// Whether clients add to a replicated counter and read it back, as in the G-counter and PN-counter workloads.
     pub fn is_counter_workload(self) -> bool {
         matches!(self, WorkloadKind::PnCounter | WorkloadKind::GCounter)
     }
@@ -186,8 +187,8 @@ impl WorkloadKind {
         }
     }
 
-    /// The verb and arguments of the read-only request, such as `["poll", "0", "0"]`, that clients switch to after enough writes,
-    /// so that the nodes' state stops growing. Empty if clients can keep writing forever.
+    /// Returns this workload's read-only request as command words, such as `["poll", "0", "0"]`. Clients switch to it after
+    /// enough writes, so that the nodes' state stops growing. The list is empty if clients can keep writing forever.
     pub fn read_only_command_words(self) -> &'static [&'static str] {
         match self {
             WorkloadKind::Broadcast | WorkloadKind::GSet => &["read"],
@@ -229,7 +230,8 @@ impl Settings {
         settings
     }
 
-    /// The number of clients, including the read-only ones, which are numbered after the others.
+    /// The total number of clients. It includes the read-only clients that `read_all_nodes` adds for nodes that would otherwise
+    /// have none, which are numbered after the others.
     pub fn total_clients(&self) -> u16 {
         let has_readers =
             self.read_all_nodes && self.clients > 0 && self.workload.workload().has_final_reads();
@@ -256,7 +258,8 @@ impl Settings {
         self.service_actors().find_map(|(id, name)| (name == service).then_some(id))
     }
 
-    /// Returns the built-in program with the enabled potholes applied. Each combination is parsed once and cached.
+    /// Returns the built-in example program for the workload, with the enabled deliberate bugs injected. Each combination of
+    /// workload and bugs is parsed once and cached.
     fn built_in_program(&self) -> Arc<Result<Program, ProgramError>> {
         const POTHOLE_COMBINATIONS: usize = 1 << BUG_INJECTION_EDITS.len();
         type Slot = OnceLock<Arc<Result<Program, ProgramError>>>;
@@ -280,7 +283,8 @@ impl Settings {
             && self.work * (12 * u64::from(self.nodes + self.total_clients())) <= Span::millis(100)
     }
 
-    /// Whether the convergence time lets an update reach all nodes even if a message is late. Nodes gossip every 100 ms.
+    /// Whether `settle`, the time that nodes get to converge after all faults have healed, is long enough. It must let an update
+    /// reach every node even if a message is late, given that nodes gossip every 100 ms.
     pub fn is_convergence_time_sufficient(&self) -> bool {
         self.settle >= self.latency_max * 8 + self.sync_max * 8 + self.work * 200 + Span::millis(500)
     }
@@ -291,7 +295,7 @@ impl Settings {
     }
 }
 
-/// The services whose names are string literals in a program.
+/// Returns the Maelstrom services, such as `lin-kv`, whose names appear as string literals in the program text `source`.
 fn services_named_in(source: &str) -> Vec<&'static str> {
     // The substring search spares most programs the slower scan.
     let is_named = |name: &&str| {
@@ -300,7 +304,7 @@ fn services_named_in(source: &str) -> Vec<&'static str> {
     workload::MaelstromService::NAMES.into_iter().filter(is_named).collect()
 }
 
-/// Returns a built-in program's source with the enabled potholes applied.
+/// Returns `source`, the text of a built-in program, with each deliberate bug that `potholes` enables edited in.
 pub fn inject_enabled_bugs(source: &str, potholes: &Potholes) -> String {
     let in_force = BUG_INJECTION_EDITS.iter().filter(|(is_enabled, ..)| is_enabled(potholes));
     in_force.fold(source.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))

@@ -4,7 +4,7 @@ use super::lang::{Map, Value};
 use super::value_conversion::{ProgramValue, to_json, truncate_chars};
 use sim::prelude::*;
 
-/// The values that a program has written to its node's disk, by key.
+/// One node's simulated disk: the values that the learner's program has written, by key.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(transparent)]
 pub struct Storage {
@@ -13,7 +13,7 @@ pub struct Storage {
     used_bytes: u64,
 }
 
-/// One call of `write`, `disk_append` or `disk_truncate`.
+/// One write to a node's disk. The learner's program creates it by calling `write`, `disk_append` or `disk_truncate`.
 #[derive(Clone, Debug, Serialize)]
 pub struct WriteRecord {
     pub(crate) key: Arc<str>,
@@ -22,7 +22,7 @@ pub struct WriteRecord {
     pub(crate) kind: WriteKind,
 }
 
-/// What a record does to the value under its key. Appending to or truncating a missing key starts from an empty array.
+/// How a disk write changes the value stored under its key. Appending to or truncating a missing key starts from an empty array.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WriteKind {
     Replace,
@@ -44,7 +44,7 @@ impl From<super::JsonDiskWrite> for WriteRecord {
     }
 }
 
-/// The bytes that an entry occupies in addition to its key and its value.
+/// The fixed number of bytes counted for each key on the simulated disk, on top of the sizes of the key and its value.
 const ENTRY_OVERHEAD_BYTES: u64 = 64;
 
 impl Storage {
@@ -103,7 +103,8 @@ impl Storage {
         self.used_bytes
     }
 
-    /// The size of the disk once this record is written, ignoring the space that a truncation frees.
+    /// The number of bytes that would be in use on the disk after writing `record`. Space that a truncation frees is not
+    /// subtracted.
     pub(crate) fn used_bytes_after(&self, record: &WriteRecord) -> u64 {
         let new = record.value.0.size().bytes;
         match self.get(&record.key) {
@@ -114,8 +115,8 @@ impl Storage {
         }
     }
 
-    /// Makes the value in `record` share its unchanged parts with the stored value that it replaces. Returns the bytes of memory
-    /// that the record needs in addition to the shared parts.
+    /// Saves memory by making the value in `record` share its unchanged parts with the stored value that it replaces. Returns the
+    /// memory that the record still needs for itself, in bytes.
     pub(crate) fn deduplicate_against_stored_value(&self, record: &mut WriteRecord) -> u64 {
         let replaced = self.get(&record.key).filter(|_| record.kind == WriteKind::Replace);
         let old = replaced.unwrap_or(&Value::Unit);
@@ -124,7 +125,8 @@ impl Storage {
         ENTRY_OVERHEAD_BYTES + record.key.len() as u64 + added
     }
 
-    /// Returns the disk's contents as the map that `start(disk)` receives.
+    /// Returns the disk's contents as a map from key to value. It is the `disk` argument of the `start` function in the learner's
+    /// program.
     pub(crate) fn to_value(&self) -> Value {
         self.entries.iter().map(|(key, value)| ((&**key).into(), value.0.clone())).collect::<Map>().into()
     }

@@ -5,7 +5,7 @@ use serde::{Serialize, Serializer};
 use serde_json::Value as Json;
 use std::fmt::Write;
 
-/// The maximum length of a value's description, in characters.
+/// The maximum length, in characters, of the one-line text that [`describe_value`] returns.
 const MAX_DESCRIPTION_CHARS: usize = 120;
 
 /// A value that the learner's program created, such as a node's in-memory state or an entry on its disk.
@@ -26,10 +26,10 @@ impl Serialize for ProgramValue {
     }
 }
 
-/// Converts a program's value to JSON, so that it can be sent in a message.
+/// Converts a value from the learner's program to JSON, so that it can be sent in a message.
 ///
 /// # Errors
-/// Names the type that cannot be sent.
+/// Fails if the value contains a type that JSON cannot represent. The message names that type.
 pub fn to_json(value: &Value) -> Result<Json, String> {
     Ok(match value {
         Value::Unit => Json::Null,
@@ -46,8 +46,8 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
     })
 }
 
-/// Summarises a JSON value, such as `7`, `milk` or `5 items`. This text is recorded in a run's facts, which are hashed, so its
-/// wording must never change.
+/// Summarises a JSON value for the run's trace, as in `7`, `milk` or `5 items`. The wording must never change, because it is part
+/// of the trace's hash.
 pub fn summarize_json_for_trace(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
@@ -73,7 +73,7 @@ pub fn summarize_json_for_display(value: &Json) -> String {
     format!("({})", sim::kit::pluralize(count as u64, noun))
 }
 
-/// Whether a list can be written out in full within a label.
+/// Whether `list` is short enough to show item by item in a label: it has at most three items, and none is an array or an object.
 pub fn fits_in_label(list: &[Json]) -> bool {
     list.len() <= 3 && !list.iter().any(|item| item.is_array() || item.is_object())
 }
@@ -86,7 +86,8 @@ pub fn truncate_chars(text: &str, max_chars: usize) -> String {
     }
 }
 
-/// Describes a program's value in one line. The time that this takes does not depend on the value's size.
+/// Formats a value from the learner's program as one line of text, truncated if it is long. The time that this takes does not
+/// depend on the value's size.
 pub fn describe_value(value: &Value) -> String {
     let mut text = String::new();
     append_description(value, true, &mut text);

@@ -8,7 +8,7 @@ use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
 
-/// The maximum number of state fields in the inspector.
+/// The maximum number of fields of a node's state that are listed in the inspector, the panel that shows one actor.
 const MAX_INSPECTOR_FIELDS: usize = 200;
 /// The maximum number of state fields, one per column, in the table of node states below the cluster diagram.
 const MAX_STATE_TABLE_COLUMNS: usize = 8;
@@ -43,7 +43,8 @@ fn describe_service(ServiceActor(service): &ServiceActor, view: &mut ActorView) 
     }
 }
 
-/// Adds a field to the actor's inspector view. Its name comes from the learner's program, so it is truncated and interned.
+/// Adds a named value to the inspector, the panel that shows one actor's state. `name` comes from the learner's program, so it is
+/// truncated, and then interned because the inspector needs a `'static` name.
 fn add_inspector_field(view: &mut ActorView, name: &str, value: String) {
     let name = super::program::intern_static(&truncate_chars(name, MAX_CELL_CHARS));
     view.fields.push(sim::view::InspectorField { id: name, name, value, since: "" });

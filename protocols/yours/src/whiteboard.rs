@@ -8,18 +8,21 @@ use sim::prelude::drawing::*;
 
 /// The maximum number of state fields shown per node.
 const MAX_SHOWN_FIELDS: usize = 9;
-/// A map with at most this many entries gets a row for each of them, if there is room.
+/// The maximum number of entries in a map that the table of node states expands into one row per entry. A larger map takes a
+/// single row, as does one whose entries would not all fit in the table.
 const MAX_EXPANDED_MAP_ENTRIES: usize = 5;
-/// The maximum number of client requests shown.
+/// The maximum number of client requests that the timeline diagram shows. The newest are shown.
 const MAX_SHOWN_REQUESTS: usize = 80;
-/// The maximum length of a whiteboard label whose text comes from the learner's program, in characters.
+/// The maximum number of characters in a diagram label whose text comes from the learner's program, such as a field name. Longer
+/// text is truncated.
 const MAX_LABEL_CHARS: usize = 28;
 
 pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels: vec![requests_panel(cluster, past), node_states_panel(cluster)] }
 }
 
-/// Builds the panel of node states, with a column for each node and a row for each field of `this`.
+/// Builds the table of node states, with a column for each node and a row for each state field. The learner's program keeps those
+/// fields in `this`.
 fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     let mut grid = Grid { corner_label: "node".to_owned(), ..Grid::default() };
     let row = |name: &str| GridRow::new(DiagramItem::new(name, ItemStyle::Plain));
@@ -53,8 +56,8 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     Panel::new("Each node's state in your program", Diagram::Grid(grid))
 }
 
-/// Returns the label, such as `this.log`, and the value of each state field to show for a node, up to [`MAX_SHOWN_FIELDS`]. A
-/// small map that holds containers is expanded into one field per entry.
+/// Returns up to [`MAX_SHOWN_FIELDS`] fields of a node's `state` for display, as `(label, value)` pairs with labels such as
+/// `this.log`. A small map that contains arrays, maps or functions is expanded into one field per entry.
 fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
     let Some(state) = state.as_map() else { return Vec::new() };
     let mut spare = MAX_SHOWN_FIELDS.saturating_sub(state.keys().len());
@@ -75,7 +78,7 @@ fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
     fields
 }
 
-/// Shortens text that came from a program to a one-line label.
+/// Truncates text from the learner's program to [`MAX_LABEL_CHARS`] and replaces its line breaks with spaces.
 fn one_line_label(text: &str) -> String {
     truncate_chars(text, MAX_LABEL_CHARS).replace('\n', " ")
 }
@@ -128,7 +131,8 @@ fn workload_name(workload: WorkloadKind) -> &'static str {
     }
 }
 
-/// Builds the bar that shows a request and its result. Responses can be huge, so only short results are written out.
+/// Builds the timeline bar for a client's request, highlighted if `is_violation` is set. The label includes the result only in a
+/// short form, because responses can be huge.
 fn request_bar(request: &OperationRecord, is_violation: bool) -> DiagramItem {
     use sim::timeline_data::Value::{Int, List, Text};
     let (result, style) = match (request.outcome, request.output.first()) {

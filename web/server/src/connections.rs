@@ -97,7 +97,8 @@ impl ConnectionSlot {
         DeadlineStream { stream: &self.stream, deadline: Instant::now() + self.pool.limits.request_timeout }
     }
 
-    /// Records that the request has arrived in full, so that a full server no longer closes this connection to admit a new one.
+    /// Records that the whole request has arrived. From then on, a server at its connection limit will not close this connection
+    /// to admit a new one.
     pub(crate) fn mark_request_received(&self) {
         if let Some(own) =
             self.pool.lock_open_connections().iter_mut().find(|open| Arc::ptr_eq(&open.stream, &self.stream))

@@ -34,7 +34,8 @@ impl StaticFiles {
         self.read_from_disk(&format!("{name}.br"))
     }
 
-    /// The version with which the page requests its files: what follows `?v=` in `index.html`.
+    /// Returns the app's cache-busting version string, which follows `?v=` in the asset URLs in `index.html`. Returns `None` if
+    /// there is none.
     pub(crate) fn asset_version(&self) -> Option<String> {
         let page = String::from_utf8(self.read("index.html")?).ok()?;
         let version: String =
@@ -83,7 +84,8 @@ const MAX_CACHED_FILES: usize = 64;
 /// A cache entry: the file's name and content hash, and its gzipped bytes.
 type GzipCacheEntry = ((String, u64), Arc<[u8]>);
 
-/// A cache of gzipped files for clients that do not accept Brotli, which includes all browsers without HTTPS.
+/// A cache of gzipped files for clients that do not accept Brotli. That includes every browser when the page is served without
+/// HTTPS.
 #[derive(Default)]
 pub(crate) struct GzipCache(Mutex<Vec<GzipCacheEntry>>);
 
@@ -119,8 +121,9 @@ impl GzipCache {
         }
     }
 
-    /// Returns the gzipped file, cached by its name and the hash of `source`, its bytes on disk. `read_uncompressed` supplies the
-    /// uncompressed bytes on a miss.
+    /// Returns the gzipped contents of the file `name`, compressing them only on a cache miss. `source` is the file as stored on
+    /// disk, plain or Brotli-compressed, and its hash forms the cache key together with `name`. `read_uncompressed` supplies the
+    /// plain bytes on a miss.
     fn get_or_compress(
         &self,
         name: &str,

@@ -74,9 +74,10 @@ pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionOutcome 
 pub struct Website {
     /// The files that are served when no response is generated for a path.
     pub files: StaticFiles,
-    /// The handler for generated responses, which is tried before the files.
+    /// The handler that generates dynamic responses. If it returns `None` for a request, the server looks for a static file
+    /// instead.
     pub maker: Box<ResponseGenerator>,
-    /// The handler for submissions. Without one, POST requests are rejected.
+    /// The handler for POST requests, such as a student handing in work. If it is `None`, POST requests are rejected.
     pub taker: Option<Box<SubmissionHandler>>,
 }
 
@@ -107,7 +108,7 @@ impl Server {
         )
     }
 
-    /// Serves a site on the address `bind_address`, which may be unspecified to listen on all interfaces.
+    /// Starts serving `site` on `bind_address` and `port`. Pass [`Ipv4Addr::UNSPECIFIED`] to listen on all interfaces.
     ///
     /// # Errors
     /// Fails if the port cannot be bound.
@@ -203,7 +204,8 @@ impl Response {
         response
     }
 
-    /// A response with a file, or 304 if the client's cached copy is current.
+    /// Builds a response that carries a file, or a 304 if the client's cached copy is current. If `is_immutable` is set, clients
+    /// may cache the file for a year; otherwise they must revalidate it on each use.
     fn file_or_not_modified(
         request: &Request,
         name: &str,

@@ -5,11 +5,12 @@ use std::io::{self, BufRead, Read};
 
 use crate::files::AcceptedEncodings;
 
-/// The maximum length of the request line or a header, in bytes. It must allow for long links.
+/// The maximum length of the request line or a header, in bytes. It is large because a shared link can encode a whole run in its
+/// URL.
 const MAX_LINE_BYTES: u64 = 64 * 1024;
 /// The maximum number of lines after the request line, including the blank line that ends the headers.
 pub(crate) const MAX_HEADER_LINES: usize = 100;
-/// The maximum size of a submission's body, in bytes.
+/// The maximum size of a POST request's body, in bytes.
 pub const MAX_POST_BYTES: usize = 128 * 1024;
 
 /// The status code and reason phrase with which a request is rejected.
@@ -120,8 +121,9 @@ impl RequestHeaders {
     }
 }
 
-/// Validates a POST and reads its body. To prevent cross-site requests, the body must be JSON, which needs a CORS preflight that
-/// this server never approves, and any `Origin` must be our own.
+/// Validates a POST request and reads its body. To block cross-site requests, any `Origin` header must be this server's own, and
+/// the content type must be JSON. A browser sends JSON to another site only after a CORS preflight, which this server never
+/// approves.
 fn read_post_body(reader: &mut impl Read, headers: &RequestHeaders) -> Result<Vec<u8>, ErrorStatus> {
     let own_origin = format!("http://{}", headers.host);
     if !headers.has_json_content_type || headers.origin.as_ref().is_some_and(|origin| *origin != own_origin) {

@@ -22,10 +22,11 @@ pub enum BuildProfile {
     Development,
 }
 
-/// Builds the web app into the `dist` folder of the workspace. `base_url` is its base URL, as in [`dist::assemble_dist_files`].
+/// Builds the web app into the `dist` folder of the workspace. `base_url` is the URL at which the app will be hosted, or empty if
+/// it is unknown; see [`dist::assemble_dist_files`].
 ///
 /// # Errors
-/// When a step fails, or the page is too large.
+/// Fails if a build step fails, or if a release build exceeds [`dist::MAX_FIRST_LOAD_BYTES`].
 pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_url: &str) -> Result<()> {
     let began = Instant::now();
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
@@ -106,7 +107,8 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
     cargo.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
 }
 
-/// Runs `wasm-bindgen`. Returns the module with its bindings resolved, and the JavaScript that loads it.
+/// Runs `wasm-bindgen` on `compiled_wasm`. Returns the contents of its two output files: `(WebAssembly module, JavaScript
+/// bindings)`.
 fn generate_module_with_js_bindings(
     workspace: &Workspace,
     compiled_wasm: &Path,
@@ -171,8 +173,9 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
     }
 }
 
-/// Returns the result of `compute`, cached on disk so that an unchanged build takes seconds. The cache file is named after a hash
-/// of `settings_key` (the settings) and `input` (the input), and ends in `extension`.
+/// Returns the result of `compute`, cached on disk so that an unchanged build takes seconds. `input` is the data that `compute`
+/// processes, and `settings_key` identifies the options that it uses. The cache file is named after a hash of both and ends in
+/// `extension`.
 fn with_disk_cache(
     workspace: &Workspace,
     extension: &str,

@@ -11,8 +11,8 @@ use crate::error::{Error, Result};
 
 const BUNDLE_ENTRY_SEPARATOR: char = '\u{c}';
 
-/// The paths, relative to `app`, of the files that the app declares with `text_file!` and that must therefore be in the
-/// downloadable bundle. Files in `app/gallery` are found automatically and are not listed.
+/// The paths, relative to `app`, of text files that the web app downloads after it starts. Every file that the app declares with
+/// its `text_file!` macro must be listed here, except those in `app/gallery`, which are found automatically.
 const DOWNLOADABLE_TEXT_FILE_PATHS: [&str; 3] =
     ["RHAI.md", "src/state/mistakes.txt", "src/state/palette_search/lesson_topics.txt"];
 
@@ -59,7 +59,8 @@ pub fn lab_id_from_card_heading(card: &str) -> &str {
     card.lines().next().unwrap_or_default().trim_start_matches(['\u{feff}', '#', ' ']).trim_end()
 }
 
-/// Reads a text file that is to be bundled. Fails if it contains a form feed, which separates the texts in a bundle.
+/// Reads a text file that will be packed with others into one download. Fails if it contains a form feed, because that character
+/// separates the packed texts.
 pub fn read_text(path: &Path) -> Result<String> {
     let text = fs::read_to_string(path).map_err(Error::for_file_operation("reading", path))?;
     if text.contains(BUNDLE_ENTRY_SEPARATOR) {

@@ -25,7 +25,7 @@ pub const LAB_SOURCE_FILE_PREFIX: &str = "source-";
 /// The preview image that chat apps show for a link. Visitors never download it.
 pub const PREVIEW_IMAGE_FILE: &str = "card.png";
 
-/// The name and contents of each template in `web/page`.
+/// The name and contents of each file in `web/page` whose placeholders, such as `{{hash}}`, are filled in at build time.
 const PAGE_TEMPLATE_FILES: [(&str, &str); 6] = [
     ("index.html", include_str!("../../page/index.html")),
     ("page.js", include_str!("../../page/page.js")),

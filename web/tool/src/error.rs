@@ -51,7 +51,7 @@ pub enum Error {
         /// The limit, in bytes.
         limit: usize,
     },
-    /// The web app is needed but has not been built.
+    /// The command needs the built web app, but it is not in this folder.
     #[error("the web app has not been built in {}. Run `cargo web build` first", .0.display())]
     WebAppNotBuilt(PathBuf),
     /// A browser command or an assertion about the page failed.

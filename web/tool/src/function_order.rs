@@ -8,8 +8,8 @@ use wasmparser::{BinaryReaderError, KnownCustom, Name, Parser, Payload, TypeRef}
 
 /// Identifies the function ordering algorithm in the cache key for optimised modules. Change it whenever the algorithm changes.
 pub const FUNCTION_ORDERING_VERSION: &str = "order by similarity 1";
-/// Byte sequences that occur in more functions than this are not counted as shared: they say little about similarity and are slow
-/// to count.
+/// The maximum number of functions in which a byte sequence may occur and still count towards their similarity. More common
+/// sequences say little about similarity and are slow to count.
 const MAX_FUNCTIONS_SHARING_SEQUENCE: usize = 2_000;
 
 struct WasmFunction<'a> {
@@ -23,7 +23,7 @@ struct WasmFunction<'a> {
 /// by name puts similar functions next to each other.
 ///
 /// # Errors
-/// If it is not a module.
+/// Fails if `module` cannot be parsed as WebAssembly.
 pub fn name_functions_in_similarity_order(module: &[u8]) -> Result<Vec<u8>, String> {
     let mut functions = defined_functions(module).map_err(|error| error.to_string())?;
     // Where no function is similar, the chain goes on in this order. It keeps the instances of a generic function together.

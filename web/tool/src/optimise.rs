@@ -16,11 +16,15 @@ const WASM_OPT_NPM_PACKAGE: &str = "binaryen@132";
 const LAST_BROKEN_WASM_OPT_VERSION: u32 = 108;
 /// The size of a module's header, in bytes.
 const WASM_HEADER_BYTES: usize = 8;
-/// The command-line arguments for `wasm-opt`. The compiler has already optimised for size, so `-O1` and a few extra passes are
-/// enough: `-Oz` takes fifteen times as long, and its output is smaller uncompressed but larger after Brotli. The shrink level
-/// lets duplicate elimination also merge functions that become identical once their callees are merged. Functions are then sorted
-/// by the names that [`crate::function_order`] gave them. The `--enable-*` flags list the WebAssembly features that the compiler
-/// may use; `wasm-opt` rejects any others.
+/// The command-line arguments for `wasm-opt`.
+///
+/// The compiler has already optimised for size, so `-O1` and a few extra passes are enough. `-Oz` takes fifteen times as long,
+/// and its output is smaller uncompressed but larger after Brotli.
+///
+/// `--shrink-level=1` lets duplicate elimination also merge functions that become identical once their callees are merged.
+/// Functions are then sorted by the names that [`crate::function_order`] gave them.
+///
+/// The `--enable-*` flags list the WebAssembly features that the compiler may use; `wasm-opt` rejects any others.
 const WASM_OPT_ARGUMENTS: &[&str] = &[
     "-O1",
     "--shrink-level=1",
@@ -88,7 +92,8 @@ impl WasmOpt {
         }
     }
 
-    /// The version and arguments, which are part of the cache key for optimised modules.
+    /// Returns the version of `wasm-opt` and the arguments that it runs with, as one string. It is part of the cache key for
+    /// optimised modules.
     pub fn cache_key(&self) -> String {
         format!("{} {}", self.version, WASM_OPT_ARGUMENTS.join(" "))
     }

@@ -37,7 +37,8 @@ pub trait Machine {
     fn debian_linker_or_missing_packages(&self) -> std::result::Result<PathBuf, Vec<&'static str>>;
 }
 
-/// Chooses the first available toolchain.
+/// Chooses a toolchain that can compile to WebAssembly. It prefers the current one, asking rustup for the WebAssembly target if
+/// that is missing, and falls back to Debian's packaged compiler.
 ///
 /// # Errors
 /// Fails if there is none. The message says what to install.

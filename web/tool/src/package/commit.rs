@@ -35,7 +35,8 @@ fn run_git(root: &Path, args: &[&str]) -> Option<String> {
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// The Unix time for packaged files: the standard `SOURCE_DATE_EPOCH` if it is set, or else the commit time.
+/// Returns the modification time for packaged files, in seconds since 1970. It is the environment variable `SOURCE_DATE_EPOCH` if
+/// set, or else the time of `commit`, or else 0.
 pub fn package_timestamp(commit: Option<&GitCommit>) -> u64 {
     let from_environment = std::env::var("SOURCE_DATE_EPOCH").ok().and_then(|seconds| seconds.parse().ok());
     from_environment.or_else(|| commit.map(|commit| commit.unix_time)).unwrap_or_default()

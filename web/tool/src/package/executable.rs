@@ -20,7 +20,7 @@ pub struct CpuArchitecture {
     pub debian_name: &'static str,
 }
 
-/// The executable and its system requirements.
+/// The `potholes` desktop executable that is being packaged, with the CPU architecture and glibc version that it needs.
 pub struct Executable {
     path: PathBuf,
     pub bytes: Vec<u8>,
@@ -106,7 +106,8 @@ fn elf_architecture(program: &[u8]) -> Option<CpuArchitecture> {
     }
 }
 
-/// The highest glibc minor version among the executable's symbol versions, such as `GLIBC_2.34`.
+/// Returns the highest glibc minor version that the executable's symbols require, such as 34 for `GLIBC_2.34`. Returns `None` if
+/// it names no glibc version.
 fn required_glibc_minor_version(program: &[u8]) -> Option<u32> {
     const GLIBC_VERSION_PREFIX: &[u8] = b"GLIBC_2.";
     let names = program

@@ -51,7 +51,8 @@ pub struct PackageArguments {
     output: Option<PathBuf>,
 }
 
-/// Builds the apps if necessary, and writes the packages and their checksums.
+/// Writes the Debian package, the portable `.tar.gz` archive and their checksums. It first builds the web app and the desktop
+/// executable, unless `arguments` says to use existing builds.
 ///
 /// # Errors
 /// Fails if a build or a write fails, or if the executable is not for Linux.

@@ -28,7 +28,8 @@ pub fn cargo_metadata(root: &Path) -> Result<Value> {
     serde_json::from_slice(&output.stdout).map_err(|error| failed(error.to_string()))
 }
 
-/// Returns the list of libraries, followed by each distinct licence text.
+/// Returns the text of the third-party notices: the libraries that the app depends on, followed by each distinct licence text.
+/// `metadata` is the output of `cargo metadata`.
 pub fn third_party_notices(metadata: &Value) -> Result<String> {
     let used = runtime_dependency_ids(metadata);
     let packages = metadata["packages"].as_array().map(Vec::as_slice).unwrap_or_default();

@@ -20,7 +20,7 @@ pub const SCENARIOS: [BrowserTestScenario; 1] = [BrowserTestScenario {
 const LESSONS_README_MARKDOWN: &str = include_str!("../../../../lessons/README.md");
 /// The placeholder base URL in the embedding example in `lessons/README.md`. The test replaces it with its own server's.
 const EXAMPLE_BASE_URL: &str = "https://example.org/potholes/";
-/// The timeout for the embedded app to load in its iframe and play to one of the article's stops (`&stop=` in the link).
+/// The timeout for the app to load in an article's iframe and play to a scripted pause, which `&stop=` in the link sets.
 const PLAY_TO_PAUSE_POINT_TIMEOUT: Duration = Duration::from_secs(60);
 
 fn embedded_run_honours_pause_points(env: &TestEnvironment<'_>) -> Result<()> {

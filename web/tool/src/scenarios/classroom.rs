@@ -65,7 +65,7 @@ fn submits_assignment_without_https(env: &TestEnvironment<'_>) -> Result<()> {
     env.save_screenshot(&page, "by-hand")
 }
 
-/// Solves the assignment and enters `student_name` in the submission form.
+/// Solves the sample assignment by crashing node n2. Then opens the submission form and enters `student_name`.
 fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
     page.click_on("Node n2")?;
     page.press_key("c", 0)?;

@@ -24,7 +24,7 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
     },
 ];
 
-/// The timeout for a step to play to its next pause.
+/// The timeout for a lesson to play the simulation up to the next point at which it waits for the learner.
 const LESSON_STEP_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// An action that the test performs, as a learner would, to complete one step of a lesson.

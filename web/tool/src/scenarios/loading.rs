@@ -60,7 +60,8 @@ const FIRST_LOAD_BUDGET: FirstLoadCost = FirstLoadCost {
     memory_bytes: 12 << 20,
 };
 
-/// The cost of the first screen, in quantities that do not depend on the machine or its load.
+/// The resources that a first visit uses before the app's first screen appears. Times are left out, because they depend on the
+/// machine and how busy it is.
 #[derive(Clone, Copy, Debug)]
 struct FirstLoadCost {
     /// The number of bytes downloaded over the network.
@@ -72,7 +73,7 @@ struct FirstLoadCost {
 }
 
 impl FirstLoadCost {
-    /// Fails if any part is over [`FIRST_LOAD_BUDGET`].
+    /// Fails if the bytes transferred, the request count or the memory size exceeds its limit in [`FIRST_LOAD_BUDGET`].
     fn check_within_budget(self) -> Result<()> {
         for (used, limit, what) in [
             (self.transferred_bytes, FIRST_LOAD_BUDGET.transferred_bytes, "bytes over the network"),
@@ -111,8 +112,8 @@ fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(elsewhere == json!([]), || format!("the page asked elsewhere: {elsewhere}"))
 }
 
-/// Checks the [`FirstLoadCost`] of a first visit, and prints how long the visitor waits. The times are a benchmark and never fail the
-/// scenario. `app/tests/startup.rs` limits the allocations made on the way to the first frame.
+/// Checks that a first visit stays within [`FIRST_LOAD_BUDGET`]. It also prints how long the visitor waits, but those times never
+/// fail the scenario. A separate test, `app/tests/startup.rs`, limits the allocations made before the first frame.
 fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.throttle_network(EMULATED_BYTES_PER_SECOND, EMULATED_LATENCY)?;

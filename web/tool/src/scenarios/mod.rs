@@ -58,8 +58,9 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 13] = [
     &deferred_text::SCENARIOS,
 ];
 
-/// The names of the scenarios that inspect pixels or measure drawing. All others skip WebGL drawing, which takes most of the time
-/// on a machine without a GPU, unless this is a deep test run or screenshots were requested.
+/// The names of the scenarios that need WebGL drawing, because they inspect pixels or measure drawing. Other scenarios skip it,
+/// since it takes most of the time on a machine without a GPU. All scenarios draw if screenshots were requested or the tests run
+/// at full depth (`testkit::is_deep_test_run`).
 const SCENARIOS_NEEDING_RASTERISATION: [&str; 4] = ["loads", "in-time", "phone", "diagram"];
 
 /// A scenario's environment: a browser, a server and the built web app.

@@ -76,7 +76,8 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
     },
 ];
 
-/// Opens the app, leaves the welcome screen for the full lab view, and returns the page with the run paused a few seconds in.
+/// Opens the app and clicks through its welcome screen to the main view. Returns the page with the simulation paused late enough
+/// that all nodes have started.
 pub fn open_paused_lab(env: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorMonitoredPage> {
     let page = env.open_app(screen, "")?;
     page.click_on("Break something")?;
@@ -98,8 +99,8 @@ pub fn step_until_nodes_started(page: &Page) -> Result<()> {
     page.wait_until_app_state_satisfies("s.moment.time_ns > 2e9").map(drop)
 }
 
-/// A JavaScript expression that finds an active network partition in the app state `s`. `s.broken` also lists injected bugs, but
-/// their descriptions do not contain ` | `.
+/// A JavaScript expression that finds an active network partition in the app state `s`. The list `s.broken` describes both active
+/// faults and injected bugs, so the expression looks for the ` | ` that separates the sides of a partition.
 const FIND_ACTIVE_PARTITION_JS: &str = "s.broken.find((b) => b.includes(' | '))";
 
 /// Pauses the run.
@@ -182,7 +183,8 @@ fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
 
-/// Isolates the leader on the welcome screen by drawing a line while the run plays.
+/// Partitions the leader from the other two nodes by dragging the pointer across its links. It is meant for the welcome screen,
+/// while the simulation is playing.
 fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     let leader = current_leader(page)?;
     let others: Vec<&str> = ["n1", "n2", "n3"].into_iter().filter(|node| *node != leader).collect();
