@@ -80,7 +80,7 @@ pub mod common {
         MAX_CONFIGURABLE_LATENCY,
         "The longest time that a disk takes to sync.",
     );
-    /// A node's processing time per event.
+    /// The setting for how long a node takes to handle one event, such as a message or a timer.
     pub const WORK: Parameter = Parameter::span(
         "work",
         Span::micros(20),
@@ -129,7 +129,7 @@ pub mod common {
     );
 }
 
-/// A type that a field of a derived settings struct can have.
+/// A type that can be read from a parameter value, and so can be a field of a struct with `#[derive(Settings)]`.
 pub trait Setting {
     /// Reads the current value of the setting `id`.
     fn read(parameters: &Parameters, id: &str) -> Self;
@@ -172,7 +172,8 @@ pub const fn concat_parameters<const N: usize>(first: &[Parameter], second: &[Pa
 
 // --- disks ---
 
-/// Tracks a node's writes that are not yet durable, and holds back messages that could reveal them.
+/// Tracks a node's disk writes that are not yet durable. It can delay a message until they are, so that the node never
+/// acknowledges something that a crash could undo.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct UnsyncedWrites(Option<SyncId>);
 
@@ -208,8 +209,8 @@ impl UnsyncedWrites {
     }
 }
 
-/// Aborts a node whose disk has failed or is full. Real systems do the same, because the node cannot tell which of its
-/// unsynced writes have been lost.
+/// Aborts a node whose disk has failed or is full. `is_disk_full` only selects the reason that is reported. Real systems abort
+/// too, because the node cannot tell which of its unsynced writes have been lost.
 pub fn abort_on_disk_failure<P: Protocol>(is_disk_full: bool, context: &mut Context<'_, P>) {
     let reason = if is_disk_full { "its disk is full" } else { "its disk failed" };
     context.assert_or_abort(false, || reason.to_owned());
@@ -223,7 +224,7 @@ pub fn strip_incarnation_bits(number: u64) -> u64 {
 
 // --- measures ---
 
-/// Counts the facts with the given name in a run.
+/// Counts the facts (events that actors reported) in `trace` whose name is `name`.
 pub fn count_facts_named(trace: &Trace, name: &str) -> f64 {
     trace.facts.iter().filter(|fact| fact.name == name).count() as f64
 }
@@ -283,8 +284,8 @@ impl ResponseStats {
     }
 }
 
-/// Returns a percentile of sorted nanosecond durations, in milliseconds, or NaN if there are none. For the 99th
-/// percentile, pass 990 `per_mille`.
+/// Returns a percentile of the durations in `sorted_nanos`, in milliseconds, or NaN if there are none. `per_mille` is the rank in
+/// thousandths: 500 gives the median, and 990 the 99th percentile.
 pub fn percentile_ms(sorted_nanos: &[u64], per_mille: usize) -> f64 {
     let place = (sorted_nanos.len() * per_mille).div_ceil(1_000).saturating_sub(1);
     sorted_nanos.get(place).map_or(f64::NAN, |nanos| *nanos as f64 / 1e6)

@@ -36,11 +36,11 @@ use std::sync::Arc;
 pub struct RunSetup {
     /// The lab's parameters.
     pub parameters: Parameters,
-    /// The random seed, below 2^53.
+    /// The random seed. It must be below 2^53, so that a JSON number can hold it exactly.
     pub seed: u64,
     /// How often to inject random faults.
     pub chaos: ChaosLevel,
-    /// The run's duration. Random faults are healed at 80 % of it.
+    /// The virtual time at which the run ends. Randomly injected faults are repaired 80 % of the way through the run.
     pub end: Time,
     /// The commands to apply, sorted by their position in the run.
     pub commands: Arc<[TimedCommand]>,
@@ -60,7 +60,8 @@ pub enum StopReason {
     Stuck(Arc<str>),
 }
 
-/// Whether and when an invariant has been violated, or a coverage goal reached, so far in a run.
+/// What has happened to one invariant so far in a run: when a guarantee was first violated, or when a coverage goal was first
+/// reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InvariantStatus {
     /// The first violation of a guarantee: its event, time and description.
@@ -89,7 +90,7 @@ pub struct NextEvent {
     pub actor: Option<ActorId>,
 }
 
-/// A running cluster of any protocol. [`Running::fork`] copies it cheaply.
+/// A simulation in progress, with the type of its protocol erased. [`Running::fork`] copies it cheaply.
 pub trait Running: Send {
     /// Makes an independent copy.
     fn fork(&self) -> Box<dyn Running>;
@@ -97,9 +98,9 @@ pub trait Running: Send {
     fn setup(&self) -> &RunSetup;
     /// The run's current position: the virtual time, and how many events at that instant have already happened.
     fn moment(&self) -> RunPosition;
-    /// The number of events so far.
+    /// The number of events so far, which is also the ID that the next event will get.
     fn events(&self) -> EventId;
-    /// The number of messages sent so far.
+    /// The number of messages sent so far, which is also the ID that the next message will get.
     fn messages(&self) -> MessageId;
     /// The next event, or `None` if no events remain.
     fn next(&mut self) -> Option<NextEvent>;
@@ -133,8 +134,9 @@ pub trait Running: Send {
     fn unsynced_writes(&self, _node: ActorId) -> u32 {
         0
     }
-    /// Compares two nodes' states field by field, and returns each field's numeric ID with the result. The list is empty if
-    /// either node is down. Returns `None` if the lab does not define [`Protocol::NODE_COMPARATOR`].
+    /// Compares two nodes' states field by field. For each field, returns a number that the lab chose to identify it, and the
+    /// result. The list is empty if either node is down, and `None` is returned if the lab does not define
+    /// [`Protocol::NODE_COMPARATOR`].
     fn compare_nodes(&self, _first: ActorId, _second: ActorId) -> Option<Vec<(u64, FieldComparison)>> {
         None
     }
@@ -146,22 +148,24 @@ pub trait Running: Send {
     fn scan(&self) -> Vec<(&'static str, String)>;
     /// The current parameters.
     fn parameters(&self) -> &Parameters;
-    /// The commands that random fault injection adds.
+    /// The commands that inject this run's random faults, as opposed to the commands given in its setup.
     fn chaos(&self) -> &[TimedCommand];
-    /// Describes what a command would do, without applying it. For a partition, the text might be `n1 will reach 1 of 5`.
+    /// Describes what a command would do, without applying it. For a partition, the text might be `n1 will reach 1 of 5 nodes`.
     fn preview(&self, command: &Command) -> String;
-    /// Returns the position in the run at which to schedule a command that the user issues now, so that it runs before the next
-    /// event.
+    /// Returns the point in the run's timeline at which to schedule a command that the user issues now. A command scheduled there
+    /// runs before the next event.
     fn hand_moment(&mut self) -> RunPosition;
     /// The approximate memory cost of one copy made by [`Running::fork`], in bytes. Data shared between copies is not counted.
     fn weight(&self) -> u64;
 }
 
-/// A lab of any protocol: its metadata, and a way to start runs. [`ProtocolLab`] implements it.
+/// The type-erased interface to a lab, which is a simulated protocol. It gives the lab's metadata and starts runs.
+/// [`ProtocolLab`] implements it for any [`Protocol`].
 pub trait Lab: Sync + Send {
     /// The lab's identity and description.
     fn about(&self) -> &'static LabDescription;
-    /// The lookup table of display titles and aliases for the lab's IDs.
+    /// The table that maps the IDs of the lab's settings, messages, timers and so on to the titles that users read. It also holds
+    /// aliases, which are alternative spellings that users may type.
     fn names(&self) -> DisplayNames {
         DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.with_potholes(self.potholes())
     }
@@ -194,8 +198,8 @@ pub trait Lab: Sync + Send {
     fn once_mended(&self) -> &'static [&'static str] {
         &[]
     }
-    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if [`Lab::claims`] lists it
-    /// for the run's parameters.
+    /// The IDs of the guarantees that the lab offers only with some settings. A run is required to satisfy one only if
+    /// [`Lab::claims`] lists it for the run's parameters.
     fn only_claimed(&self) -> &'static [&'static str] {
         &[]
     }
@@ -212,7 +216,8 @@ pub trait Lab: Sync + Send {
     fn setting_warnings(&self, _parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
-    /// The replica groups in which a write needs a quorum; see [`Protocol::write_quorums`].
+    /// The groups of replicas that commit writes by quorum, or an empty list if the lab has none. The UI uses them to report that
+    /// writes are blocked; see [`Protocol::write_quorums`].
     fn write_quorums(&self, _parameters: &Parameters) -> Vec<Quorum> {
         Vec::new()
     }
@@ -231,8 +236,8 @@ pub trait Lab: Sync + Send {
     fn code(&self, _parameters: &Parameters) -> Option<&'static str> {
         None
     }
-    /// The functions that a learner's program can call, as `(syntax, description)` pairs. Empty if the lab's nodes do not run a
-    /// program.
+    /// The functions available to a program that the user writes for the lab's nodes, as `(syntax, description)` pairs. Empty if
+    /// the lab's nodes do not run a program.
     fn code_words(&self) -> &'static [(&'static str, &'static str)] {
         &[]
     }
@@ -247,7 +252,8 @@ pub trait Lab: Sync + Send {
     fn glossary(&self) -> &'static [(&'static str, &'static str)];
     /// The names of the lab's Byzantine behaviours (lies).
     fn lies(&self) -> &'static [&'static str];
-    /// The Byzantine behaviours that no guarantee tolerates with these parameters, even from a single node.
+    /// The Byzantine behaviours that are outside the lab's fault model with these parameters. Even a single node that uses one
+    /// may violate any guarantee.
     fn lies_beyond(&self, parameters: &Parameters) -> &'static [&'static str];
     /// The names of the timers that a user can make expire early with the `fire` command.
     fn timers(&self) -> &'static [&'static str];
@@ -259,8 +265,9 @@ pub trait Lab: Sync + Send {
     fn start(&self, setup: RunSetup) -> Box<dyn Running>;
     /// Computes the metrics in [`Lab::measures`], in that order.
     fn measure(&self, trace: &Trace, end: Time) -> Vec<f64>;
-    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
-    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it. For example,
+    /// `signatures=tags` replaces real signatures with a cheap stand-in. The automatic search for runs that violate a guarantee
+    /// applies them.
     fn quick(&self) -> &'static [&'static str];
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     fn quiet(&self) -> &'static [&'static str];
@@ -274,7 +281,8 @@ pub trait Lab: Sync + Send {
     ) -> Option<String> {
         None
     }
-    /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`.
+    /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`. Returns `None`
+    /// if the lab has no such command for it.
     fn by_hand(&self, operation: &OperationRecord) -> Option<String>;
     /// The layout of nodes and clients in the cluster diagram.
     fn arrangement(&self, parameters: &Parameters) -> ClusterLayout;
@@ -290,7 +298,8 @@ pub trait Lab: Sync + Send {
     /// # Errors
     /// Describes the problem and the valid alternatives.
     fn check(&self, command: &Command, parameters: &Parameters) -> Result<(), CommandError>;
-    /// Like [`Lab::check`], and also checks that each site that the command names is defined by one of the run's commands.
+    /// Like [`Lab::check`], but also validates the sites (regions or data centres) that `command` names. Each must be defined by
+    /// one of `run_commands`.
     ///
     /// # Errors
     /// As for [`Lab::check`], or if a site is not defined.

@@ -78,13 +78,14 @@ fn clamp_to_one_hour(nanos: f64) -> u64 {
 pub struct LinkProfile {
     /// The distribution of one-way latencies.
     pub latency: LatencyModel,
-    /// The probability that a message is lost, in basis points. If `stream` is set, the message is retransmitted instead, which
-    /// adds twice the latency.
+    /// The probability that a message is lost, in basis points (10,000 means always). On a TCP-like link (`stream`), the message
+    /// is retransmitted instead, which adds twice the latency.
     pub loss: u32,
-    /// The probability that a message is delivered twice, in basis points. Ignored if `stream` is set.
+    /// The probability that a message is delivered twice, in basis points (10,000 means always). Ignored on a TCP-like link
+    /// (`stream`).
     pub duplicate: u32,
-    /// The probability, in basis points, that a message is delayed by up to five times its latency, so that later ones can
-    /// overtake it. Ignored if `stream` is set.
+    /// The probability that a message is delayed so that later ones can overtake it, in basis points (10,000 means always). The
+    /// extra delay is up to five times its latency. Ignored on a TCP-like link (`stream`).
     pub reorder: u32,
     /// The bandwidth in bytes per second, or `None` for unlimited. Messages queue at the sender.
     pub bandwidth: Option<u64>,
@@ -98,7 +99,8 @@ impl LinkProfile {
         Self { latency, loss: 0, duplicate: 0, reorder: 0, bandwidth: None, stream: false }
     }
 
-    /// Whether the link only delays messages: it has no loss, duplication, reordering, bandwidth limit or in-order delivery.
+    /// Whether sampling a latency is all that the link needs to do for a message. This is false if it can lose, duplicate or
+    /// reorder messages, limits bandwidth, or has to keep messages in order (`stream`).
     #[inline]
     pub(crate) fn only_delays_messages(&self) -> bool {
         (self.loss | self.duplicate | self.reorder) == 0 && self.bandwidth.is_none() && !self.stream

@@ -67,8 +67,9 @@ impl Kernel {
         }
     }
 
-    /// Handles a popped timer entry, and returns the timer's event if it fires. Returns `None` if the timer was cancelled or
-    /// has a newer entry, or if it was postponed, in which case the entry is requeued.
+    /// Decides whether a timer fires, now that its entry has been popped from the event queue. `generation` identifies that
+    /// entry. Returns `None` if the timer was cancelled, has a newer entry, or was postponed, in which case the entry is
+    /// requeued.
     #[inline]
     pub(super) fn resolve_due_timer(
         &mut self,
@@ -98,8 +99,8 @@ impl Kernel {
         self.actor_mut(actor_index).timers.remove(packed_id);
     }
 
-    /// Whether the event queue entry with this generation belongs to one of the actor's pending timers and matches that timer's
-    /// current due time.
+    /// Whether a timer's entry in the event queue is up to date. `generation` identifies the entry. It is up to date if its timer
+    /// is still pending and is due at the time for which the entry was queued.
     pub(super) fn is_queued_timer_current(&self, actor_index: ActorIndex, generation: u32) -> bool {
         self.actor(actor_index).timers.is_queue_entry_current(generation)
     }
@@ -108,7 +109,8 @@ impl Kernel {
         self.actor(actor_index).timers.get(packed_id).is_some()
     }
 
-    /// Removes the expired timer `packed_id`, records its firing as an event, and returns that event's ID.
+    /// Removes an expired timer, records its firing as an event, and returns that event's ID. `packed_id` is the timer as encoded
+    /// by [`Timer::pack`](crate::protocol::Timer::pack).
     pub(crate) fn fire_timer(
         &mut self,
         actor_index: ActorIndex,

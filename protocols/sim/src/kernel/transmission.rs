@@ -262,7 +262,8 @@ impl Kernel {
         handle
     }
 
-    /// Decides whether a message is dropped by a pending `drop next`, lost on the link, or delivered.
+    /// Decides whether a message will be dropped, lost on the link or delivered. It is dropped if it matches an earlier `drop
+    /// next` command, which uses up one of that command's drops.
     fn decide_delivery_outcome(
         &mut self,
         flight: &InFlightMessage,
@@ -283,7 +284,8 @@ impl Kernel {
         if is_lost_on_link { PlannedDeliveryOutcome::LostOnLink } else { PlannedDeliveryOutcome::Deliver }
     }
 
-    /// Sets a message's arrival time and fate, replacing any earlier schedule.
+    /// Sets when a message arrives and whether it is then delivered, lost or dropped. Any arrival scheduled earlier is
+    /// superseded.
     pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, outcome: PlannedDeliveryOutcome) {
         let stamp = self.allocate_schedule_generation();
         let flight = self.in_flight_messages.get_mut(handle);
@@ -358,7 +360,8 @@ impl Kernel {
 
     // --- arrival ---
 
-    /// Handles a message at its arrival time: delivers, queues, holds or loses it.
+    /// Handles a message at its arrival time. The message is delivered at once, queued at a busy receiver, kept on a link that is
+    /// holding messages, or lost.
     #[inline]
     pub(crate) fn on_message_arrival(
         &mut self,

@@ -136,12 +136,14 @@ impl Axis {
 }
 
 impl PlottedQuantity {
-    /// Plots one curve per actor: value number `value_index` in the actor's latest fact named `fact`.
+    /// Plots one curve per actor, showing a value that the actor reports. The value is at `value_index` in the
+    /// [`Fact::values`](crate::Fact::values) of its latest fact named `fact`.
     pub const fn fact_value_per_actor(fact: &'static str, value_index: u8) -> Self {
         Self::Fact { name: fact, value: value_index, sum: false }
     }
 
-    /// Plots a single curve: the sum, over all actors, of value number `value_index` in each actor's latest fact named `fact`.
+    /// Plots a single curve: the sum over all actors of a value that they report. The value is at `value_index` in the
+    /// [`Fact::values`](crate::Fact::values) of each actor's latest fact named `fact`.
     pub const fn fact_value_total(fact: &'static str, value_index: u8) -> Self {
         Self::Fact { name: fact, value: value_index, sum: true }
     }

@@ -13,20 +13,22 @@ use serde::Serialize;
 pub trait LabSettings: Sized {
     /// The bugs (potholes) that users can inject into the lab, taken from the settings field that is marked `#[potholes]`.
     const POTHOLES: &'static [Pothole] = &[];
-    /// The parameter assignments that stop clients from sending requests automatically: `load=off` if the lab has a `load`
-    /// switch.
+    /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically. This is `load=off` if the lab has a
+    /// `load` switch, and empty by default.
     const QUIET: &'static [&'static str] = &[];
 
-    /// Builds the settings from the run's parameter values. A lab that computes some fields from others, or must resolve
-    /// conflicting values, defines an inherent `of` function, which is used instead.
+    /// Builds the settings from the run's parameter values. If the settings type has an inherent function named `of`, that one is
+    /// used instead. A lab defines one to compute some fields from others, or to resolve conflicting values.
     fn of(parameters: &Parameters) -> Self;
 
-    /// The range of message latencies: `latency_min` to `latency_max`, or 2 to 8 ms without those fields.
+    /// The minimum and maximum message latency. These are the fields `latency_min` and `latency_max` if the settings struct has
+    /// them, and otherwise 2 and 8 ms.
     fn latency(&self) -> (Span, Span) {
         (Span::millis(2), Span::millis(8))
     }
 
-    /// The range of fsync latencies: `sync_min` to `sync_max`, or zero without those fields.
+    /// The minimum and maximum fsync latency. These are the fields `sync_min` and `sync_max` if the settings struct has them, and
+    /// otherwise zero.
     fn sync_latency(&self) -> (Span, Span) {
         (Span::ZERO, Span::ZERO)
     }
@@ -36,12 +38,12 @@ impl LabSettings for () {
     fn of(_: &Parameters) -> Self {}
 }
 
-/// The timer of a lab that needs at most one: `context.set_timer(Tick, Span::millis(50))`.
+/// A ready-made timer type for a lab that needs at most one timer: `context.set_timer(TickTimer, Span::millis(50))`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TickTimer;
 
 impl TickTimer {
-    /// The timer's name, as used by the `fire` command.
+    /// The timer names that the `fire` command accepts. The only one is `tick`.
     pub const NAMES: &'static [&'static str] = &["tick"];
 }
 
@@ -59,7 +61,7 @@ impl Timer for TickTimer {
     }
 }
 
-/// The fact type of a lab that reports no facts. It has no values.
+/// The [`Fact`] type for a lab whose actors report no events of their own. It is an empty enum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum NoFacts {}
 
@@ -77,7 +79,8 @@ impl Fact for NoFacts {
     }
 }
 
-/// The monitor of a lab that has no invariants. The lab's client history is still checked against its guarantees.
+/// A monitor that checks nothing, for a lab that declares no invariants. Consistency guarantees such as linearizability are still
+/// checked, because they need only the clients' history.
 #[derive(Clone, Copy, Debug)]
 pub struct NoMonitor;
 

@@ -77,8 +77,8 @@ impl Experiment {
         measure(&self.run(length), Time::ZERO + length)
     }
 
-    /// Returns the setup for a run that lasts `duration`, without running it. Use this to inspect the cluster: start a cluster from
-    /// the setup, and pass it to [`Experiment::record_trace`].
+    /// Returns the setup for a run that lasts `duration`, without running it. Use this to inspect the cluster's state: pass the
+    /// setup to [`Lab::start`], and the resulting cluster to [`Experiment::record_trace`].
     pub fn into_setup(self, duration: Span) -> RunSetup {
         let Self { lab, parameters, seed, commands } = self;
         for timed in &commands {

@@ -44,22 +44,23 @@ impl StatePanel {
         }
     }
 
-    /// Creates a panel that shows a row of cells for each actor, such as the entries of its log.
+    /// Creates a panel that shows one row of boxes per actor, such as a box for each entry of its log.
     pub fn cells(title: &'static str, legend: &'static str, rows: impl IntoIterator<Item = LogRow>) -> Self {
         Self { title, legend, body: StatePanelBody::Cells(rows.into_iter().collect()) }
     }
 }
 
 impl TableRow {
-    /// A row that is named after an actor.
+    /// Creates a row whose heading is the actor's ID, such as `n1`.
     pub fn for_actor(actor: ActorId, entries: impl IntoIterator<Item = TableEntry>) -> Self {
         Self { actor: Some(actor), name: actor.to_string().into(), entries: entries.into_iter().collect() }
     }
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// Iterates over all nodes as `(ID, volatile state, durable state)`. `select_variant` selects one variant of the volatile state, as in
-    /// `cluster.nodes_with_disks(Actor::server)`. That state is `None` for a node that is down or of another variant.
+    /// Iterates over all nodes as `(ID, volatile state, durable state)`. `select_variant` extracts one kind of actor from the
+    /// lab's actor enum, as in `cluster.nodes_with_disks(Actor::server)`. The volatile state is `None` for a node that is down or
+    /// of another kind.
     pub fn nodes_with_disks<T: 'a>(
         &self,
         select_variant: fn(&P::Actor) -> Option<&T>,

@@ -78,7 +78,8 @@ macro_rules! sample_facts {
 }
 
 impl Trace {
-    /// The facts that the protocol reported, oldest first, each with its time and actor. `F` is the lab's own type of fact.
+    /// Iterates over the facts (events) that the protocol's actors reported, oldest first, each with its time and actor. `F` must
+    /// be the lab's [`Fact`] type.
     pub fn facts_of_type<F: Fact>(&self) -> impl Iterator<Item = (Time, ActorId, &F)> {
         let stated = self.facts.typed_protocol_facts::<F>();
         debug_assert!(
@@ -91,18 +92,20 @@ impl Trace {
         })
     }
 
-    /// Counts the facts that pass a test. [`count_facts!`](crate::count_facts) takes a pattern instead.
+    /// Counts the facts (events that actors reported) for which `test` returns true. [`count_facts!`](crate::count_facts) takes a
+    /// pattern instead of a function.
     pub fn count_facts<F: Fact>(&self, test: fn(&F) -> bool) -> f64 {
         self.facts_of_type().filter(|(.., fact)| test(fact)).count() as f64
     }
 
-    /// Applies `value` to each of the lab's facts and collects the numbers that it returns.
+    /// Collects one number from each fact (an event that an actor reported) for which `value` returns `Some`.
     /// [`sample_facts!`](crate::sample_facts) takes a pattern instead of a function.
     pub fn sample_facts<F: Fact>(&self, value: fn(&F) -> Option<f64>) -> Samples {
         self.facts_of_type().filter_map(|(.., fact)| value(fact)).collect()
     }
 
-    /// Counts the client operations that pass a test.
+    /// Counts the client operations for which `test` returns true. The count is an `f64`, so that it can be used directly as a
+    /// metric.
     pub fn count_operations(&self, test: impl Fn(&OperationRecord) -> bool) -> f64 {
         self.story.operations.iter().filter(|operation| test(operation)).count() as f64
     }
@@ -172,12 +175,13 @@ impl OperationRecord {
 }
 
 impl ResponseStats {
-    /// Statistics of the operations that succeeded.
+    /// Collects statistics in which only operations with the outcome `Ok` count as successful. The run lasted until `end`.
     pub fn from_successes(trace: &Trace, end: Time) -> Self {
         Self::from_trace(trace, end, OperationRecord::is_ok)
     }
 
-    /// Statistics of the operations that got a definite response, whether a success or a rejection.
+    /// Collects statistics in which every operation with a definite response counts as successful, even a rejected one. The run
+    /// lasted until `end`.
     pub fn from_ok_or_failed_operations(trace: &Trace, end: Time) -> Self {
         Self::from_trace(trace, end, |operation| {
             matches!(operation.outcome, OperationOutcome::Ok | OperationOutcome::Failed)
@@ -185,7 +189,7 @@ impl ResponseStats {
     }
 }
 
-/// `part` as a percentage of `whole`.
+/// Returns `part` as a percentage of `whole`. The result is NaN or infinite if `whole` is zero.
 pub fn percent(part: f64, whole: f64) -> f64 {
     100.0 * part / whole
 }

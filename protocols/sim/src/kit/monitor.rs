@@ -10,8 +10,8 @@ use crate::ordered::SortedMap;
 use crate::time::Time;
 use std::collections::VecDeque;
 
-/// A queue of things that must each have happened by a deadline, such as a write reaching every replica. The queue is
-/// suspended while a fault is active, because nothing is guaranteed to finish then.
+/// A queue of things that must each have happened by a deadline, such as a write reaching every replica. Its owner calls
+/// [`DeadlineQueue::suspend`] while a fault is active, because nothing is guaranteed to finish then.
 #[derive(Clone, Debug)]
 pub struct DeadlineQueue<T>(Option<VecDeque<(Time, T)>>);
 
@@ -33,8 +33,8 @@ impl<T> DeadlineQueue<T> {
         self.0.is_none()
     }
 
-    /// Resumes the queue with a single item, `backlog`, which is due at `deadline` and stands for all the work still outstanding.
-    /// Any items already queued are dropped.
+    /// Resumes the queue, with `backlog` as its only item, due at `deadline`. The caller uses that one item to represent all the
+    /// work still outstanding. Any items already queued are dropped.
     pub fn resume_with_backlog(&mut self, deadline: Time, backlog: T) {
         self.0 = Some([(deadline, backlog)].into());
     }

@@ -47,7 +47,7 @@ pub trait Request {
     /// The lab's timers that the [`OpenLoopClient`] uses for arrivals, retries and deadlines.
     const TIMERS: OpenLoopTimers<<Self::Protocol as Protocol>::Timer>;
 
-    /// Reads the arrival rate and timeouts from the lab's settings.
+    /// Returns the client's request rate and timeouts, as given by the lab's settings.
     fn load(settings: &<Self::Protocol as Protocol>::Settings) -> OpenLoopPacing;
 
     /// Records the start of the operation in the history, with [`Context::invoke_operation`].
@@ -66,7 +66,8 @@ struct PendingRequest<R> {
     next_attempt_timeout: Span,
 }
 
-/// An open-loop client's requests in progress and its arrival rate.
+/// A client that issues requests at a given rate, without waiting for earlier ones to finish. It tracks the requests in progress,
+/// retries them and abandons them at their deadline.
 #[derive(Clone, Debug, Serialize)]
 pub struct OpenLoopClient<R> {
     last_request_id: u64,
@@ -75,7 +76,7 @@ pub struct OpenLoopClient<R> {
 }
 
 impl<R: Request> OpenLoopClient<R> {
-    /// Creates a client and schedules its first arrival.
+    /// Creates a client and sets the timer for its first generated request.
     pub fn start(context: &mut Context<'_, R::Protocol>) -> Self {
         let client = Self { last_request_id: 0, pending: SortedMap::new(), surge_factor: 1 };
         client.schedule_arrival(context);
@@ -87,7 +88,8 @@ impl<R: Request> OpenLoopClient<R> {
         self.pending.values().map(|pending| &pending.request)
     }
 
-    /// The factor by which the arrival rate is multiplied. It is 1 outside a surge.
+    /// The factor by which the configured request rate is currently multiplied to simulate a burst of load. It is normally 1; see
+    /// [`Self::set_surge_factor`].
     pub fn surge_factor(&self) -> u32 {
         self.surge_factor
     }
@@ -98,8 +100,8 @@ impl<R: Request> OpenLoopClient<R> {
         self.schedule_arrival(context);
     }
 
-    /// Sets the timer for the next request to a random 0.5 to 1.5 times the mean interval, which a surge shortens. Does nothing
-    /// if the client generates no load.
+    /// Sets the timer for the next generated request. The wait is a random 0.5 to 1.5 times the mean interval, divided by
+    /// [`Self::surge_factor`]. Does nothing if the client generates no load.
     pub fn schedule_arrival(&self, context: &mut Context<'_, R::Protocol>) {
         if let Some(Span(period)) = R::load(context.settings()).mean_arrival_interval {
             let period = period / u64::from(self.surge_factor);
@@ -108,7 +110,8 @@ impl<R: Request> OpenLoopClient<R> {
         }
     }
 
-    /// Starts a request, regardless of how many are in progress.
+    /// Starts a request: records its invocation, sets its deadline and sends its first attempt. It does not wait for earlier
+    /// requests to finish.
     pub fn submit(&mut self, request: R, context: &mut Context<'_, R::Protocol>) {
         self.last_request_id += 1;
         let (number, load) = (self.last_request_id, R::load(context.settings()));
@@ -141,8 +144,8 @@ impl<R: Request> OpenLoopClient<R> {
         }
     }
 
-    /// Abandons request `number` with an unknown outcome, and reports the fact that `fact` builds from it. Does nothing if the
-    /// request has already finished.
+    /// Abandons request `number` and records its outcome as unknown. `fact` turns the request into the event that is reported to
+    /// the trace. Does nothing if the request has already finished.
     pub fn give_up(
         &mut self,
         number: u64,

@@ -36,14 +36,14 @@ impl Panel {
 }
 
 impl<'a> TraceSoFar<'a> {
-    /// The violation that the diagram should show: the run's first, if it happened recently. `None` if the diagram should show
-    /// the present state instead.
+    /// The violation that the diagram should show: the run's first, if it happened within the last 10 seconds of virtual time.
+    /// `None` if the diagram should show the present state instead.
     pub fn shown_violation(&self) -> Option<Violation<'a>> {
         self.violation().filter(|violation| violation.at == self.focus_time())
     }
 
-    /// The facts reported during the `lookback` period up to the [time that the diagram shows](TraceSoFar::focus_time), newest
-    /// first, each with its time and actor.
+    /// Iterates over the facts (events) that actors reported recently, newest first, each with its time and actor. It covers the
+    /// `lookback` period up to the [time that the diagram shows](TraceSoFar::focus_time).
     pub fn recent_facts<F: Fact>(
         &self,
         lookback: Span,

@@ -25,7 +25,8 @@ const MAX_ENTRIES_PER_MESSAGE: u64 = 64;
 /// The number of heartbeats that a leader sends per election timeout.
 const HEARTBEATS_PER_ELECTION_TIMEOUT: u64 = 4;
 
-/// A protocol that embeds a log of commands of type `C`.
+/// A protocol whose nodes embed a [`ReplicatedLog`] of commands of type `C`. It supplies the timer, message and disk write types
+/// through which the log works.
 pub trait Host<C>: Protocol {
     /// The timer that the log uses for elections and heartbeats.
     const TIMER: Self::Timer;
@@ -36,7 +37,7 @@ pub trait Host<C>: Protocol {
     /// Wraps one of the log's messages in the protocol's message type.
     fn wrap_message(message: Message<C>) -> Self::Message;
 
-    /// Wraps one of the log's disk writes in the protocol's write type.
+    /// Wraps a disk write of the [`ReplicatedLog`] in the protocol's own write type.
     fn wrap_write(write: DurableWrite<C>) -> Self::Write;
 }
 
@@ -144,7 +145,7 @@ pub struct NotLeader {
     pub leader: Option<ActorId>,
 }
 
-/// One member's replica of the log.
+/// One member's replica of a Raft log of commands of type `C`.
 #[derive(Clone, Debug, Serialize)]
 pub struct ReplicatedLog<C: Clone> {
     peers: Arc<[ActorId]>,

@@ -13,7 +13,7 @@ pub fn random_node(node_count: u16, mut rng: KeyedRng) -> ActorId {
     ActorId::node(1 + u16::try_from(rng.random_below(node_count.into())).unwrap_or_default())
 }
 
-/// Picks one of `candidates` uniformly at random, or n1 if there are none.
+/// Picks one of `candidates` uniformly at random. If there are none, returns the first node, `n1`.
 pub fn random_actor_among(candidates: &[ActorId], mut rng: KeyedRng) -> ActorId {
     let index = usize::try_from(rng.random_below(candidates.len() as u64)).unwrap_or_default();
     candidates.get(index).copied().unwrap_or(ActorId::node(1))
@@ -51,7 +51,8 @@ impl LeaderSearch {
         node
     }
 
-    /// Moves on to the next of the first `node_count` nodes, and returns it.
+    /// Moves on to the node after the one that the client last chose itself, and returns it. Nodes are tried in turn from `n1` to
+    /// node `node_count`, and then from `n1` again.
     pub fn next_node(&mut self, node_count: u16) -> ActorId {
         self.restart_from_node(next_node(self.last_node_chosen_without_redirect, node_count))
     }

@@ -75,7 +75,7 @@ impl Bar {
 }
 
 impl TableRow {
-    /// A row that is named after something other than an actor, such as a key. A click on it selects `actor`.
+    /// Creates a row with the heading `name`, such as a key. A click on the row selects `actor`, if there is one.
     pub fn with_label(
         actor: Option<ActorId>,
         name: impl ToString,
@@ -97,8 +97,9 @@ impl Panel {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// Returns a node's durable state. If the node is up and `in_memory` finds a working copy in its volatile state, this is that
-    /// copy, and otherwise it is the one on disk. Returns `None` if there is no such node.
+    /// Returns a node's durable state, including changes that may not have reached the disk. That is the working copy that
+    /// `in_memory` finds in the node's volatile state, or the disk's contents if the node is down or has no such copy. Returns
+    /// `None` if there is no such node.
     pub fn latest_durable_state(
         &self,
         node: ActorId,

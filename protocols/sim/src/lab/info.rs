@@ -27,8 +27,8 @@ pub struct LabDescription {
     pub lesson: &'static str,
     /// The data model that the history is checked against, such as `kv` or `register`.
     pub model: &'static str,
-    /// The protocol's word for the number that orders its leaderships or roles, such as `term`, `view` or `epoch`. Empty if it
-    /// has no such number.
+    /// What the protocol calls its epoch number, such as `term`, `view` or `epoch`. This is the number that orders successive
+    /// leaders or role assignments. Empty if the protocol has none.
     pub version: &'static str,
 }
 
@@ -61,7 +61,7 @@ pub struct LabInfo {
     pub invariants: &'static [Invariant],
     /// The IDs of the guarantees that apply only after all faults have healed.
     pub once_mended: &'static [&'static str],
-    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if
+    /// The IDs of the guarantees that the lab offers only with some settings. A run is required to satisfy one only if
     /// [`Protocol::claims`](crate::Protocol::claims) lists it for the run's parameters.
     pub only_claimed: &'static [&'static str],
     /// The lab's own commands, such as `put`, in addition to the simulator's built-in ones, such as `crash`.
@@ -83,8 +83,9 @@ pub struct LabInfo {
     pub timers: &'static [&'static str],
     /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
     pub roles: &'static [&'static str],
-    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
-    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it. For example,
+    /// `signatures=tags` replaces real signatures with a cheap stand-in. The automatic search for runs that violate a guarantee
+    /// applies them.
     pub quick: &'static [&'static str],
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     pub quiet: &'static [&'static str],
@@ -126,13 +127,13 @@ pub enum ClusterLayout {
     Columns(Vec<Vec<ActorId>>),
 }
 
-/// Whether an invariant is a guarantee, which must hold at every event, or a coverage goal, which at least one run in a sweep of
-/// many seeds must reach.
+/// Whether an invariant is a guarantee or a coverage goal. A guarantee must hold at every event. A coverage goal must be reached
+/// at least once when the lab is run with many seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvariantMode {
     /// A guarantee: a property that must hold at every event.
     Always,
-    /// A coverage goal: a situation that at least one run in a sweep of many seeds must reach.
+    /// A coverage goal: a situation that must occur at least once when the lab is run with many seeds.
     Sometimes,
 }
 
@@ -220,7 +221,7 @@ pub enum FaultClass {
     FullDisk,
     /// Disks are wiped, which loses all durable state.
     WipedDisk,
-    /// Some nodes are Byzantine.
+    /// Up to `limit` nodes are Byzantine.
     Lies {
         /// The largest number of Byzantine nodes.
         limit: u16,
@@ -237,12 +238,12 @@ pub struct GuaranteeClaim {
     pub guarantee: &'static str,
     /// The faults that the guarantee tolerates. Any other fault may violate it.
     pub stands: Vec<FaultClass>,
-    /// The guarantee's time bound, if it has one. For liveness (`progress`), it is the time to recover after healing. For
-    /// `bounded-staleness`, it is the longest that a value can still be read after it was overwritten. For `convergent`, it is
-    /// the time from the last write until all replicas agree.
+    /// The guarantee's time bound, if it has one. For liveness (`progress`), it is the time allowed for recovery once the faults
+    /// have ended. For `bounded-staleness`, it is how long a value can still be read after it was overwritten. For `convergent`,
+    /// it is the time from the last write until all replicas agree.
     pub within: Option<Span>,
-    /// For the liveness guarantee: whether clients must get responses as soon as a majority of the nodes has healed, rather than
-    /// all of them.
+    /// Whether clients must get responses once a majority of the nodes is free of faults. If false, they need to only once all
+    /// nodes are. It applies only to the liveness guarantee.
     pub partial_heal: bool,
 }
 

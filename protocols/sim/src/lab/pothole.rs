@@ -5,10 +5,11 @@
 pub struct Pothole {
     /// The ID of the on/off parameter that enables the bug.
     pub id: &'static str,
-    /// The assignment that enables the bug, such as `ack_before_fsync=on`.
+    /// The `PARAM=VALUE` assignment that enables the bug, such as `ack_before_fsync=on`.
     pub set: &'static str,
     /// The display title, such as `Acknowledge before fsync`.
     pub title: &'static str,
-    /// The IDs of the guarantees and invariants that the bug can violate.
+    /// The IDs of the properties that the bug can violate: consistency guarantees such as `linearizable`, or the lab's own
+    /// invariants.
     pub breaks: &'static [&'static str],
 }

@@ -13,7 +13,7 @@ enum IdOrAlias {
 }
 
 impl DisplayNames {
-    /// Replaces the aliases in a command with IDs. Only commands with IDs are hashed, saved and compared.
+    /// Replaces the aliases in a command with the IDs that they stand for. Do this before a command is hashed, saved or compared.
     pub fn resolve_aliases(self, command: &mut Command) {
         NameTranslator { names: self, output_form: IdOrAlias::Id }.translate_command(command);
     }

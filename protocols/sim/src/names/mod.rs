@@ -45,7 +45,7 @@ impl DisplayNames {
         Self { lab_names, potholes: &[] }
     }
 
-    /// Adds the lab's potholes, which carry their own titles.
+    /// Adds the lab's potholes (planted bugs), so that [`DisplayNames::title`] can find their titles.
     pub const fn with_potholes(self, potholes: &'static [Pothole]) -> Self {
         Self { potholes, ..self }
     }
@@ -64,7 +64,8 @@ impl DisplayNames {
         self.entries_of_kind(kind).find(|name| name.id == id)
     }
 
-    /// The title of an ID. Without an entry, this is the ID with spaces between its words.
+    /// The display title for an ID. If the table has none, returns the ID with `_` and `-` replaced by spaces, or unchanged for a
+    /// role or a state panel.
     pub fn title(self, kind: NameKind, id: &str) -> Cow<'static, str> {
         let pothole = || self.potholes.iter().find(|pothole| kind == NameKind::Setting && pothole.id == id);
         let listed = self.get(kind, id).map(|name| name.title).filter(|title| !title.is_empty());
@@ -99,13 +100,15 @@ impl DisplayNames {
         self.setting_choices(setting).find(|(id, _)| *id == value).map_or(value, |(_, name)| name.title)
     }
 
-    /// Returns the alias of the option `value` of `setting`, or `value` itself if it has none.
+    /// Returns the spelling that users see and type for `value`, one of the values of `setting`. That is its alias, or `value`
+    /// itself if it has none.
     pub fn choice_alias_or_id<'a>(self, setting: &str, value: &'a str) -> &'a str {
         let found = self.setting_choices(setting).find(|(id, _)| *id == value);
         found.and_then(|(_, name)| name.user_facing_alias()).unwrap_or(value)
     }
 
-    /// Returns the ID of the option of `setting` whose alias is `word`. Any other word is returned unchanged.
+    /// Converts `word`, a value that the user typed for `setting`, to that value's ID. An alias is an alternative spelling that
+    /// users may type. If `word` is not one, it is returned unchanged.
     pub fn choice_id_for_alias<'a>(self, setting: &str, word: &'a str) -> &'a str {
         self.setting_choices(setting)
             .find(|(_, name)| name.user_facing_alias() == Some(word))
@@ -140,7 +143,8 @@ impl DisplayNames {
         reworded.map_or(Cow::Borrowed(text), Cow::Owned)
     }
 
-    /// Returns `text`, followed by each older or newer wording of it that a [`Name::reworded`] entry gives.
+    /// Returns `text`, followed by the ways in which other releases phrase it. These come from the [`Name::reworded`] entries
+    /// that match `text`, as either their old or their new wording.
     pub fn all_known_wordings(self, text: &str) -> Vec<String> {
         let others = self.entries_of_kind(NameKind::RewordedText).flat_map(|name| {
             [
@@ -151,8 +155,9 @@ impl DisplayNames {
         std::iter::once(text.to_owned()).chain(others.flatten()).collect()
     }
 
-    /// Whether `a` and `b` are equal, or are the old and the current wording of one [`Name::reworded`] text, in either order.
-    /// This lets a lesson's goal match a run in either wording.
+    /// Whether `a` and `b` are the same text, allowing for a change of wording between releases. A [`Name::reworded`] entry
+    /// declares such a change, and either argument may be the old wording. This lets a lesson's goal match a run in either
+    /// wording.
     pub fn are_equal_ignoring_rewording(self, a: &str, b: &str) -> bool {
         let rewords = |from, to: &str| {
             self.entries_of_kind(NameKind::RewordedText)

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum NameKind {
-    /// A setting or a pothole.
+    /// A setting of the lab, or the switch that enables a pothole (a planted bug).
     Setting,
     /// One value of a setting, written `SETTING=VALUE`.
     Choice,
@@ -14,7 +14,7 @@ pub enum NameKind {
     Measure,
     /// A kind of fact, which is an event that an actor reports, such as "Lease expired".
     Fact,
-    /// A field in the inspector.
+    /// A named part of an actor's state that the app's inspector shows, such as the commit index.
     Field,
     /// A kind of message.
     Message,
@@ -28,8 +28,8 @@ pub enum NameKind {
     ByzantineBehaviour,
     /// One of the lab's own commands.
     LabCommand,
-    /// A text that has been reworded since its release. The original wording is still needed, because it is part of the trace
-    /// hash or a lesson's goal can match it.
+    /// A text whose wording has changed since an earlier release. The old wording serves as its ID. It is still needed, because
+    /// it is part of the hash of a run's events or because a lesson's goal can match it.
     RewordedText,
 }
 
@@ -68,7 +68,8 @@ impl Name {
         Self { kind, id, title, alias: "", detail: NameDetails::NoDetails }
     }
 
-    /// Gives a setting that holds a number, a duration or a choice its title, such as "Election timeout".
+    /// Sets the title of a setting, such as "Election timeout". Use it for a number, a duration or a choice; an on/off setting
+    /// uses [`Name::switch`].
     pub const fn setting(id: &'static str, title: &'static str) -> Self {
         Self::switch(id, title, "", "")
     }
@@ -97,8 +98,8 @@ impl Name {
         Self::switch(id, "", off_heading, on_heading)
     }
 
-    /// Gives one option of a choice setting its title. `id` has the form `SETTING=VALUE`, such as `store=numbers`. An alias added
-    /// to this entry replaces only the value, so it has no `SETTING=` prefix.
+    /// Sets the title for one value of a multiple-choice setting. `id` has the form `SETTING=VALUE`, such as `store=numbers`. If
+    /// you add an alias to this entry, give only the value, without `SETTING=`.
     pub const fn choice(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Choice, id, title)
     }
@@ -120,17 +121,17 @@ impl Name {
         Self::new(NameKind::Guarantee, id, title)
     }
 
-    /// Gives a measure its title, such as "Median latency".
+    /// Sets the title of a metric that is computed from a run, such as "Median latency".
     pub const fn measure(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Measure, id, title)
     }
 
-    /// Gives a kind of fact its title, such as "Lease expired".
+    /// Sets the title for a kind of fact (an event that an actor reports), such as "Lease expired".
     pub const fn fact(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Fact, id, title)
     }
 
-    /// Gives an inspector field its title, such as "Commit index".
+    /// Sets the title of a field of an actor's state, such as "Commit index". The app shows these fields in its inspector.
     pub const fn field(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Field, id, title)
     }
@@ -160,8 +161,8 @@ impl Name {
         Self::new(NameKind::ByzantineBehaviour, id, title)
     }
 
-    /// Gives one of the lab's commands a title for menus, such as "Write", and a template for the sentence that describes a use
-    /// of it.
+    /// Sets the menu title of one of the lab's commands, such as "Write". `sentence_template` gives the sentence that describes a
+    /// use of the command.
     ///
     /// In `sentence_template`, `{who}` is the actor and `{1}`, `{2}`, … are the words after it. `{rest}` is all the words after the
     /// highest numbered one. Alternatives are separated by ` | `, and the first whose words are all present is used:
@@ -173,9 +174,9 @@ impl Name {
         }
     }
 
-    /// Maps a text's wording in an earlier release to its current wording. Use it when the old wording must keep working, because
-    /// it is hashed or because lesson goals can match it; goals then accept both. Each `{}` in `old_wording` captures any text,
-    /// which `new_wording` inserts with `{}` in the same order, or by position with `{1}`, `{2}`.
+    /// Declares that a text has been reworded since an earlier release, so that lesson goals accept both wordings. Use it when
+    /// the old wording must keep working, because it is hashed or because a goal can match it. Each `{}` in `old_wording`
+    /// captures any text, which `new_wording` inserts in order with `{}`, or by position with `{1}`, `{2}`.
     pub const fn reworded(old_wording: &'static str, new_wording: &'static str) -> Self {
         Self::new(NameKind::RewordedText, old_wording, new_wording)
     }
@@ -203,8 +204,9 @@ impl Name {
         }
     }
 
-    /// Declares that the description of each violation of this guarantee starts with a short clause and a colon, such as "offset
-    /// 16 was never processed: …". The run's headline then shows that clause instead of the violation's name.
+    /// Makes the one-line summary of a run quote this guarantee's violation, instead of giving the violation's generic name. Each
+    /// violation's description must then start with a short clause and a colon, such as "offset 16 was never processed: …". That
+    /// clause is what the summary shows.
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
@@ -222,8 +224,9 @@ impl Name {
         }
     }
 
-    /// Declares that a violation of this guarantee means that an acknowledged write was lost. A run's headline reports such a
-    /// violation before any other, and names the lost value if the violation's description gives it in parentheses.
+    /// Declares that a violation of this guarantee means that an acknowledged write was lost. The one-line summary of a run
+    /// reports such a violation before any other. It also names the lost value, if the violation's description gives it in
+    /// parentheses.
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
@@ -242,7 +245,7 @@ impl Name {
         }
     }
 
-    /// Declares that higher values of this measure are better, so that a sweep reports its lowest values as the worst.
+    /// Declares that higher values of this metric are better. A summary of many runs then reports its lowest values as the worst.
     ///
     /// # Panics
     /// At compile time, if this is not a measure.
@@ -256,7 +259,7 @@ impl Name {
         self.detail == NameDetails::HigherIsBetter
     }
 
-    /// What the ID identifies.
+    /// The kind of thing that this entry names, such as a setting or a timer.
     pub fn kind(&self) -> NameKind {
         self.kind
     }
@@ -266,8 +269,8 @@ impl Name {
         self.id
     }
 
-    /// The title that users read. It is empty for a pothole, whose title [`DisplayNames::title`](super::DisplayNames::title)
-    /// looks up instead.
+    /// The title that users read. It is empty for a pothole (a planted bug), which has a title of its own: use
+    /// [`DisplayNames::title`](super::DisplayNames::title) to get that.
     pub fn title(&self) -> &'static str {
         self.title
     }
@@ -283,8 +286,8 @@ impl Name {
         non_empty(real_world_setting_name)
     }
 
-    /// The headings `(when off, when on)` of a switch or pothole, such as "Without pre-vote" and "With pre-vote". `None` for any
-    /// other entry.
+    /// The headings `(when off, when on)` of an on/off setting or a planted bug, such as "Without pre-vote" and "With pre-vote".
+    /// `None` for any other entry.
     pub fn headings_for_toggle_states(&self) -> Option<(&'static str, &'static str)> {
         let NameDetails::Setting { switched_off_heading, switched_on_heading, .. } = self.detail else {
             return None;

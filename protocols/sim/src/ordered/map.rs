@@ -244,8 +244,8 @@ pub struct OccupiedEntry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     index: usize,
     key: K,
-    /// A pointer to [`SortedMap::get_mut`]. `LiteMap` gives mutable access to a value only by key, which requires `K: Ord`.
-    /// Storing the function spares this type's methods that bound.
+    /// A pointer to [`SortedMap::get_mut`], stored so that this type's methods need no `K: Ord` bound. The underlying `LiteMap`
+    /// gives mutable access to a value only by key, which requires that bound.
     get_mut_fn: for<'m> fn(&'m mut SortedMap<K, V>, &K) -> Option<&'m mut V>,
 }
 
@@ -253,8 +253,8 @@ pub struct OccupiedEntry<'a, K, V> {
 pub struct VacantEntry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     key: K,
-    /// A pointer to the function that inserts into the map. Inserting requires `K: Ord`, and storing the function spares this
-    /// type's methods that bound.
+    /// A pointer to the function that inserts into the map. It is stored so that this type's methods need no `K: Ord` bound,
+    /// which inserting requires.
     insert_fn: fn(&mut SortedMap<K, V>, K, V) -> &mut V,
 }
 
