@@ -391,18 +391,21 @@ fn only_models_that_fit_are_suggested() {
 
 #[test]
 fn an_empty_read_rules_out_an_offset_only_for_earlier_entries() {
-    let log = |lines: &[&str]| holds(lines, &model("log"), "linearizable");
-    // `a` has no known offset, but the full read shows that it was appended.
-    let start = ["0 append :a -> ?", "1 read nil -> [:a]", "1 read 5 -> [5 nil]"];
-    assert_eq!(log(&[&start[..], &["1 append :b -> 5"]].concat()), Some(true));
-    assert_eq!(log(&[&start[..], &["1 read 5 -> [5 :a]"]].concat()), Some(false));
-    // Offset 5 is the only place for `a` between 4 and 6.
-    assert_eq!(
-        log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 6"]),
-        Some(false)
-    );
-    assert_eq!(
-        log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 7"]),
-        Some(true)
-    );
+    // Each operation is a function, its input and its output. Jepsen's `:value` cannot hold both a read's offset and its result.
+    let is_linearizable = |operations: &[(&str, &str, &str)]| {
+        let events = operations.iter().map(|(function, input, output)| {
+            let call = format!(":process 0, :f :{function}, :input [{input}]");
+            format!("{{:type :invoke, {call}}}\n{{:type :ok, {call}, :output [{output}]}}\n")
+        });
+        claim(&events.collect::<String>(), &model("log"), "linearizable").holds
+    };
+    // The offset of `a` is unknown, but it is not 5.
+    let then =
+        |last| is_linearizable(&[("append", ":x", "4"), ("append", ":a", "nil"), ("read", "5", "nil"), last]);
+    assert_eq!(then(("read", "5", ":a")), Some(false));
+    assert_eq!(then(("append", ":b", "6")), Some(false), "there is no offset left for a");
+    assert_eq!(then(("append", ":b", "7")), Some(true));
+    // Here `a` can have a lower offset, which leaves 5 free for a later entry.
+    let filled_later = [("append", ":a", "nil"), ("read", "5", "nil"), ("append", ":b", "5")];
+    assert_eq!(is_linearizable(&filled_later), Some(true));
 }
