@@ -23,7 +23,7 @@ pub struct WorkloadRequest {
     pub body: Value,
 }
 
-/// Lists the manual requests that a workload accepts, for an error message.
+/// Lists the requests that a user can type for `workload`, for use in an error message.
 fn usage_text(workload: Workload) -> &'static str {
     match workload {
         Workload::Echo => "echo WORDS",
@@ -43,8 +43,8 @@ fn usage_text(workload: Workload) -> &'static str {
 }
 
 impl WorkloadRequest {
-    /// Parses a manual request, such as `write` with the arguments `1` and `2`. Each argument is read as JSON, or else as a
-    /// string.
+    /// Parses a request that the user typed, such as `write` with the arguments `1` and `2`. An argument that is not valid JSON
+    /// is read as a string.
     ///
     /// # Errors
     /// If the request is invalid for the workload. The error lists the valid requests.
@@ -155,7 +155,8 @@ impl WorkloadRequest {
         Self::new("generate", Vec::new(), json!({"type": "generate"}))
     }
 
-    /// Adds an element to a set, or a delta to a counter.
+    /// Creates a request that adds `value` to the workload's set or counter. In the broadcast workload, it is a `broadcast`
+    /// request.
     pub(crate) fn add_to_set_or_counter(workload: Workload, value: Value) -> Self {
         let body = match workload {
             Workload::Broadcast => json!({"type": "broadcast", "message": value}),
@@ -204,7 +205,8 @@ impl WorkloadRequest {
         )
     }
 
-    /// Creates the request that a client sends when it switches to polling `logs`. It is sent as `list_committed_offsets`.
+    /// Creates the Kafka workload's `assign` request, with which a client switches to polling the logs whose keys are `logs`. The
+    /// node receives it as a `list_committed_offsets` message.
     pub(crate) fn assign_logs(logs: Vec<String>) -> Self {
         Self::new("assign", vec![json!(logs)], json!({"type": "list_committed_offsets", "keys": logs}))
     }

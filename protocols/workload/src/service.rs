@@ -31,7 +31,8 @@ pub struct MaelstromService {
     capacity_bytes: u64,
 }
 
-/// A stored value, with the size of the request that wrote it.
+/// A stored value, with the number of bytes of the store's capacity that it uses. By default, that is the length of the request
+/// that wrote it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 struct StoredValue {
     value: Value,
@@ -89,8 +90,8 @@ impl LwwReplica {
         more - before.map_or(0, |(_, before)| before.size_bytes as i64)
     }
 
-    /// Merges in the writes that `other` has accepted since the last merge. The higher timestamp wins, and `other` wins ties.
-    /// Returns the change in this replica's size, in bytes.
+    /// Merges in the writes that `other` has accepted since the last merge, and clears `other`'s set of unmerged keys. The higher
+    /// timestamp wins, and `other` wins ties. Returns the change in this replica's size, in bytes.
     fn merge_returning_size_delta(&mut self, other: &mut LwwReplica) -> i64 {
         self.clock = self.clock.max(other.clock);
         let mut grew = 0;
@@ -139,7 +140,8 @@ impl MaelstromService {
         self.stored_bytes
     }
 
-    /// The first `limit` keys, as JSON, with their latest values. For `lww-kv`, these are the values on its first replica.
+    /// Returns up to `limit` of the stored keys, each as JSON text with its latest value. For `lww-kv`, the values come from the
+    /// first replica.
     pub fn entries(&self, limit: usize) -> Vec<(&str, &Value)> {
         let entries: Box<dyn Iterator<Item = (&String, &StoredValue)>> = match &self.state {
             ServiceState::Linearizable(keys) => Box::new(keys.iter()),
@@ -159,13 +161,14 @@ impl MaelstromService {
         self.name
     }
 
-    /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. A stored value counts against the
-    /// store's capacity (64 MB by default) with the length of the request's JSON.
+    /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. If the request stores a value, the
+    /// length of the request's JSON is deducted from the store's capacity (64 MB by default).
     pub fn handle_request<R: Rng>(&mut self, caller: &str, body: &Value, rng: &mut R) -> Value {
         self.handle_request_with_value_size(caller, body, body.to_string().len() as u64, rng)
     }
 
-    /// Like [`MaelstromService::handle_request`], but a value that the request stores counts as `value_size_bytes` bytes.
+    /// Like [`MaelstromService::handle_request`], but a value that the request stores uses up `value_size_bytes` bytes of the
+    /// store's capacity.
     pub fn handle_request_with_value_size<R: Rng>(
         &mut self,
         caller: &str,

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 /// The shape of the graph of neighbours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Topology {
-    /// A chain of nodes.
+    /// The nodes form a line, and each is a neighbour of the one before it and the one after it.
     Line,
     /// A roughly square grid.
     #[default]

@@ -11,14 +11,16 @@ use super::settings::Settings;
 use sim::Span;
 use sim::budget::ResourceBudget;
 
-/// The virtual time over which the step and bytes-sent budgets and the per-event limits grow by their initial value. They double
-/// after one period and triple after two.
+/// Sets how fast the resource limits grow in virtual time: they double after one period, triple after two, and so on. This
+/// applies to the budgets for steps and bytes sent, and to the per-event limits.
 const BUDGET_GROWTH_PERIOD: Span = Span::secs(120);
-/// The most memory that one event may ever allocate, in bytes. The per-event limit grows during a run, but not beyond this.
+/// The cap on the memory that handling one event may allocate, in bytes. The actual limit starts lower and grows during a run
+/// until it reaches this cap.
 const MAX_ALLOCATED_BYTES_PER_EVENT: u64 = 256 * MB;
 /// The number of interpreter steps in the token bucket that all nodes share, at the start of a run.
 const INITIAL_STEP_BUDGET: u64 = 10_000_000;
-/// The maximum memory of all messages in flight. It does not grow, so that delaying a link cannot exhaust the host's memory.
+/// The maximum total size of the messages that are sent but not yet delivered, in bytes. This limit stays fixed during a run, so
+/// that delaying a link cannot exhaust the real machine's memory.
 const MAX_BYTES_IN_FLIGHT: u64 = 192 * MB;
 /// The bytes that a logged line occupies in the trace, in addition to its text.
 const LOG_LINE_OVERHEAD_BYTES: u64 = 100;
@@ -32,8 +34,8 @@ pub(crate) struct RunBudgets {
     step_budget: ResourceBudget,
     message_budget: ResourceBudget,
     bytes_sent: ResourceBudget,
-    /// The budget for the bytes in replies to clients. It does not grow over time, because replies stay in memory for the whole
-    /// run.
+    /// The budget for the bytes in replies to clients. Unlike the budget for bytes sent, it does not grow during a run, because
+    /// every reply stays in memory until the run ends.
     reply_bytes_budget: ResourceBudget,
     log_bytes_budget: ResourceBudget,
 }

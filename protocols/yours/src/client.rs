@@ -79,7 +79,8 @@ pub struct WorkloadClient {
     generator: workload::WorkloadClient,
     /// The request that the client has sent and is still waiting on, if any.
     pending_request: Option<SharedRequest>,
-    /// The latest response. The monitor reads it, because the facts do not carry the whole body.
+    /// The latest response that this client received. The monitor reads it here, because the events that the client reports
+    /// ([`Fact`]) do not carry the whole body.
     #[serde(skip)]
     pub(crate) last_reply: Option<ReceivedReply>,
 }
@@ -127,7 +128,8 @@ fn format_txn_step(step: &Json) -> String {
     join_with(parts.map(summarize_json_for_trace), " ")
 }
 
-/// A short label for a response, such as `ok`, `7` or `at 3`.
+/// Returns a short label for a successful response, such as `ok`, the value read (`7`), or the offset that a Kafka `send`
+/// received (`at 3`).
 fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
     match (request.function, output.first()) {
         ("assign", _) | (_, None) => "ok".to_owned(),

@@ -14,7 +14,8 @@ const MAX_COMPARED_FIELDS: usize = 24;
 const MAX_VALUES_COMPARED_PER_FIELD: u32 = 400;
 
 /// Compares the state (`this`) of two nodes field by field. For each field that both have, returns a hash that identifies the
-/// field, and whether `first` is ahead, behind, equal or in conflict.
+/// field, and whether `first` is ahead, behind, equal or in conflict. For example, a larger number is ahead, and so is an array
+/// that extends the other.
 pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, FieldComparison)> {
     let (Actor::Node(first), Actor::Node(second)) = (first, second) else { return Vec::new() };
     let Some((first, second)) = first.state.0.as_map().zip(second.state.0.as_map()) else {

@@ -11,8 +11,8 @@ use sim::code::ProgramError;
 use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
-/// Returns the display wording of an error, with its hint. Any other text, such as one that a program has thrown, is returned
-/// unchanged.
+/// Rewords an internal error `text` for users, and appends a hint on fixing it if there is one. A text that is not a known error,
+/// such as one that a program has thrown, is returned unchanged.
 pub(super) fn reword_error_with_hint(text: &str) -> Cow<'_, str> {
     let wording = DisplayNames::new(ERROR_REWORDINGS).current_wording(text);
     let Some(hint) = runtime::hint_for_error(text) else { return wording };
@@ -26,7 +26,8 @@ pub(super) fn at_program_line_phrase(line: u32) -> String {
     if line == 0 { String::new() } else { format!(" at line {line} of its program") }
 }
 
-/// Returns the display form of a syntax error in `source`. A hint may move it to the line that needs the fix.
+/// Returns a syntax error in `source`, reworded for users. If it matches a common mistake, the result explains the fix, and may
+/// point to an earlier line where the fix belongs.
 pub(super) fn syntax_error_for_display(source: &str, error: &ProgramError) -> ProgramError {
     syntax::error_with_hint(source, error).unwrap_or_else(|| error_for_display(error))
 }
@@ -36,8 +37,8 @@ pub(super) fn error_for_display(error: &ProgramError) -> ProgramError {
     ProgramError { text: reword_error_with_hint(&error.text).into_owned(), ..*error }
 }
 
-/// Maps the fixed error texts to the wording that users see. The first entry that matches is used. A wording cannot contain
-/// literal braces, so code examples with braces are copied from the original text through a `{}` placeholder.
+/// Maps each internal error text to the wording that users see. The first entry that matches is used. Braces mark placeholders,
+/// so a wording cannot contain literal ones; it copies any code example with braces from the internal text through a `{}`.
 #[rustfmt::skip]
 const ERROR_REWORDINGS: &[Name] = &[
     // Reading a program

@@ -12,7 +12,8 @@ use workload::WorkloadRequest;
 
 pub(super) const DEFAULT_NODE_ROLE: Role = Role { rank: RoleCategory::Follower, label: "node", version: 0 };
 
-/// The values of `this.role` that are recognised, each with how it is drawn.
+/// The role names that the app recognises in the `role` field of a program's state (`this.role`). Each is paired with the
+/// category that decides how the node is drawn.
 const KNOWN_ROLES: &[(&str, RoleCategory)] = &[
     ("leader", RoleCategory::Leader),
     ("primary", RoleCategory::Leader),
@@ -40,13 +41,14 @@ pub enum Fact {
     #[role(DEFAULT_NODE_ROLE)]
     #[minor]
     Starts { time: u32 },
-    /// The program changed `this.role` or `this.term`.
+    /// The node has a new role or term, because the program changed the field `role` or `term` of its state (`this`).
     #[says("{me} takes the {} role{}", role.label, if role.version > 0 { format!(" in term {}", role.version) } else { String::new() })]
     #[values(role.label.to_owned(), role.version)]
     #[role(*role)]
     #[matters]
     Becomes { role: Role },
-    /// The program called `log()` on this line, or an external program wrote to standard error and `line` is 0.
+    /// The program logged `text`. For a Rhai program, `line` is the source line of the `log()` call. For an external program, the
+    /// text came from standard error and `line` is 0.
     #[says("{me} logs “{text}”")]
     Says { text: Arc<str>, line: u32 },
     /// An error in the program stopped the node. `line` is 0 for an external program.

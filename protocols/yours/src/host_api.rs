@@ -20,9 +20,9 @@ pub enum SideEffect {
     Cancel { name: Arc<str> },
     /// Writes a value to disk, without syncing it.
     Write { key: Arc<str>, value: Json },
-    /// Syncs all earlier writes to disk.
+    /// Makes all of the node's earlier disk writes durable, like fsync.
     Sync,
-    /// Shows a line of text on the timeline.
+    /// Shows `text` on the run's timeline. A program requests this by calling `log`.
     Say { text: String },
 }
 
@@ -47,12 +47,13 @@ pub struct HandlerContext {
     pub draw: KeyedRng,
     /// The side effects that the program has requested so far, in order.
     pub done: Vec<SideEffectWithLine>,
-    /// Whether the program has called any host function. Until it has, its result cannot depend on the node or the time.
+    /// Whether the handler has called any host function, such as `send`. If it has not, what it computed cannot depend on which
+    /// node ran it or on the time.
     pub was_used: bool,
 }
 
-/// The value to attach as the tag of a Rhai call, so that the functions added by [`register_host_functions`] can reach the
-/// current event's context.
+/// Gives the functions added by [`register_host_functions`] access to the current event's context. Pass it as the call's tag,
+/// which is Rhai's term for user data that native functions can read.
 #[derive(Clone)]
 pub struct RhaiContextTag(pub Arc<Mutex<HandlerContext>>);
 
@@ -118,7 +119,7 @@ pub const API_REFERENCE: &[(&str, &str)] = &[
     ("log(value)", "Shows a value on the timeline."),
 ];
 
-/// An example call of each function, for errors about wrong arguments.
+/// The names of host functions, such as `send`, each with an example call to show when a program passes the wrong arguments.
 const HOST_FN_USAGE_EXAMPLES: &[(&str, &str)] = &[
     ("send", "send(\"n2\", #{ type: \"hello\" })"),
     ("reply", "reply(r, #{ value: 7 })"),
@@ -147,8 +148,9 @@ pub fn unknown_function_message(signature: &str) -> String {
     }
 }
 
-/// Adds the lab's functions to a Rhai engine. They record their side effects in the context that the call's [`RhaiContextTag`] holds.
-/// The lab itself does not run programs this way, and none of its limits apply.
+/// Adds the host functions, such as `send` and `set_timer`, to a plain Rhai engine, for example in a test. They record their side
+/// effects in the context that the call's [`RhaiContextTag`] holds. Simulated nodes use this crate's own interpreter instead, and
+/// its limits do not apply to such an engine.
 pub fn register_host_functions(engine: &mut Engine) {
     for (name, arity) in host::HOST_FUNCTION_ARITIES {
         // `sleep` must replace Rhai's own, which takes a number.

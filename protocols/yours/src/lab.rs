@@ -31,8 +31,8 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     ToleratedFaults::standard().iter().filter(is_included).cloned().collect()
 }
 
-/// Builds the roster that gives the read-only clients and the services their labels and icons. If there are services, it also
-/// says which actors are connected.
+/// Returns the labels and icons with which the read-only clients and the services, such as `lin-kv`, are drawn. If there are
+/// services, it also lists the connections: each node to all nodes and services, and each client to one node.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let readers = Vec::from_iter((settings.clients + 1..=settings.total_clients()).map(ActorId::client));
     let mut cast = Roster::default().with_kind("reader", ActorIcon::Observer, &readers);

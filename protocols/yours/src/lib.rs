@@ -78,7 +78,8 @@ pub struct UserProgramProtocol;
 /// The contents of a node's disk as JSON values by key, as returned by [`Storage::to_json`].
 pub type JsonDisk = SortedMap<Arc<str>, Arc<serde_json::Value>>;
 
-/// A disk write that sets `key` to a JSON value. It can be converted into a [`WriteRecord`].
+/// A disk write that sets `key` to a JSON value, for code outside this crate. Nodes use [`WriteRecord`], into which it can be
+/// converted.
 #[derive(Clone, Debug, Serialize)]
 pub struct JsonDiskWrite {
     pub key: Arc<str>,

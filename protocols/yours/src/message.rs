@@ -13,10 +13,10 @@ const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 /// The largest body, in bytes, for which a message also caches the sender's unserialised value.
 const MAX_CACHED_BODY_BYTES: u64 = 4_096;
 
-/// The value that a message's body was made from.
+/// The interpreter value that was serialised into a message's body, if the message caches it.
 ///
-/// Rhai's types allow interior mutability, which would cost [`Message`] its unwind safety. Asserting it is sound because the
-/// cached value is never mutated: receivers get a copy-on-write clone. `AssertUnwindSafe` does not fit, as it is not `Clone`.
+/// This wrapper keeps [`Message`] unwind-safe, although Rhai's types allow interior mutability. That is sound because the cached
+/// value is never mutated: receivers get a copy-on-write clone. `AssertUnwindSafe` does not fit, as it is not `Clone`.
 #[derive(Clone, Debug)]
 struct CachedBodyValue(Option<Value>);
 
@@ -25,34 +25,35 @@ impl RefUnwindSafe for CachedBodyValue {}
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
-    /// The kind under which the simulator files this message. For a client request, it is the operation's name. Otherwise it is
-    /// the body's `type` if that word occurs in the program's source, or else `message` or `answer`.
+    /// The name of this message's type on the timeline and in commands. For a client request, it is the operation's name. For a
+    /// Rhai program's message, it is the body's `type` if that word occurs in the program's source, or else `message` or
+    /// `answer`.
     message_kind: &'static str,
     pub body: Arc<Map<String, Json>>,
     /// The body as the sender's program had it, if it is small. The receiver then need not convert it back from JSON.
     #[serde(skip)]
     cached_value: CachedBodyValue,
-    /// The sender that an external program put in the message's `src` field, if it is another actor than the node that sent the
-    /// message.
+    /// The original sender, if an external program forwarded this message by putting another actor's ID in its `src` field. The
+    /// receiving program sees that actor as the sender.
     #[serde(skip)]
     pub(crate) forwarded_from: Option<sim::ActorId>,
-    /// Whether an external program sent this message. Such a program's state cannot be inspected, so the message's details show
-    /// more of the body.
+    /// Whether an external program sent this message. If so, the app shows more of the body before truncating it, because such a
+    /// program's state cannot be inspected.
     #[serde(skip)]
     is_external: bool,
 }
 
 impl Message {
-    /// Creates a message that a node or a service sends. Its kind is the body's `type` if that word occurs in the source of
-    /// `program`, and a generic kind otherwise.
+    /// Creates a message that a node or a service sends. The timeline and commands name it by the body's `type` if that word
+    /// occurs in the source of `program`. Otherwise they call it `answer` if it is a reply, and `message` if it is not.
     pub fn from_body(body: Map<String, Json>, program: &Program) -> Self {
         let named =
             body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned_source_word(kind));
         Self::with_kind(named, body)
     }
 
-    /// Creates a message of the given `kind`. If `kind` is `None`, it is `answer` for a body with `in_reply_to`, and `message`
-    /// otherwise.
+    /// Creates a message with the given `body`. `kind` is the name of the message's type on the timeline and in commands. It
+    /// defaults to `answer` for a body with `in_reply_to`, and to `message` otherwise.
     pub(crate) fn with_kind(kind: Option<&'static str>, body: Map<String, Json>) -> Self {
         let usual = if body.contains_key("in_reply_to") { "answer" } else { "message" };
         Self {
@@ -68,7 +69,8 @@ impl Message {
         Self { forwarded_from, is_external: true, ..self }
     }
 
-    /// Keeps the value that the body was made from, unless it is large or would change on a round trip through JSON.
+    /// Caches `value`, the unserialised form of the body, so that the receiver need not convert the body back from JSON. A value
+    /// is not cached if it is large, or if a round trip through JSON would change it.
     pub(crate) fn with_cached_body_value(self, value: Option<Value>) -> Self {
         let cached_value = value.filter(|value| {
             value.size().bytes <= MAX_CACHED_BODY_BYTES && value.size().char_typed_value_count == 0

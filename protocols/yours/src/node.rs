@@ -20,7 +20,7 @@ use std::io::Write;
 const MAX_TIMER_NAMES: usize = 100;
 /// The maximum number of keys on a disk.
 const MAX_DISK_KEYS: usize = 10_000;
-/// The maximum number of syncs in progress at one node.
+/// The maximum number of a node's `flush()` calls that may be waiting for the disk. One more is an error in the program.
 const MAX_PENDING_SYNCS: usize = 20_000;
 /// The number of interpreter steps that take about the CPU time of one typical simulator event. It converts a handler's steps to
 /// the CPU cost that is reported to the simulator.
@@ -41,7 +41,8 @@ pub struct Node {
     external: Option<Box<ExternalNode>>,
 }
 
-/// Counts the bytes that are written but not yet durable. The kernel keeps every such write in memory.
+/// Counts the bytes that a node has written but that are not yet durable. They must be limited, because the simulator keeps every
+/// such write in memory.
 #[derive(Clone, Debug, Default)]
 struct UnsyncedWrites {
     written_bytes: u64,
@@ -281,7 +282,8 @@ impl Node {
         u16::try_from(index).ok().map(Timer::Own)
     }
 
-    /// Reports a role change if the program has changed `this.role` or `this.term`.
+    /// Reports a [`Fact::Becomes`] if the node's role or term has changed. The program declares them by setting the fields `role`
+    /// and `term` of its state (`this`).
     fn report_role_if_changed(&mut self, context: &mut Context<'_>) {
         let Some(state) = self.state.0.as_map() else { return };
         let Some(role) = state.get("role").and_then(Value::as_str) else { return };

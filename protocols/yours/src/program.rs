@@ -16,8 +16,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-/// The maximum number of interpreter steps for handling one event at the start of a run. The limit grows with the run's step
-/// budget.
+/// The maximum number of interpreter steps for handling one event at the start of a run. The limit rises as virtual time passes.
 pub const STEP_LIMIT_AT_RUN_START: u64 = EVENT_LIMITS_AT_RUN_START.max_steps;
 /// An array or a map can always hold at least this many numbers.
 #[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
@@ -32,7 +31,8 @@ pub struct Program {
     globals: Globals,
     /// The first line of each handler, in the order of [`HANDLER_ARITY_RANGES`].
     handler_start_line_numbers: [u32; 4],
-    /// The interned identifiers and one-word strings in the source, for use as message kinds and field names.
+    /// The identifiers in the source, and the string literals that look like identifiers, such as `"vote"`. They are interned as
+    /// `'static` strings for use as message kinds and field names.
     interned_source_words: SortedSet<&'static str>,
     /// The steps that the last call of [`Program::run_handler_outside_simulation`] took.
     last_standalone_call_steps: AtomicU64,
@@ -66,7 +66,7 @@ impl Program {
     ///
     /// # Errors
     /// Returns the error in the wording that users see, with a hint if there is one. In contrast, [`Program::parse`] returns
-    /// wording that never changes.
+    /// the internal error text, which must never change because it can end up in a run's trace hash.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
         let script = Script::parse(text)
             .map_err(|wrong| errors::syntax_error_for_display(text, &syntax_error(&wrong)))?;
@@ -124,8 +124,9 @@ impl Program {
         index.map_or(1, |index| self.handler_start_line_numbers[index])
     }
 
-    /// Runs a handler outside of a run, under the limits for a run's first event. Returns what it did up to any error, and
-    /// the error with its line.
+    /// Calls the program's function `handler` directly, without a simulated cluster. The step and memory limits are those that
+    /// apply at the start of a run. Returns the side effects that the handler requested, even if it then failed, and any error
+    /// with its line.
     pub fn run_handler_outside_simulation(
         &self,
         handler: &'static str,
@@ -148,13 +149,13 @@ impl Program {
         (handler_context.done, handled.outcome)
     }
 
-    /// The steps that the last call of [`Program::run_handler_outside_simulation`] took.
+    /// Returns the number of interpreter steps that the last call of [`Program::run_handler_outside_simulation`] used.
     pub fn last_standalone_call_steps(&self) -> u64 {
         self.last_standalone_call_steps.load(Ordering::Relaxed)
     }
 
-    /// Returns `word` as a `'static` string if it is an identifier or a one-word string in the program's source, and `None`
-    /// otherwise.
+    /// Returns a `'static` copy of `word`, for use as a message kind, if the program's source contains it. It must appear there
+    /// as an identifier or as a whole string literal, such as `"vote"`, of at most 24 bytes.
     pub fn find_interned_source_word(&self, word: &str) -> Option<&'static str> {
         self.interned_source_words.get(word).copied()
     }

@@ -141,8 +141,9 @@ fn len_without_trailing_comments(text: &str) -> usize {
     code.last().map_or(0, |(range, _)| text[..range.end].trim_end().len())
 }
 
-/// If the parser expected a token that is missing from the end of an earlier line, returns an error located on that line, with
-/// empty text. `prefix` is the source before the position of `error`.
+/// Moves a syntax error such as a missing `;` back to the earlier line that lacks the token. The returned error has no text,
+/// which the caller supplies. Returns `None` unless `error` says that a token was expected and the preceding code is on an
+/// earlier line. `prefix` is the source before the position of `error`.
 fn relocate_error_to_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
     let line = u32::try_from(prefix[..len_without_trailing_comments(prefix)].split('\n').count()).ok()?;
     let is_unfinished = line < error.line && error.text.starts_with("Expecting");

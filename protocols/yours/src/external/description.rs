@@ -13,8 +13,8 @@ const ZERO_BASED_IDS_COMMENT: &str = "// The program knows the last node as n0."
 pub struct ProgramDescription {
     /// The program's name. It is only displayed, and never executed.
     pub name: String,
-    /// Whether the program sees node IDs that start at n0, as with Maelstrom's `--node-count`. In a cluster of three, it then
-    /// knows the simulator's n3 as n0, while n1 and n2 keep their IDs.
+    /// Whether the program sees node IDs that start at n0, as with Maelstrom's `--node-count`. The simulator's IDs start at n1,
+    /// so its last node is presented as n0. In a cluster of three, n3 becomes n0, while n1 and n2 keep their IDs.
     pub has_zero_based_ids: bool,
     /// The neighbour graph that nodes are sent in the `topology` message of the broadcast workload.
     pub topology: Topology,

@@ -12,8 +12,8 @@ use std::sync::{Arc, Mutex, Weak};
 /// The maximum number of concurrent runs whose processes all fit in the pool of idle processes. More runs would keep evicting
 /// each other's processes.
 pub const MAX_PARALLEL_RUNS: usize = 12;
-/// The maximum number of idle processes kept alive, each of which holds a thread and six file descriptors. It allows nine nodes,
-/// the most that a run can have, for each parallel run.
+/// The maximum number of idle processes kept alive, each of which holds a thread and six file descriptors. That is enough for
+/// [`MAX_PARALLEL_RUNS`] runs of nine nodes, the largest cluster that a run can have.
 const MAX_IDLE_PROCESSES: usize = 9 * MAX_PARALLEL_RUNS;
 /// The size in bytes at which the output cache starts a new generation and drops its oldest. The cache holds two generations.
 const CACHE_GENERATION_BYTES: usize = 64 << 20;
@@ -48,8 +48,8 @@ impl OutputCache {
 struct IdleProcess {
     /// The hash of the process's seed and of all inputs that it has received.
     input_history_hash: u64,
-    /// The history step before the process's latest input. Once it has been dropped, no run can continue with this process, so
-    /// the process can be ended.
+    /// A weak reference to the step before the process's latest input, or `None` if that input was its first. The reference
+    /// expires when no run's history contains that step any more. No run can then continue with this process, so it can be ended.
     step_before_latest_input: Option<Weak<HistoryStep>>,
     process: Box<dyn Process>,
 }

@@ -47,10 +47,11 @@ fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Returns the source for a run whose nodes `launcher` starts. `options` are the command-line options that select the program.
+/// Registers `launcher` as the way to start an external program's processes, and returns the [`ProgramSource`] to put in a run's
+/// parameters. `options` are the command-line options that select the program.
 ///
-/// While the source exists, a run with the same description and no recording uses this launcher too. That is how a run keeps its
-/// program when it is passed to the window as a link.
+/// While the returned value exists, any run with the same description and no recording uses this launcher too. A link to a run
+/// cannot carry a launcher, so this is how the app finds the program when it opens such a link.
 pub fn register_program(
     description: &ProgramDescription,
     options: Vec<String>,
@@ -85,7 +86,8 @@ enum OutputSource {
 pub(crate) struct ExternalProgram {
     description: ProgramDescription,
     output_source: OutputSource,
-    /// Collects the latest history of every process, while [`replay_incarnations`] replays a run.
+    /// The list into which each process's latest history is written while [`replay_incarnations`] replays a run. It is `None` in
+    /// a normal run.
     incarnations_collected_in_replay: Option<Arc<Mutex<Vec<ProcessIncarnation>>>>,
 }
 
@@ -117,8 +119,9 @@ impl ExternalProgram {
         }))
     }
 
-    /// Gives `input` to the process that has `history`, and returns the history extended by that step. Fails with a reason if the
-    /// output can be neither computed nor read from a recording.
+    /// Gives `input` to the process whose past is `history`, and returns the history extended by that step. The output comes from
+    /// the live program or from a recording. Fails with a reason if neither is available, or if the recording does not contain
+    /// this step.
     fn step(
         &self,
         node: ActorId,
@@ -170,10 +173,11 @@ impl ProcessIncarnation {
     }
 }
 
-/// Replays a run and returns its processes in the order in which they started. A Rhai program has none.
+/// Replays a run and returns the external program's processes, in the order in which they started. The list is empty for a Rhai
+/// program.
 ///
 /// # Errors
-/// Says why the run stopped early, for example because it needs the program.
+/// Says why the run stopped early, for example because the program is not available and its output was not recorded.
 pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, String> {
     let Some(source) = setup.parameters.code() else { return Ok(Vec::new()) };
     let Some(program) = ExternalProgram::from_source(source) else { return Ok(Vec::new()) };
@@ -196,8 +200,8 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
     }
 }
 
-/// Returns a copy of `source` that carries the outputs of these processes, so that their run opens without the program.
-/// Returns `None` if they exceed [`MAX_RECORDING_BYTES`].
+/// Returns a copy of `source` that includes a recording of these processes' outputs. Their run can then be played back on a
+/// machine that does not have the program. Returns `None` if the recording would exceed [`MAX_RECORDING_BYTES`].
 pub fn with_recording(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<ProgramSource> {
     let recording = recording::encode_histories(incarnations.iter().map(|incarnation| &incarnation.history))?;
     Some(ProgramSource::external(source.text(), Vec::new(), Some(&recording)))

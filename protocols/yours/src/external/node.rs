@@ -16,17 +16,19 @@ use sim::prelude::*;
 /// A message's fields, as JSON.
 type MessageBody = Map<String, Json>;
 
-/// Fires when the program's earliest sleep ends.
+/// The timer that wakes the external program when it has asked to sleep. If several sleeps are in progress, it fires when the
+/// first one ends.
 const ALARM_TIMER: Timer = Timer::Own(0);
 /// How long a program has to answer `init` and `topology`. It is the same as in Maelstrom.
 const SETUP_TIMEOUT: Span = Span::secs(10);
 /// The longest sleep that a program can schedule. Longer sleeps are capped at this, which still outlasts any run.
 const MAX_PROGRAM_SLEEP: Span = Span::secs(100_000);
-/// The sender of `init` and `topology`.
+/// The client ID that appears as the sender of `init` and `topology`, Maelstrom's two setup requests.
 const SETUP_CLIENT_NAME: &str = "c0";
 /// The address to which a program sends `save` and `load` requests. It is also the disk key under which the saved data is stored.
 pub(super) const DISK_SERVICE_NAME: &str = "disk";
-/// The maximum number of a program's `save` requests that may be waiting for the disk to sync.
+/// The maximum number of `save` requests, with which a program writes to its node's disk, that may be waiting for the disk to
+/// sync.
 const MAX_UNSYNCED_SAVE_REQUESTS: usize = 1_000;
 /// The wall-clock time at which every run starts: 1 January 2025, in nanoseconds since the Unix epoch.
 const RUN_START_UNIX_NS: u64 = 1_735_689_600_000_000_000;
@@ -41,7 +43,7 @@ const MAX_MESSAGE_KINDS: usize = 24;
 enum NodeHaltReason {
     /// The program crashed or misbehaved. Holds the explanation to show to the user.
     Failure(String),
-    /// The program's output can be neither computed nor read from a recording. Holds the reason.
+    /// The program is not available to run, and no recording holds its output for this step. Holds the reason.
     OutputUnavailable(&'static str),
 }
 
@@ -74,21 +76,25 @@ pub(crate) struct ExternalNode {
     pending_setup: Option<SetupRequest>,
     /// The time on the monotonic clock by which setup must be complete.
     setup_deadline_ns: u64,
-    /// Whether the program has sent anything, which shows that it has read `init`.
+    /// Whether the program has sent a message to anyone but its disk. That shows that it has read `init`, the request that tells
+    /// it its node ID.
     has_sent_message: bool,
     /// The lines queued for the program's standard input, all of which are delivered during the current event.
     queued_stdin_lines: VecDeque<String>,
-    /// Messages from other nodes, held until the program knows its ID.
+    /// Messages from other nodes, held back until the program's first message shows that it has read `init`, which tells it its
+    /// node ID.
     deferred_peer_messages: Vec<String>,
     /// Client requests, held until setup is complete.
     deferred_client_requests: Vec<String>,
-    /// The disk syncs in progress, oldest first, each with the `save_ok` line to give the program when it completes.
+    /// The replies to the program's `save` requests that are held back until the data is durable, oldest first. Each holds the
+    /// disk sync that it waits for and the `save_ok` message to write to the program's standard input.
     replies_awaiting_disk_sync: VecDeque<(SyncId, String)>,
     message_kinds: Vec<&'static str>,
 }
 
 impl ExternalNode {
-    /// Starts a process and sends it `init`.
+    /// Starts a process of the external program, and sends it Maelstrom's `init` request with its node ID and the IDs of all
+    /// nodes.
     pub fn start(program: Arc<ExternalProgram>, context: &mut Context<'_>) -> Self {
         let mut node = Self {
             program,
@@ -178,8 +184,8 @@ impl ExternalNode {
         }
     }
 
-    /// Runs the program once for its alarm if `has_alarm_fired` is set, and then once for each queued input line. Aborts the node if the
-    /// program fails, and halts the run if the program's output is unavailable.
+    /// Runs the program once for each queued input line. If `has_alarm_fired` is set, a sleep has ended, so it first runs the
+    /// program once without input. If the program fails, only this node stops; if its output is unavailable, the whole run halts.
     fn run_pending_steps(&mut self, has_alarm_fired: bool, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
         let mut outcome = if has_alarm_fired { self.run_program_step(None, context) } else { Ok(()) };
@@ -242,8 +248,9 @@ impl ExternalNode {
         Ok(())
     }
 
-    /// Parses one line of the program's standard output as a message, and routes it to the disk, the setup handshake or the
-    /// network. Fails if the message is invalid or exceeds a budget.
+    /// Parses one line of the program's standard output as a message, and handles it according to its destination. It may be a
+    /// request to the node's disk, a reply to `init` or `topology`, or a message to send over the network. Fails if the message
+    /// is invalid or exceeds a budget.
     fn route_output_line(
         &mut self,
         line: &str,
@@ -285,8 +292,9 @@ impl ExternalNode {
         Ok(())
     }
 
-    /// Returns the label for this message's type on the timeline and in commands, such as `AppendEntries`. Returns `None` if the
-    /// type is not a short identifier, or if the process already has [`MAX_MESSAGE_KINDS`] other labels.
+    /// Returns the `type` field of `body`, such as `AppendEntries`, as a `'static` string that names the message on the timeline
+    /// and in commands. Returns `None` if the type is not a short identifier, or if the process has already used
+    /// [`MAX_MESSAGE_KINDS`] other types.
     fn intern_message_kind(&mut self, body: &MessageBody) -> Option<&'static str> {
         // The type of an RPC may be qualified, as in `Raft.AppendEntries`.
         let word = body.get("type")?.as_str()?.rsplit('.').next()?;

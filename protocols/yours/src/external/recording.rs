@@ -25,8 +25,8 @@ pub const MAX_RECORDING_BYTES: usize = 224 * 1024;
 const MAX_UNCOMPRESSED_BYTES: usize = 16 << 20;
 /// The maximum number of lines in a recording's uncompressed text. It bounds the memory that decoding them can use.
 const MAX_RECORDING_LINES: usize = 400_000;
-/// Selects the low 20 bits of each step's input hash, which are all that a recording stores. Full hashes do not compress and
-/// would fill most of it.
+/// Selects the low 20 bits of a step's input hash, the only bits that a recording stores. Hashes do not compress, so full ones
+/// would take up most of the recording.
 const RECORDED_INPUT_HASH_MASK: u64 = 0xf_ffff;
 
 pub(super) struct Recording {

@@ -158,9 +158,11 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Whether the expression `root` can be modified in place, which is true of `this` and of non-constant local variables.
-    /// `method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
-    /// mutating built-in on one, is an error; any other method gets a copy.
+    /// Whether the expression `root` can be modified in place. That is true of `this` and of local variables that are not
+    /// constants. `method` is the method being called on `root`, or `None` for an assignment.
+    ///
+    /// Fails if `root` is a local constant and the operation is an assignment or a mutating built-in. Any other method on a
+    /// constant works on a copy.
     pub(super) fn is_modifiable_in_place(&self, root: &Expr, method: Option<NameId>) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
         match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), method) {

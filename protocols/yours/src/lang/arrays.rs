@@ -11,8 +11,8 @@ use std::sync::Arc;
 /// When an array is searched, comparing this many items costs one step of the program's computation budget.
 const COMPARISONS_PER_BUDGET_STEP: usize = 4;
 
-/// The effect of a mutating built-in: the range to replace, the new items, and a function that builds its result from the
-/// removed items.
+/// Describes how a built-in such as `push` or `remove` changes an array. It holds the range to replace, the new items, and a
+/// function that turns the removed items into the built-in's return value.
 type SplicePlan = (Range<usize>, Vec<Value>, fn(Vec<Value>) -> Value);
 
 /// Converts a script's `index` to a position in an array of `length` items, or returns `None` if it is out of bounds. A negative

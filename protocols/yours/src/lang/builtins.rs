@@ -141,7 +141,8 @@ impl Evaluator<'_> {
         self.meter.charge_new_value(padded.as_str().into())
     }
 
-    /// Evaluates `value.name` for a value that is not a map.
+    /// Evaluates `value.name` for a value that is not a map, such as `list.len`. Fails if the value's type has no such built-in
+    /// property.
     pub(super) fn read_property(&mut self, value: &Value, name: &str) -> EvalResult {
         match (value, name) {
             (Value::Array(array), "len") => Ok(Value::from_usize(array.len())),

@@ -6,7 +6,8 @@ use super::evaluator::Evaluator;
 use super::value::{Array, FnPointer, Value};
 use std::sync::Arc;
 
-/// The built-ins that also accept a callback's name as a string.
+/// The built-ins whose callback may be given as a function name in a string, as in `list.map("double")`, as well as by a function
+/// pointer.
 const BUILTINS_ACCEPTING_CALLBACK_NAMES: &[&str] =
     &["map", "filter", "index_of", "some", "all", "dedup", "reduce", "reduce_rev", "sort", "drain", "retain"];
 
@@ -16,8 +17,8 @@ pub(super) fn is_bool_true(value: &Value) -> bool {
 
 impl Evaluator<'_> {
     /// Calls `callback` for one item of an array or a map. `leading_argument`, such as the accumulator of `reduce`, is passed
-    /// first. Depending on how many parameters the callback has, the item is bound to `this`, passed as the next argument, or
-    /// passed followed by `index`.
+    /// first. The callback's remaining parameters decide how it gets the item: as `this` if it has none, as an argument if it has
+    /// one, and as an argument followed by `index` if it has two.
     pub(super) fn invoke_callback_on_item(
         &mut self,
         callback: &FnPointer,

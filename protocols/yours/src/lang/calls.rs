@@ -128,7 +128,9 @@ impl<'a> Evaluator<'a> {
         matches!(value, Value::CapturedVariable(_)).then(|| value.clone())
     }
 
-    /// Evaluates `curry(f, a, b)`, which is also how the parser builds a closure. It binds captured variables by reference.
+    /// Evaluates `curry(f, a, b)`, which returns a copy of the function pointer `f` with `a` and `b` bound as its first
+    /// arguments. The parser also turns each closure into such a call, with the captured variables as the arguments. Those are
+    /// bound by reference, and all other arguments by value.
     fn evaluate_curry(&mut self, function: &'a Expr, arguments: &'a [Expr]) -> EvalResult {
         let function = self.evaluate(function)?;
         let mut bound = Vec::new();

@@ -5,14 +5,15 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The number of items in a shared chunk.
+/// The number of items in a chunk, the unit in which copies of an array share memory.
 const ITEMS_PER_CHUNK: usize = 32;
 
 type Chunk = Arc<[Value]>;
 
-/// A script array, which tracks the total size of its items and is cheap to copy repeatedly.
+/// An array in the learner's program. It tracks the total size of its items, and is cheap to copy repeatedly.
 ///
-/// An array is a plain vector until it is copied. The copy moves whole chunks into a prefix that later copies share.
+/// A new array is a plain vector. A copy groups the items into reference-counted chunks of [`ITEMS_PER_CHUNK`], and keeps only
+/// the remainder in a vector. Copies of that copy share the chunks.
 #[derive(Debug, Default)]
 pub struct Array {
     shared_prefix: Option<Arc<Vec<Chunk>>>,
@@ -133,7 +134,8 @@ impl Array {
         self.contents_size.mutate_item_tracking_size(item, change)
     }
 
-    /// The indexes at which this array may differ from `other`. Chunks that the two share are skipped.
+    /// Returns the indexes at which this array may differ from `other`. It skips the chunks of items that both arrays share in
+    /// memory, because those must be equal.
     pub(super) fn possibly_differing_indices<'a>(
         &'a self,
         other: &'a Array,

@@ -25,7 +25,8 @@ const RHAI_SYNTAX_WRAPPERS: &str = "
 pub(super) struct RhaiEngines {
     /// Parses programs and calls built-ins.
     engine: Engine,
-    /// Runs [`RHAI_SYNTAX_WRAPPERS`]. It has no size limits, because checking them would make `first_items` quadratic.
+    /// The engine that runs the helper functions in [`RHAI_SYNTAX_WRAPPERS`]. It has no size limits, because checking them after
+    /// every `push` would make the helper `first_items` take quadratic time.
     pub engine_without_size_limits: Engine,
     pub syntax_wrappers_ast: AST,
 }

@@ -20,7 +20,8 @@ pub enum EvalInterrupt {
     Thrown(Value, Position),
     /// A runtime error that Rhai defines, such as a type mismatch or an index out of bounds.
     Error(EvalAltResult),
-    /// A limit was exceeded. `try` cannot catch this.
+    /// The program exceeded a resource limit, such as the one on steps or memory. Holds the error message and the source
+    /// position. `try` cannot catch this.
     LimitExceeded(String, Position),
 }
 

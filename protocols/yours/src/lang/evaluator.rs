@@ -12,7 +12,7 @@ use sim::prelude::*;
 
 /// The maximum number of variables in one function.
 const MAX_VARIABLES_PER_FUNCTION: usize = 200;
-/// The maximum nesting of expressions across all active calls. This bounds the host's stack.
+/// The maximum nesting of expressions across all active calls. It keeps the recursive interpreter from overflowing its own stack.
 const MAX_EVALUATION_DEPTH: u32 = 300;
 
 /// The functions through which a program acts on its node.
@@ -33,7 +33,8 @@ pub trait Host {
 pub(super) enum PassingMode {
     /// Arguments are passed by value, and the caller has already charged the meter for copying them.
     ByCopy,
-    /// By value, but a copy is charged for only if the function changes it. Reading a long log through a helper is then cheap.
+    /// Arguments are passed by value, but the cost of copying one is charged only if the function changes or captures it. Passing
+    /// a long log to a helper that only reads it is therefore cheap.
     ByBorrow,
     /// Arguments are passed by value, and the function can also access the caller's variables. Rhai writes such a call as `f!()`.
     ByCopyWithCallerVariables,
@@ -54,8 +55,8 @@ pub(super) struct Variable {
 #[derive(Default)]
 pub struct Globals {
     variables: Vec<Variable>,
-    /// The values of the variables captured by closures that are stored in top-level constants. Each event starts with a fresh
-    /// copy, so nodes cannot communicate through them.
+    /// The values of the variables that top-level closures have captured, indexed by [`Value::CapturedVariable`]. Each event
+    /// starts with a fresh copy, so nodes cannot communicate through them.
     captured_cells: Vec<Option<Value>>,
 }
 
@@ -110,7 +111,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Adds the line of every statement, condition and `switch` arm that runs to `executed_lines`.
+    /// Returns this evaluator, set to record in `executed_lines` the source line of every statement, condition and `switch` arm
+    /// that it runs. `None` turns the recording off.
     pub fn with_line_tracing(self, executed_lines: Option<&'a mut SortedSet<u32>>) -> Self {
         Self { executed_lines, ..self }
     }
@@ -160,7 +162,8 @@ impl<'a> Evaluator<'a> {
         Ok(value)
     }
 
-    /// Evaluates an expression without charging for a copy. The caller must drop the value before any variable changes.
+    /// Evaluates an expression without charging the resource meter for a copy of the result. The result may share memory with a
+    /// variable, so the caller must drop it before any variable changes. Otherwise that change would make an uncharged copy.
     pub(super) fn evaluate_without_copy_charge(&mut self, expression: &'a Expr) -> EvalResult {
         // Most expressions are leaves, which can skip the general dispatch.
         let leaf = match &expression.kind {
@@ -272,16 +275,18 @@ impl<'a> Evaluator<'a> {
         Ok(())
     }
 
-    /// Charges for copying the variable at `variable_index`, if it is a parameter whose copy was deferred by [`PassingMode::ByBorrow`].
-    /// Call this before changing or capturing the variable.
+    /// Charges the resource meter for copying the variable at `variable_index`, if that charge is still outstanding. It is
+    /// outstanding only for a parameter passed with [`PassingMode::ByBorrow`]. Call this before changing or capturing the
+    /// variable.
     pub(super) fn charge_deferred_copy(&mut self, variable_index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[variable_index];
         let is_due = std::mem::take(&mut variable.is_copy_deferred);
         if is_due { self.meter.charge_copy(&variable.value) } else { Ok(()) }
     }
 
-    /// Whether `argument` can be passed to a function without charging for a copy. This holds unless it reads a variable that a
-    /// closure has captured, because a function called without `this` cannot change any other variable of its caller.
+    /// Whether `argument` can be passed to a function without charging for a copy up front. That is safe if the call cannot
+    /// change the original. A function called without `this` can reach its caller's variables only through closures, so the
+    /// result is false only if `argument` reads a captured variable.
     pub(super) fn can_pass_by_borrow(&self, argument: &Expr) -> bool {
         match &argument.kind {
             ExprKind::AccessChain(root, _) => self.can_pass_by_borrow(root),

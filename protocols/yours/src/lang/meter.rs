@@ -9,7 +9,7 @@ use super::error::{EvalInterrupt, EvalResult};
 use super::value::Value;
 use rhai::Position;
 
-/// Allocating or copying this many bytes counts as one step.
+/// Allocating or copying this many bytes costs one step of the program's computation budget.
 const COPIED_BYTES_PER_BUDGET_STEP: u64 = 256;
 /// Moving this many items within an array or a map counts as one step.
 const ITEM_MOVES_PER_BUDGET_STEP: usize = 16;

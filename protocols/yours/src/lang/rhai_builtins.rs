@@ -17,12 +17,13 @@ use std::sync::Arc;
 
 /// The interpreter steps charged for each call into the Rhai engine, in addition to the cost of its arguments and result.
 const STEPS_PER_RHAI_CALL: u64 = 20;
-/// Rhai handles this many bytes of a string or a blob in about the time of one step.
+/// Passing this many bytes to or from a Rhai built-in costs one step of the program's computation budget. Rhai handles this many
+/// bytes of a string or a blob in about the time of one step.
 const RHAI_BYTES_PER_BUDGET_STEP: u64 = 8;
 /// The maximum number of arguments that any Rhai built-in takes, not counting the first one (the receiver).
 const MAX_BUILTIN_ARGUMENTS: usize = 4;
 
-/// Converts a value for Rhai. A function loses its bound arguments.
+/// Converts a [`Value`] to Rhai's own value type, `Dynamic`. A function pointer loses its bound arguments.
 pub fn to_dynamic(value: &Value) -> Dynamic {
     match value {
         Value::Unit | Value::CapturedVariable(_) => Dynamic::UNIT,
@@ -194,7 +195,8 @@ pub(super) fn read_element_via_rhai(value: &Value, index: &Value, meter: &mut Re
     call_syntax_wrapper("index", &[value, index], meter)
 }
 
-/// Returns a copy of a string, a number or a blob with `value[index] = part` applied.
+/// Returns a copy of `value` with `value[index] = element` applied. `value` is a string, a blob or an integer, which is indexed
+/// by bit.
 pub(super) fn with_element_replaced(
     value: &Value,
     index: &Value,
@@ -220,7 +222,8 @@ pub(super) enum ForLoopItems {
     Array(Arc<Array>, usize),
     ExclusiveRange(Range<i64>),
     InclusiveRange(RangeInclusive<i64>),
-    /// Anything else that Rhai can iterate over. It may be endless, so its items are fetched in growing batches.
+    /// A value other than an array or an integer range, such as a string, over which Rhai iterates. It may be endless, so its
+    /// items are fetched in growing batches.
     LazyBatches {
         source: Value,
         fetched_items: Arc<Array>,

@@ -90,7 +90,7 @@ pub(super) enum ExprKind {
 
 pub(super) struct ChainLink {
     pub access: ChainAccess,
-    /// Whether the link is written `?.` or `?[`, which ends the chain if the value is `()`.
+    /// Whether this access is written `?.` or `?[`. If the value before it is `()`, the rest of the chain is skipped.
     pub is_null_safe: bool,
     pub position: Position,
 }
@@ -106,7 +106,7 @@ pub(super) struct FunctionCall {
     pub arguments: Vec<Expr>,
     /// Whether the call is written `f!()`, which lets the function access the caller's variables.
     pub shares_caller_scope: bool,
-    /// Whether evaluating the first argument cannot change a variable.
+    /// True if evaluating the first argument is known not to change any variable.
     pub is_first_arg_pure: bool,
     /// True if evaluating the arguments after the first is known not to change any variable.
     pub are_remaining_args_pure: bool,
@@ -221,7 +221,8 @@ impl Script {
 struct AstLowering {
     script: Script,
     function_uses_this: bool,
-    /// Rhai names a closure by a hash that differs between builds. These are the stable names that replace those.
+    /// Maps the name that Rhai generated for each closure to a stable one, such as `anon$0`. Rhai's names contain a hash that
+    /// differs between builds.
     stable_closure_names: BTreeMap<ImmutableString, ImmutableString>,
 }
 

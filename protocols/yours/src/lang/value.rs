@@ -4,13 +4,13 @@ pub use super::chunked_array::Array;
 use rhai::{Dynamic, ImmutableString};
 use std::sync::Arc;
 
-/// The bytes that the memory limits count for a number, and for a string or a map key in addition to its text. It approximates
-/// real memory use, but is the same on every platform.
+/// The size of a number, in bytes, as the memory limits count it. A string or a map key counts as this much plus its text. The
+/// figure approximates real memory use, but is the same on every platform.
 pub const SCALAR_SIZE_BYTES: u64 = 32;
 const ARRAY_OVERHEAD_BYTES: u64 = 64;
 const MAP_OVERHEAD_BYTES: u64 = 128;
-/// The size in bytes up to which [`Value::deduplicate_against`] keeps a changed value as it is, instead of making it share parts
-/// with its earlier version.
+/// [`Value::deduplicate_against`] shares parts of a changed value with its earlier version only if the value is larger than this
+/// many bytes.
 const DEDUPLICATION_THRESHOLD_BYTES: u64 = 2_048;
 
 /// A dynamically typed value in the learner's program.
@@ -25,8 +25,8 @@ pub enum Value {
     Array(Arc<Array>),
     Map(Arc<Map>),
     Function(Arc<FnPointer>),
-    /// A variable that a closure has captured, as an index into the evaluator's `captured_cells`. It appears only in the captured
-    /// variable itself and in a closure's bound arguments.
+    /// A reference to a variable that a closure has captured, as an index into the evaluator's `captured_cells`. It replaces the
+    /// variable's own value and is stored in the closure's bound arguments, so that both share one value. It occurs nowhere else.
     CapturedVariable(usize),
     /// A range, a blob or an iterator, which only Rhai's built-ins look into.
     Opaque(Arc<OpaqueRhaiValue>),
@@ -41,8 +41,8 @@ pub struct ValueSize {
     pub depth: u32,
     /// How many functions and opaque values it contains. These cannot be stored or sent.
     pub unserializable_count: u64,
-    /// The number of [`Value::Char`] values in the value, not counting the text of strings. They become strings when stored or
-    /// sent.
+    /// How many [`Value::Char`] values this value contains. The characters inside strings do not count. A `Char` turns into a
+    /// string when it is stored or sent.
     pub char_typed_value_count: u64,
 }
 
@@ -126,9 +126,9 @@ impl Value {
         *array = items.into();
     }
 
-    /// Deduplicates this value against `older`, an earlier version of it. Returns a copy of `self` that shares its unchanged
-    /// parts with `older`, and the bytes that the copy needs in addition to `older`, or `None` if the two are equal. The byte
-    /// count does not depend on what the two already shared.
+    /// Returns a copy of `self` that shares its unchanged parts with `older`, an earlier version of it. Returns `None` if the two
+    /// are equal. The copy comes with the bytes that it needs in addition to `older`, a count that does not depend on what the
+    /// two already shared.
     pub fn deduplicate_against(&self, older: &Value) -> Option<(Value, u64)> {
         let (mut added, mut replaced) = (0, Vec::new());
         let mut rebase_item = |index: usize, item: &Value, older: Option<&Value>| {
@@ -269,7 +269,8 @@ impl std::ops::Deref for OpaqueRhaiValue {
 #[derive(Clone, Debug)]
 pub struct FnPointer {
     pub name: ImmutableString,
-    /// The leading arguments: captured variables, then whatever `curry` added.
+    /// The arguments that every call passes ahead of the caller's own. A closure's captured variables come first, followed by any
+    /// values bound with Rhai's `curry`.
     pub bound_arguments: Array,
 }
 
@@ -348,7 +349,8 @@ impl Map {
         self.find_index(key).ok().map(|index| &self.values[index])
     }
 
-    /// Like [`Map::get`], but quicker for a key that comes from the program's text, because the parser shares equal strings.
+    /// Like [`Map::get`], but quicker for a key that comes from the program's source. The parser interns those strings, so
+    /// comparing pointers usually finds the key.
     pub fn get_by_interned_key(&self, key: &ImmutableString) -> Option<&Value> {
         self.find_interned_key_index(key).ok().map(|index| &self.values[index])
     }
