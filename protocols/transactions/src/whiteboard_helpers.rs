@@ -8,8 +8,8 @@ use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes,
 
 /// How far before the displayed moment a whiteboard diagram looks for events in the trace.
 const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);
-/// The maximum number of identical arrows that a sequence diagram draws between two actors. Identical lost messages get only one
-/// arrow.
+/// The maximum number of arrows with the same sender, receiver, label and style in a sequence diagram. For lost messages, the
+/// limit is one.
 const MAX_REPEATED_ARROWS: usize = 4;
 
 /// The `(start, end)` of the part of the trace that a whiteboard diagram is drawn from. It ends shortly after a recent violation,
@@ -26,7 +26,7 @@ pub fn padded_time_axis(from: Time, to: Time) -> (Time, Time) {
     (Time(from.0.saturating_sub(length / 30)), from + Span(length + length / 5))
 }
 
-/// The `count` highest distinct timestamps in ascending order, which become the columns of a grid.
+/// Returns the `count` highest distinct timestamps, in ascending order. Diagrams of account versions use them as column headings.
 pub fn newest_timestamps<T: Ord>(timestamps: impl Iterator<Item = T>, count: usize) -> Vec<T> {
     let mut distinct: Vec<T> = timestamps.collect::<SortedSet<T>>().into_iter().collect();
     distinct.split_off(distinct.len().saturating_sub(count))
@@ -44,14 +44,15 @@ pub fn add_violation_note(panel: &mut Panel, diagnosis: Option<&str>, past: &Tra
     }
 }
 
-/// Builds a sequence diagram, with one lane per actor, of a single two-phase commit transaction or saga order from the events in
-/// the trace.
+/// A builder for the sequence diagram of one two-phase commit transaction or one saga. The diagram has one lane per actor, and
+/// its messages come from the trace.
 pub struct SequenceDiagram<'a> {
     trace_so_far: &'a TraceSoFar<'a>,
     lanes: Swimlanes,
     /// The actor of each lane.
     lane_actors: Vec<ActorId>,
-    /// The times at which an actor took a step in this transaction. Messages sent or received then are drawn.
+    /// The `(time, actor)` of each event in this transaction. The diagram draws only messages that one of these actors sent or
+    /// received at the matching time.
     actor_activity_times: Vec<(Time, ActorId)>,
 }
 
@@ -91,7 +92,8 @@ impl<'a> SequenceDiagram<'a> {
         }
     }
 
-    /// Ends an actor's previous state and starts another.
+    /// Starts a bar labelled `text` in `actor`'s lane at time `at`, and ends the previous bar there. If the previous bar has the
+    /// same text, it continues instead.
     pub fn enter_state(&mut self, at: Time, actor: ActorId, text: &str, style: ItemStyle) {
         self.record_actor_activity(at, actor);
         let Some(index) = self.lane_index(actor) else { return };
@@ -105,9 +107,8 @@ impl<'a> SequenceDiagram<'a> {
         lane.add_bar(at, Time::MAX, DiagramItem::new(text, style));
     }
 
-    /// Finishes the diagram: adds crashes and message arrows, and fits the time axis to them. If `is_transaction_running` is set, the
-    /// transaction is still running, so the axis extends to the present. `arrow_label` maps a message kind to its label, or to
-    /// `None` to omit such messages.
+    /// Finishes the diagram: adds crashes and message arrows, and fits the time axis to them. The axis extends to the present if
+    /// `is_transaction_running` is set. `arrow_label` maps a message kind to its label, or to `None` to omit such messages.
     pub fn into_lane_diagram(
         mut self,
         is_transaction_running: bool,
@@ -153,8 +154,8 @@ impl<'a> SequenceDiagram<'a> {
         self.lanes
     }
 
-    /// Adds a message arrow, unless the limit on identical arrows has been reached. Arrows for lost messages are put first in the
-    /// list, so that their labels get space before the others.
+    /// Adds a message arrow, unless the diagram already has enough with the same sender, receiver, label and style (see
+    /// `MAX_REPEATED_ARROWS`). Arrows for lost messages go first in the list, so that their labels get space before the others.
     fn add_arrow(&mut self, arrow: LaneArrow) {
         let arrows = &mut self.lanes.arrows;
         let is_same =
@@ -166,8 +167,9 @@ impl<'a> SequenceDiagram<'a> {
         }
     }
 
-    /// Whether `message` belongs in the diagram, because it was sent or delivered at a time when its sender or receiver took a
-    /// step in the transaction. A message that waited for a disk sync also counts as sent when the sync was requested.
+    /// Whether `message` belongs to the transaction in the diagram. It does if its sending or delivery coincides with that
+    /// actor's entry in `actor_activity_times`. For a message that waited for a disk sync, the time when the sync was requested
+    /// also counts as its sending.
     fn is_message_part_of_transaction(&self, message: &sim::timeline_data::MessageArrow) -> bool {
         let events = &self.trace_so_far.trace().events;
         let synced =

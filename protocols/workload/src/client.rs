@@ -29,7 +29,8 @@ impl WorkloadOptions {
         }
     }
 
-    /// Like [`WorkloadOptions::default_for`], but with Maelstrom's defaults for a [`KafkaGenerator`](crate::KafkaGenerator).
+    /// Returns a workload's default options, using Maelstrom's values for `kafka`. Those are meant for a
+    /// [`KafkaGenerator`](crate::KafkaGenerator). For other workloads, this is the same as [`WorkloadOptions::default_for`].
     pub fn maelstrom_default_for(workload: Workload) -> Self {
         match workload {
             Workload::Kafka => Self { keys: 10, writes: 16, steps: 1 },
@@ -38,7 +39,7 @@ impl WorkloadOptions {
     }
 }
 
-/// The highest acknowledged offset of each log.
+/// For each log in the `kafka` workload, the highest offset that a node returned for a successful `send`.
 #[derive(Clone, Debug, Default)]
 pub struct LogEndOffsets(BTreeMap<String, i64>);
 
@@ -72,7 +73,7 @@ pub struct WorkloadClient {
     last_seen_value_by_key: BTreeMap<String, i64>,
     /// The next offset to poll in each log.
     next_poll_offset_by_log: BTreeMap<String, i64>,
-    /// The highest polled offset of each log that is not committed yet.
+    /// For each log, the highest offset that this client has polled since it last sent a request to commit offsets.
     uncommitted_offset_by_log: BTreeMap<String, i64>,
     /// In the lock workload, whether this client holds the lock or might hold it because a request's outcome is unknown.
     may_hold_lock: bool,
@@ -158,8 +159,8 @@ impl WorkloadClient {
         }
     }
 
-    /// Like [`WorkloadClient::next_request`], but one `lin-kv` request in 16 is a compare-and-set that expects the value 0,
-    /// whatever the client has read. Half of those go to a key that is not in use yet. With
+    /// Like [`WorkloadClient::next_request`], but mixes in `lin-kv` compare-and-set requests that should fail. One request in 16
+    /// expects the value 0, and half of those use a key that is not in use yet. After
     /// [`WorkloadClient::never_writing_value_zero`], no key ever holds 0, so a correct node rejects them all.
     pub fn next_request_or_failing_cas<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
@@ -170,8 +171,9 @@ impl WorkloadClient {
         WorkloadRequest::cas(key.into(), 0.into(), self.next_unique_value().into())
     }
 
-    /// The next request for a client that only reads: a poll (preceded by a log assignment) for Kafka, and otherwise a read of
-    /// the whole state. Returns `None` if the workload has no [final reads](Workload::has_final_reads).
+    /// Returns the next request for a client that only reads, or `None` if the workload has no [final
+    /// reads](Workload::has_final_reads). For `kafka` this is a poll, or a request to assign logs to poll if the client has none
+    /// yet. For other workloads it reads the whole state.
     pub fn next_read_only_request(&self) -> Option<WorkloadRequest> {
         match self.workload {
             Workload::Kafka if self.next_poll_offset_by_log.is_empty() => Some(self.assign_logs_request()),
@@ -198,8 +200,8 @@ impl WorkloadClient {
         }
     }
 
-    /// Whether there are acknowledged messages that this client has not polled. They may still be replicating, so the caller
-    /// can retry with [`WorkloadClient::restart_final_reads`].
+    /// Whether this client has yet to poll some log up to its offset in `log_ends`. The missing messages may still be
+    /// replicating, so the caller can poll again after [`WorkloadClient::restart_final_reads`].
     pub fn has_unpolled_messages(&self, log_ends: &LogEndOffsets) -> bool {
         log_ends
             .0
@@ -303,8 +305,8 @@ impl WorkloadClient {
         value
     }
 
-    /// The lowest of the consecutive keys that requests currently use. This range moves up as the client writes, at about the
-    /// same rate for all clients.
+    /// Returns the lowest key that requests currently use. Requests choose from `options.keys` consecutive keys, and move on to
+    /// the next such range after a fixed number of writes. All clients move at about the same rate.
     fn first_key_in_active_window(&self) -> u64 {
         let WorkloadOptions { keys, writes, .. } = self.options;
         let keys = u64::from(keys.max(1));

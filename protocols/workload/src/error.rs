@@ -33,7 +33,8 @@ const KNOWN_ERROR_CODES: [ErrorCode; 12] = [
     new_error_code(1000, "error", false),
 ];
 
-/// Looks up an error code. An unknown code is treated as indefinite.
+/// Looks up a Maelstrom error code by its number. An unknown code is treated as indefinite, meaning that the request may or may
+/// not have taken effect.
 pub fn error_code(code: u32) -> ErrorCode {
     let found = KNOWN_ERROR_CODES.iter().find(|entry| entry.code == code);
     found.copied().unwrap_or(new_error_code(code, "error", false))

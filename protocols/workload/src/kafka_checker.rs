@@ -47,9 +47,9 @@ pub struct SuccessfulResponse<'a> {
     pub output: &'a [Value],
     /// The response's body.
     pub body: &'a Map<String, Value>,
-    /// When the client sent the request.
+    /// When the client sent the request, in nanoseconds.
     pub invoked_at: u64,
-    /// When the client received the response.
+    /// When the client received the response, in nanoseconds.
     pub completed_at: u64,
 }
 
@@ -81,7 +81,8 @@ pub struct KafkaLogChecker {
     attempts_by_log_and_message: BTreeMap<(Arc<str>, Arc<str>), MessageSendAttempts>,
     /// The messages that clients have seen, keyed by log and offset.
     entries_by_log_and_offset: BTreeMap<(Arc<str>, i64), ObservedLogEntry>,
-    /// The `(log, offset)` pairs that clients have tried to commit. Here a log's name is a plain string, without JSON quotes.
+    /// The `(log, offset)` pairs that clients have tried to commit. The log is its plain name, unlike in the checker's other
+    /// maps, which use its JSON text.
     attempted_offset_commits: BTreeSet<(Arc<str>, i64)>,
 }
 
@@ -106,8 +107,8 @@ impl KafkaLogChecker {
         }
     }
 
-    /// Checks a response, and returns each rule that it violates with an explanation. `must_be_visible` says whether a message that
-    /// was acknowledged at the given time must be visible to this request.
+    /// Checks a response, and returns each anomaly that it reveals with an explanation. `must_be_visible` takes the time at which
+    /// a message was acknowledged, in nanoseconds, and says whether this request must see that message.
     pub fn check_response(
         &mut self,
         response: &SuccessfulResponse<'_>,

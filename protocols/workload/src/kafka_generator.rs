@@ -15,7 +15,7 @@ use crate::{WorkloadOptions, WorkloadRequest};
 
 /// On average, one operation in this many changes the set of logs that the client polls.
 const MEAN_OPS_BETWEEN_CONSUMER_REASSIGNMENTS: u32 = 64;
-/// When a client is assigned new logs to poll, one time in this many it also gets every log that has unpolled messages.
+/// On average, one in this many reassignments of a client's logs also assigns it every log that has unpolled messages.
 const REASSIGNMENTS_PER_BACKLOG_POLL: u32 = 3;
 
 /// A log that the generator still sends messages to, because it has not yet been retired.
@@ -39,7 +39,8 @@ pub struct KafkaGenerator {
     max_polled_offset_by_log: BTreeMap<String, i64>,
 }
 
-/// One client's position in its assigned logs. A client that restarts gets a new, empty consumer.
+/// One client's consumer state: the next offset to poll in each log assigned to it. A client that restarts gets a new, empty
+/// consumer.
 #[derive(Clone, Debug, Default)]
 pub struct KafkaConsumer {
     next_offset_by_log: BTreeMap<String, i64>,

@@ -149,7 +149,8 @@ impl Workload {
     }
 
     /// The IDs of the consistency guarantees to check this workload's history against, such as `linearizable`. The list is empty
-    /// for `kafka`, to which all of the `check` crate's log guarantees apply.
+    /// for `echo` and `election`, which are checked as responses arrive. It is also empty for `kafka`, which needs no selection
+    /// because all of the `check` crate's log guarantees apply.
     pub fn guarantee_ids_to_check(self) -> &'static [&'static str] {
         match self {
             Workload::Echo | Workload::Kafka | Workload::Election => &[],

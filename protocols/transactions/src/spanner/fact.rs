@@ -10,8 +10,8 @@ pub(super) const LEADER_ROLE: Role = Role::new(RoleCategory::Leader, "leader", 0
 pub(super) const CANDIDATE_ROLE: Role = Role::new(RoleCategory::Candidate, "candidate", 0);
 pub(super) const REPLICA_ROLE: Role = Role::new(RoleCategory::Follower, "replica", 0);
 
-/// An event in a Spanner run. Transactions are named after a purchase, such as “milk”. Times in a fact's
-/// values are in microseconds.
+/// An event that an actor reports in a Spanner run. Events identify a transaction by its display name, which is a purchase such
+/// as “milk”. Times are converted to microseconds when they are recorded as the event's values in the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} is a replica of group {}", group + 1)]

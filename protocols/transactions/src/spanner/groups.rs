@@ -37,8 +37,8 @@ impl GroupLayout {
         node.number().saturating_sub(1) % self.replicas.max(1)
     }
 
-    /// The group that stores an account. With more than one group, a household's two accounts are in
-    /// different groups.
+    /// The index of the group that stores `account`. The workload uses accounts in pairs (households). If there is more than one
+    /// group, the two accounts of a pair are in different groups.
     pub fn group_storing(self, account: Account) -> u16 {
         u16::try_from(account.0 % u32::from(self.groups.max(1))).unwrap_or_default()
     }

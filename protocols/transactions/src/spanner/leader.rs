@@ -5,21 +5,20 @@ use super::{Context, Fact, Message, ReplicaCore, Timer, truetime_now};
 use crate::bank::DeadlineTimer;
 use sim::prelude::*;
 
-/// The most unacknowledged records that a heartbeat resends. A replica that lags further gets an empty
-/// heartbeat instead, and asks for what it lacks. Otherwise every heartbeat to a crashed replica would copy a
-/// log that keeps growing.
+/// The maximum number of unacknowledged log records that a heartbeat resends. A replica that lags further gets an empty heartbeat
+/// and asks for what it lacks. Without this limit, heartbeats to a crashed replica would grow with the log.
 const MAX_RESENT_RECORDS: u64 = 64;
 
 /// The leader's view of one replica, which may be itself.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct ReplicaProgress {
-    /// The number of records of this ballot's log that are durable at the replica.
+    /// How many records of this leader's log are durable at the replica.
     durable_log_len: u64,
     /// The length of the log prefix that is known to match the leader's.
     matched_log_len: u64,
     /// The index of the next record to send.
     next_index: u64,
-    /// When the replica's lease vote for this leader expires.
+    /// When this replica's promise to vote for no other leader (its lease vote) expires.
     lease_vote_expiry: Time,
 }
 
@@ -28,8 +27,8 @@ pub struct Leader {
     replica_progress: SortedMap<ActorId, ReplicaProgress>,
     /// The leader's own syncs in progress, each with the log length that it makes durable.
     pending_log_syncs: VecDeque<(SyncId, u64)>,
-    /// The length of the log when this leader was elected. It serves requests only once all those records are chosen, because it
-    /// then knows everything that earlier leaders committed to.
+    /// The length of the log when this leader was elected. It serves requests only once a majority has stored all those records,
+    /// because it has then applied everything that earlier leaders may have committed.
     log_len_at_election: u64,
     /// The highest timestamp that this replica assigned in an earlier ballot. It must not serve until that
     /// timestamp has passed.
@@ -40,9 +39,9 @@ pub struct Leader {
 }
 
 impl Leader {
-    /// Creates the leader state for a replica that has won a majority of votes and made its log durable. Other leaders' leases
-    /// have expired, so the timestamps that they assigned are in the past. If this replica merely moved to a higher ballot, its
-    /// own may not be, so it waits for them to pass before serving.
+    /// Creates the leader state for a replica that has won an election and made its log durable. Timestamps from other leaders
+    /// are already in the past, because their leases have expired. Timestamps that this replica assigned in an earlier ballot may
+    /// still be in the future, so it waits for them to pass before serving.
     pub fn from_election_win(core: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &core.disk);
         let (log_len_at_election, ballot, group) = (disk.log.len(), disk.accepted, groups.group_of_node(me));
@@ -136,8 +135,8 @@ impl Leader {
 
     // --- transactions ---
 
-    /// The leader's ballot and lease expiry time if it may serve requests now. Returns `None` if it holds no valid lease or has
-    /// not yet caught up with the log that it inherited.
+    /// Returns the leader's ballot and lease expiry time if it may serve requests now. Returns `None` if it holds no valid lease,
+    /// or is still starting up after its election. Starting up includes applying the log that it inherited.
     fn lease_if_serving(&self, core: &ReplicaCore, context: &Context<'_>) -> Option<LeaderTerm> {
         let lease = self.lease_expiry();
         let leads = self.is_serving && truetime_now(context).latest <= lease;
@@ -164,8 +163,8 @@ impl Leader {
         self.timestamp_wait_timer.mark_fired();
     }
 
-    /// Makes all possible progress: applies chosen records, advances transactions, serves reads and
-    /// replicates. Runs after every event.
+    /// Does all the work that the leader can do now, and runs after every event. It applies the records that a majority has
+    /// stored, advances transactions, serves reads and replicates the log.
     pub fn perform_pending_leader_work(&mut self, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let chosen = self.highest_reached_by_majority(|peer| peer.durable_log_len);
         core.apply_chosen_records(chosen, true, context);

@@ -50,7 +50,8 @@ pub enum LogRecord {
 }
 
 impl LogRecord {
-    /// A short label for a message, such as `commit milk`.
+    /// A short description of this record, such as `commit milk` for the transaction named "milk". It labels the `Append` message
+    /// that carries the record.
     pub fn label(&self) -> String {
         match self {
             LogRecord::Prepare { txn, .. } => format!("prepare {txn}"),
@@ -67,8 +68,8 @@ pub enum DiskRecord {
     Promise(Ballot),
     /// Truncates the log to `from` records, appends `records` and marks the log as accepted in `ballot`.
     Append { ballot: Ballot, from: u64, records: Arc<[LogRecord]> },
-    /// Marks this many records at the start of the log as chosen, and applies them to the store. It need not be synced, because a
-    /// replica can learn the commit index again.
+    /// Marks this many records at the start of the log as committed by Paxos, and applies them to the store. This write need not
+    /// be synced, because a replica can learn the commit index again.
     Apply(u64),
 }
 

@@ -17,7 +17,7 @@ pub enum AttemptResponse {
     /// The result of a snapshot read.
     #[says("{}", format_values(cells))]
     Seen { cells: LedgerEntriesByAccount },
-    /// The locks were held until this release, so the transaction's reads were consistent.
+    /// Confirms a `Release` request. The transaction held its locks the whole time, so its reads were consistent.
     #[says("locks released")]
     #[detail("the locks are now released, and the transaction had not lost any of them")]
     #[named("held")]
@@ -43,7 +43,7 @@ pub struct CommitRequest {
     pub held: Ballot,
     /// The amount to add to each of this group's accounts.
     pub books: BalanceChanges,
-    /// The account whose group is the coordinator.
+    /// An account that identifies the coordinator: the group that stores it coordinates the transaction.
     pub primary: Account,
     /// The participating groups, with the coordinator first.
     pub groups: Arc<[u16]>,
@@ -79,8 +79,8 @@ pub enum Message {
     #[detail("{}", answer.detail())]
     Reply { number: u64, answer: AttemptResponse },
 
-    /// A participant's vote, sent to the coordinator group by its leader `by`. `at` is the prepare timestamp,
-    /// or `None` for a no vote.
+    /// A participant group's vote, which its leader `by` sends to the coordinator group. `at` is the prepare timestamp, or `None`
+    /// for a no vote. `primary` is an account that the coordinator group stores.
     #[says("{}", if at.is_some() { "prepared" } else { "vote no" })]
     #[detail("{}", describe_prepare_vote(txn, *at))]
     #[asks]
@@ -89,8 +89,8 @@ pub enum Message {
     #[detail("{}", describe_decision(txn, *at))]
     Settled { txn: TransactionAttempt, at: Option<Time> },
 
-    /// Requests a vote in `ballot`, and the voter's log from index `from`. `holds` is the ballot that the
-    /// candidate already leads, if any.
+    /// A candidate requests a vote in `ballot`, and the voter's log from index `from`. `holds` is the candidate's current ballot
+    /// if it is already the leader and is only moving to a higher one. Voters then need not wait for its lease to expire.
     #[says("request vote")]
     #[detail("requests a vote in ballot {ballot}")]
     #[asks]
@@ -106,22 +106,22 @@ pub enum Message {
     #[says("lease active")]
     #[detail("cannot vote until {until}, when another leader's lease expires")]
     Later { until: Time },
-    /// Rejects a message, because the replica has promised a higher ballot. `accepted` is the ballot of its
-    /// log.
+    /// Rejects a message, because the replica has promised the higher ballot `promised`. `accepted` is the ballot of the last
+    /// leader whose log the replica accepted.
     #[says("stale ballot")]
     #[detail("rejected because the replica has promised ballot {promised}")]
     Outdated { promised: Ballot, accepted: Ballot },
 
     /// The leader of `ballot` asks a follower to append `records` after the first `from` records of its log. `chosen` is the
-    /// commit index, and `safe` is the safe time once that many records are applied. `sent` is the leader's `TT.now().earliest`
-    /// when sending, from which it counts its renewed lease.
+    /// commit index, and a follower that has applied that many records may serve reads at timestamps up to `safe`. `sent` is the
+    /// leader's `TT.now().earliest` when sending, which is where the renewed lease starts.
     #[says("{}", records.last().map_or_else(|| "heartbeat".to_owned(), LogRecord::label))]
     #[detail("the leader sends {}; the commit index is {chosen} and the safe time is {safe}", format_records(records, *from))]
     #[asks]
     #[routine(records.is_empty())]
     Append { ballot: Ballot, from: u64, records: Arc<[LogRecord]>, chosen: u64, safe: Time, sent: Time },
-    /// A follower acknowledges that its log holds `length` records, and renews the leader's lease. `sent` echoes the send time of
-    /// the leader's `Append`. `idle` marks a routine reply to a heartbeat that changed nothing.
+    /// A follower acknowledges that its log holds `length` records. This also renews the leader's lease from `sent`, which is
+    /// copied from the `Append` being acknowledged. `idle` is true for a reply to a heartbeat that changed nothing.
     #[says("ack")]
     #[detail("acknowledges {} and extends the leader's lease", pluralize(*length, "log record"))]
     #[routine(*idle)]

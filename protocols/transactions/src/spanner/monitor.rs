@@ -7,8 +7,8 @@ use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 use smallvec::SmallVec;
 
-/// The maximum number of transactions, and separately of accounts, that the monitor tracks. Beyond that it drops the oldest,
-/// which the workload no longer uses.
+/// The monitor's limit on tracked transactions, and its separate limit on tracked accounts. Beyond the limit it drops the oldest
+/// entries, because clients have moved on to newer ones.
 const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
 
 /// The timestamps at which an account has been written and read.

@@ -33,7 +33,7 @@ pub struct Candidacy {
     votes: SortedMap<ActorId, ReportedLogSuffix>,
 }
 
-/// The log that a voter reported, without the prefix that the candidate already knows to be chosen.
+/// The part of a voter's log that it sent with its vote. It omits the prefix that the candidate already knows to be committed.
 #[derive(Clone, Debug, Serialize)]
 struct ReportedLogSuffix {
     accepted_ballot: Ballot,
@@ -60,7 +60,7 @@ pub struct Replica {
     /// When the lease vote granted to the current leader expires. Until then, the replica votes for no other
     /// candidate.
     lease_vote_expiry: Option<Time>,
-    /// The highest ballot round seen.
+    /// The highest `Ballot::round` that this replica has seen. Its next election uses a higher round.
     highest_round_seen: u64,
 }
 
@@ -164,8 +164,8 @@ impl Replica {
         (self.core.disk.accepted == ballot).then_some(leader)
     }
 
-    /// Forwards a request to the presumed leader. A request is forwarded only once, because that replica may
-    /// presume another leader.
+    /// Forwards a request to the replica that this one believes to be the leader. A request that another replica of the group has
+    /// already forwarded is dropped, because replicas that disagree about the leader could pass it around forever.
     fn forward_to_leader(&self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let (groups, me) = (context.settings().group_layout(), context.me());
         let was_forwarded = from.is_node() && groups.group_of_node(from) == groups.group_of_node(me);
@@ -177,7 +177,8 @@ impl Replica {
 
     // --- leader election ---
 
-    /// How long the replica's lease vote remains in force, or `None` if it is free to vote.
+    /// How much longer this replica is bound by its promise to vote for no other leader (its lease vote). Returns `None` if it is
+    /// free to vote.
     fn lease_vote_remaining(&self, context: &Context<'_>) -> Option<Span> {
         let expiry = self.lease_vote_expiry.filter(|_| !context.settings().potholes.old_lease_ignored)?;
         TrueTime::remaining_commit_wait(truetime_now(context), expiry, 0)
@@ -201,9 +202,9 @@ impl Replica {
         }
     }
 
-    /// Starts an election. `held_ballot` is the ballot that this replica already leads, if any. A candidate does not promise its
-    /// own ballot until it has won. Otherwise, a replica that was partitioned would return with a high promise that forces it to
-    /// reject the current leader.
+    /// Becomes a candidate and requests votes in a new ballot. `held_ballot` is this replica's current ballot if it is already
+    /// the leader. The candidate promises the new ballot only after winning, so that failed elections during a partition do not
+    /// make it reject the real leader later.
     fn start_election(&mut self, held_ballot: Option<Ballot>, context: &mut Context<'_>) {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &self.core.disk);
         self.highest_round_seen = self.highest_round_seen.max(disk.promised.round) + 1;
@@ -301,8 +302,8 @@ impl Replica {
         self.count_votes(context);
     }
 
-    /// Once the candidate has a majority, including itself, adopts the most up-to-date log, which holds
-    /// everything that may be chosen.
+    /// Wins the election if the candidate has votes from a majority, including itself. It then adopts the most up-to-date log
+    /// among them, which contains every record that may have been committed.
     fn count_votes(&mut self, context: &mut Context<'_>) {
         let majority = context.settings().group_layout().majority_size();
         let Role::Stands(candidacy) = &mut self.role else { return };
@@ -328,7 +329,8 @@ impl Replica {
         self.send_heartbeat(context);
     }
 
-    /// Sends a heartbeat to renew the lease, after renewing the leader's own lease vote.
+    /// If this replica is the leader, sends a heartbeat to renew its lease. The leader counts towards the majority, so it first
+    /// extends its own promise to vote for no other candidate.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let Role::Leads(leader) = &mut self.role else { return };
         self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
@@ -336,8 +338,8 @@ impl Replica {
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
 
-    /// Handles a vote that was refused because of a lease, by postponing the election until the lease has
-    /// expired.
+    /// Handles a voter's refusal on the grounds that the lease it granted to another leader lasts until `until`. The candidate
+    /// gives up this election, and schedules the next for shortly after that time.
     fn on_lease_vote_refusal(&mut self, until: Time, context: &mut Context<'_>) {
         let Role::Stands(Candidacy { has_won_election: false, .. }) = self.role else { return };
         self.step_down(context);
@@ -346,8 +348,8 @@ impl Replica {
         context.set_timer(Timer::ElectionTimeout, left + jitter);
     }
 
-    /// Handles a rejection by a replica that has promised a higher ballot. A leader moves to a still higher
-    /// ballot if that replica has accepted no newer log, and otherwise steps down.
+    /// Handles a rejection from a replica that has promised the higher ballot `promised`. A leader steps down if `accepted` shows
+    /// that the replica has accepted a newer leader's log, and otherwise runs for a still higher ballot. A candidate steps down.
     fn on_stale_ballot(&mut self, promised: Ballot, accepted: Ballot, context: &mut Context<'_>) {
         self.highest_round_seen = self.highest_round_seen.max(promised.round);
         let own = self.core.disk.accepted;

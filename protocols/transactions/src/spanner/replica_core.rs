@@ -25,7 +25,8 @@ pub struct ReplicaCore {
     /// The highest timestamp that this replica has assigned to a transaction or declared safe to read at. Every timestamp that it
     /// assigns afterwards is higher.
     pub last: Time,
-    /// The safe time (section 4.1.3): every write with a timestamp up to this one has been applied here.
+    /// The safe time (section 4.1.3 of the Spanner paper). Every write with a timestamp up to this one has been applied here, so
+    /// the replica can serve reads up to it.
     pub safe: Time,
     pending_reads: Vec<PendingRead>,
 }
@@ -48,7 +49,8 @@ impl ReplicaCore {
         self.persist(DiskRecord::Append { ballot, from, records: [record].into() }, context);
     }
 
-    /// Applies the log up to `chosen_count` records, which must be chosen. A leader also records a fact for each.
+    /// Applies any of the first `chosen_count` log records that have not been applied yet. They must all be chosen, that is,
+    /// committed by Paxos. If `is_leader` is set, each one is also reported in the trace.
     pub fn apply_chosen_records(&mut self, chosen_count: u64, is_leader: bool, context: &mut Context<'_>) {
         while self.disk.applied < chosen_count
             && let Some(record) = self.disk.log.get(self.disk.applied).cloned()

@@ -140,13 +140,15 @@ impl Settings {
         TimeInterval { earliest: Time(wall.0.saturating_sub(doubt.0)), latest: wall + doubt }
     }
 
-    /// Picks a random clock with no drift and a constant offset within the clock uncertainty.
+    /// Returns a random error for an actor's clock, drawn from the random number generator `draw`. The error is a constant offset
+    /// within the configured clock uncertainty, with no drift.
     pub fn random_clock_error(&self, draw: &mut KeyedRng) -> InherentClockError {
         let skew = i128::from(draw.random_below(2 * self.doubt.0 + 1)) - i128::from(self.doubt.0);
         InherentClockError { skew: i64::try_from(skew).unwrap_or_default(), drift: 0 }
     }
 
-    /// An upper bound on the time that a node needs to process all of the requests that can arrive at once.
+    /// An upper bound on how long a message waits for a busy node. It allows for a burst of a few messages from every client,
+    /// group and fellow replica.
     fn max_queueing_delay(&self) -> Span {
         self.work * (8 + 4 * u64::from(self.clients + self.groups + self.replicas))
     }
@@ -162,15 +164,15 @@ impl Settings {
         self.max_round_trip() * 5 + self.doubt * 4 + self.heartbeat
     }
 
-    /// An upper bound on the time for a group to elect a leader that serves requests, after all faults have healed. It allows for
-    /// the old lease to expire, and for voters to make a candidate wait until it has.
+    /// An upper bound on the time for a group to elect a leader that serves requests, after all faults have healed. It includes
+    /// the rest of the old leader's lease, during which voters refuse other candidates.
     fn max_election_time(&self) -> Span {
         self.lease + self.doubt * 4 + self.heartbeat * 8 + self.max_round_trip() * 4
     }
 
-    /// An upper bound on how long a client waits for a response after all faults have healed. It allows for a sync that began
-    /// while the disk was 100 times slower, an election, the timeout of abandoned locks, and every other client holding the locks
-    /// once.
+    /// An upper bound on how long a client waits for a response after all faults have healed. It allows for an election, the
+    /// timeout of abandoned locks, and every other client holding the locks once. It also allows for one sync still in progress
+    /// from a slow-disk fault, which can take 100 times longer than usual.
     pub fn recovery_time_bound(&self) -> Span {
         let turns = self.max_lock_duration() * (u64::from(self.clients) + 1);
         self.sync_max * 100 + self.max_election_time() + self.patience + turns + self.timeout * 2

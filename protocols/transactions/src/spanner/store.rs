@@ -11,7 +11,7 @@ pub struct Version {
     pub txn: TransactionAttempt,
     /// The commit timestamp.
     pub at: Time,
-    /// The account's value in this version: all of its ledger entries, oldest first.
+    /// The account's value in this version. It is stored as the list of all deposits and withdrawals so far, oldest first.
     pub cell: LedgerEntries,
 }
 

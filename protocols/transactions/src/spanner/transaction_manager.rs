@@ -40,14 +40,15 @@ pub enum TransactionPhase {
     WaitingForLocks,
     /// Holding its locks while the client reads.
     HoldingLocks,
-    /// The client has asked to commit, and this group, as coordinator, is waiting for the other groups to prepare. `books` holds
-    /// this group's writes, and `groups` lists all of the groups, coordinator first. The commit timestamp will be later than
-    /// `after`.
+    /// This group is the coordinator, and is waiting for the other groups to prepare. `books` holds this group's writes, and
+    /// `groups` lists all participating groups, coordinator first. `after` is `TT.now().latest` when the client's commit request
+    /// arrived, which the commit timestamp must exceed.
     Decides { books: BalanceChanges, groups: Arc<[u16]>, after: Time },
     /// The prepare record, with prepare timestamp `at`, has been appended to the log.
     Prepares { at: Time },
-    /// The commit record is in the log, and commit wait is under way. The timestamp `at` was chosen at
-    /// `since` on the monotonic clock.
+    /// The coordinator has appended the commit record, and is waiting for it to be applied and for the commit timestamp `at` to
+    /// pass (commit wait). `since` is when `at` was chosen, on the monotonic clock. `primary` is an account in this group that
+    /// the transaction writes, used to look up the commit.
     Commits { primary: Account, at: Time, since: Time },
 }
 
@@ -67,7 +68,8 @@ impl OpenTransaction {
         &self.lock_set
     }
 
-    /// Whether the transaction holds its locks but can still be aborted.
+    /// Whether the transaction holds its locks but has no prepare or commit record in this group yet. The leader may still abort
+    /// such a transaction.
     fn is_undecided(&self) -> bool {
         matches!(self.phase, HoldingLocks | Decides { .. })
     }
@@ -79,7 +81,8 @@ pub struct TransactionManager {
     /// The number of each client's last finished attempt. Late messages from it or earlier attempts start
     /// nothing.
     last_attempt_by_client: SortedMap<ActorId, u64>,
-    /// When to next ask the coordinator about each prepared transaction, on the monotonic clock.
+    /// For each prepared transaction, when to resend this group's vote to the coordinator, on the monotonic clock. The repeated
+    /// vote also serves as a request for the outcome.
     vote_resend_time_by_attempt: SortedMap<TransactionAttempt, Time>,
     leader_cache: LeaderCache,
     /// The start of this leader's term, which is later than every timestamp that earlier leaders assigned.
@@ -185,9 +188,9 @@ impl TransactionManager {
         }
     }
 
-    /// Tries to grant a transaction its locks, wounding any younger holders that have no log record yet.
-    /// Returns the transaction that blocks it, if any. An older waiter also blocks it, so that a wounded
-    /// transaction cannot retry and overtake the one that wounded it.
+    /// Tries to grant `txn` its locks, and returns a transaction that blocks it, if any. Younger holders that have no log record
+    /// yet are aborted (wounded, as in wound-wait). An older waiter also blocks `txn`, so that a wounded transaction cannot retry
+    /// and overtake the one that wounded it.
     fn grant_locks_or_find_blocker(
         &mut self,
         txn: &TransactionAttempt,
@@ -272,8 +275,8 @@ impl TransactionManager {
         }
     }
 
-    /// Handles a commit request in a participant group by logging a prepare record, or votes no if the locks
-    /// are lost.
+    /// Handles a client's commit request in a group that is not the coordinator. Logs a prepare record if the transaction still
+    /// holds its locks here, and otherwise votes no.
     fn on_commit_as_participant(
         &mut self,
         request: CommitRequest,
@@ -415,9 +418,9 @@ impl TransactionManager {
         }
     }
 
-    /// Advances the safe time (section 4.1.3 of the Spanner paper), staying within the lease and below the earliest timestamp at
-    /// which a pending transaction may commit. The safe time advances even when the group is idle, and every timestamp assigned
-    /// afterwards is higher (section 4.2.4).
+    /// Advances the safe time, the highest timestamp at which this replica can serve a read (section 4.1.3 of the Spanner paper).
+    /// It stays within the lease, and below any timestamp at which a pending transaction may commit. It advances even when the
+    /// group is idle, and every timestamp assigned afterwards is higher (section 4.2.4).
     fn advance_safe_time(&self, term: LeaderTerm, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let prepared = core.disk.store.prepared.values().map(|part| part.at);
@@ -446,8 +449,8 @@ impl TransactionManager {
     }
 }
 
-/// Assigns a timestamp that is at least `min_timestamp` and later than all earlier ones. Returns `None` if it would
-/// exceed the lease.
+/// Assigns a timestamp that is at least `min_timestamp` and later than all that this replica assigned before. Returns `None` if
+/// that timestamp would fall after the leader's lease expires.
 fn assign_timestamp(min_timestamp: Time, term: LeaderTerm, core: &mut ReplicaCore) -> Option<Time> {
     let at = min_timestamp.max(Time(core.last.0 + 1));
     (at <= term.lease).then(|| {

@@ -14,7 +14,7 @@ pub struct TransactionAttempt {
     /// starve.
     pub since: Time,
     pub client: ActorId,
-    /// The attempt's sequence number at its client.
+    /// The attempt's sequence number. Each client counts its attempts across all of its transactions, including retries.
     pub number: u64,
     /// The transaction's display name. Transactions are named after purchases, such as “milk”.
     pub what: Arc<str>,
@@ -30,7 +30,8 @@ pub struct LockSet {
 }
 
 impl LockSet {
-    /// Whether the two lock sets conflict, that is, whether either writes an account that the other reads.
+    /// Whether either lock set writes an account that the other reads. This also covers two writes to one account, because every
+    /// written account is in the read set too.
     pub fn conflicts_with(&self, other: &Self) -> bool {
         let changes = |one: &Self, other: &Self| one.books.iter().any(|it| other.looks.contains(it));
         changes(self, other) || changes(other, self)
@@ -48,7 +49,7 @@ pub struct PreparedParticipantState {
     pub claim: LockSet,
     /// The writes to apply if the transaction commits.
     pub books: BalanceChanges,
-    /// The account whose group is the coordinator and knows the outcome.
+    /// An account that identifies the coordinator: the group that stores it coordinates the transaction and knows the outcome.
     pub primary: Account,
     /// The prepare timestamp, which is a lower bound on the commit timestamp.
     pub at: Time,

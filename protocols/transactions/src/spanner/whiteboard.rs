@@ -10,7 +10,8 @@ use crate::whiteboard_helpers::*;
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// How many transactions are shown in a healthy run.
+/// The maximum number of recent transactions on the timeline diagram. After a violation, the diagram shows the transactions
+/// involved instead, and may show one more.
 const SHOWN_TRANSACTION_COUNT: usize = 3;
 /// How many versions of an account are shown.
 const SHOWN_VERSION_COUNT: usize = 4;
@@ -185,9 +186,9 @@ fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) 
     DiagramItem::new(&text, style)
 }
 
-/// Builds a grid of the newest versions of `accounts`, with their locks and safe times. It leaves out versions from transactions
-/// that began after `until`. `read` is a client and the timestamp of its snapshot, to be marked. The version at
-/// `violating_timestamp` is highlighted as a violation.
+/// Builds a grid with a row for each of `accounts`, showing its newest versions, its lock and its safe time. Versions from
+/// transactions that began after `until` are left out. The grid marks `read`, given as `(client, snapshot timestamp)`, and
+/// highlights the version at `violating_timestamp`.
 fn versions_panel(
     cluster: &Cluster<'_, Spanner>,
     accounts: &[Account],
@@ -246,8 +247,8 @@ fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> 
     Some(DiagramItem::new(&format!("{state}\n“{txn}”"), InTransition))
 }
 
-/// If the last transaction in `shown` read at a timestamp before the first one's commit timestamp, returns a sentence that gives
-/// both. The sentence starts with a space, so that it can be appended to another.
+/// Explains a stale read by comparing two timestamps: the commit of the first transaction in `shown` and the read of the last.
+/// Returns `None` unless the commit timestamp is later. The sentence starts with a space, so that it can be appended to another.
 fn explain_stale_read(facts: &TimedTraceFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
     let [writer, .., reader] = shown else { return None };
     let (written, read) =
@@ -255,7 +256,8 @@ fn explain_stale_read(facts: &TimedTraceFacts<'_>, shown: &[ClientTransaction]) 
     (written > read).then(|| format!(" The write's timestamp, {written}, is later than the read's, {read}."))
 }
 
-/// A write at `time` whose timestamp is not after that of an earlier read or write: its account, its timestamp and a description.
+/// Finds a write that was applied out of timestamp order at simulated time `time`. Its commit timestamp is no later than that of
+/// a read or write that the account had already seen. Returns `(account, commit timestamp, description)`.
 fn find_misordered_write(facts: &TimedTraceFacts<'_>, time: Time) -> Option<(Account, Time, String)> {
     facts.iter().enumerate().filter(|(_, (at, ..))| *at == time).find_map(|(index, (.., fact))| {
         let Fact::Books { account, txn, at, .. } = fact else { return None };
@@ -274,7 +276,8 @@ fn find_misordered_write(facts: &TimedTraceFacts<'_>, time: Time) -> Option<(Acc
     })
 }
 
-/// The last write that two attempts at one transaction both committed: its account, its second timestamp and a description.
+/// Finds the most recent write that was committed twice, by two attempts at the same transaction. Returns `(account, timestamp of
+/// the later attempt's write, description)`.
 fn find_duplicate_write(facts: &TimedTraceFacts<'_>) -> Option<(Account, Time, String)> {
     const MAX_SEARCHED_WRITES: usize = 30;
     let writes = facts.iter().rev().filter_map(|(.., fact)| match fact {

@@ -19,8 +19,8 @@ use sim::prelude::*;
 #[derive(Clone, Debug, Serialize)]
 pub struct ParticipantProgress {
     pub part: ParticipantOperation,
-    /// The ID of the participant's execution, which PREPARE will echo. It is `None` until the participant first reports that it
-    /// has executed its operation.
+    /// The random ID that the participant returned when it executed its operation, or `None` until it has done so. PREPARE
+    /// repeats the ID, so that the participant can tell whether it has since lost that work.
     pub ticket: Option<u64>,
     /// The participant's vote, once it has arrived.
     pub vote: Option<Vote>,
@@ -88,7 +88,8 @@ pub struct Coordinator {
     begun_transaction_count: u32,
     open_transactions: SortedMap<TransactionId, OpenTransaction>,
     client_sessions: SortedMap<ActorId, ClientSession>,
-    /// The earliest deadline of any undecided transaction.
+    /// The timer that aborts transactions whose execution results or votes do not arrive in time. It is set to the earliest such
+    /// deadline.
     decision_timer: DeadlineTimer,
 }
 
@@ -366,8 +367,8 @@ impl Coordinator {
         self.arm_decision_timer(context);
     }
 
-    /// Forgets the transaction and sends ABORT to the participants that may hold locks. One that misses the
-    /// message will inquire and be told ABORT by presumption.
+    /// Aborts the transaction, removes it from memory and sends ABORT to the participants that may hold locks. A participant that
+    /// misses the message and asks later is also told ABORT, which is the answer for any unknown transaction (presumed abort).
     fn abort(&mut self, id: TransactionId, why: RejectionReason, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.remove(&id) else { return };
         context.report_fact(Fact::Decided { id, commit: false, reason: Some(why) });
@@ -428,7 +429,8 @@ impl Coordinator {
         }
     }
 
-    /// Logs an end record and drops the transaction. Every writer has acknowledged, so none will inquire.
+    /// Logs an end record and removes the transaction from memory. Call it once every participant that wrote has acknowledged the
+    /// commit, so that none will ask for the outcome.
     fn forget_transaction(&mut self, id: TransactionId, context: &mut Context<'_>) {
         self.open_transactions.remove(&id);
         self.write_ahead_log.append_unsynced(LogRecord::End(id), context);

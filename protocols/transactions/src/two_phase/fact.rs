@@ -8,7 +8,7 @@ use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use sim::prelude::*;
 
-/// The role that the UI shows for a coordinator, which is drawn as a leader. The role's version is always 0, because no
+/// The role that the UI shows for a coordinator, which is drawn as a leader. Its term number (`version`) is always 0, because no
 /// coordinator supersedes another.
 pub(super) const COORDINATOR_ROLE: Role = Role::new(RoleCategory::Leader, "coordinator", 0);
 pub(super) const PARTICIPANT_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
@@ -22,7 +22,8 @@ pub enum AbortCause {
     InquiryFromPeer(ActorId),
     /// No PREPARE arrived before the idle timeout.
     PrepareTimedOut,
-    /// The participant lost its work on the transaction and started it again, but PREPARE referred to the lost execution.
+    /// PREPARE referred to an earlier execution of the operation, which the participant has lost, for example in a crash. The
+    /// participant has since started the operation again.
     PrepareForLostWork,
     /// The participant timed out while in doubt (the `abort_in_doubt` bug).
     TimedOutInDoubt,
@@ -109,8 +110,9 @@ pub enum Fact {
     #[says("coordinator {me} presumes that transaction {id} aborted and tells participant {shard}")]
     #[matters]
     Presumed { id: TransactionId, shard: ActorId },
-    /// A participant answered an inquiry from its peer `shard`, with COMMIT if `commit` is true and otherwise ABORT. If `over` is
-    /// set, the transaction has finished at every participant and its outcome is no longer stored here.
+    /// A participant told its in-doubt peer `shard` the outcome of transaction `id`: COMMIT if `commit` is true, and otherwise
+    /// ABORT. `over` is true if it inferred ABORT from the transaction having finished, since a commit cannot finish while a peer
+    /// is in doubt.
     #[says("participant {me} tells participant {shard} that {}", describe_outcome_inquiry_response(*id, *commit, *over))]
     #[values(id, shard, outcome_name(*commit))]
     #[matters]

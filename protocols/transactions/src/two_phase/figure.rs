@@ -8,8 +8,8 @@ use sim::kit::Experiment;
 use sim::trace::EventKind;
 use sim::{ActorId, Span, bars};
 
-/// The cases in the figure on the cost of two-phase commit, as `(label, commands)`. The commands run one transaction of that
-/// kind.
+/// The kinds of transaction that the chart of two-phase commit's cost compares, as `(label, commands)`. The simulator commands
+/// run one transaction of that kind.
 const COMMIT_COST_CASES: &[(&str, &[&str])] = &[
     ("committed update", &["1ms transfer c1 rent→food 20"]),
     ("read-only", &["1ms audit c1"]),

@@ -32,7 +32,7 @@ impl LockMode {
 /// A transaction's request for a lock, whether granted or waiting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct LockRequest {
-    /// The requesting transaction's ID and wait-die priority.
+    /// The requesting transaction's wait-die priority, which consists of its start time and its ID.
     pub age: WaitDiePriority,
     /// The mode requested or held.
     pub mode: LockMode,

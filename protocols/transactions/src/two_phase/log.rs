@@ -24,36 +24,41 @@ impl BalanceChange {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum LogRecord {
-    /// A coordinator started this incarnation. Forced before it accepts requests.
+    /// A coordinator started or restarted with this incarnation number. The record is synced to disk before the coordinator
+    /// accepts requests.
     #[display("incarnation {it}")]
     Life(u32),
-    /// A coordinator decided to commit a client's request. Forced before the decision is announced to
-    /// `writers`.
+    /// A coordinator decided to commit request `number` from `client`. The record is synced to disk before the decision is sent
+    /// to `writers`, the participants whose accounts change.
     #[display("commit {id}")]
     Commit { id: TransactionId, client: ActorId, number: u64, writers: Arc<[ActorId]> },
-    /// A coordinator decided to abort. Not forced, because a missing record also means abort.
+    /// A coordinator decided to abort. It does not wait for this record to reach the disk, because a missing record also means
+    /// abort.
     #[display("abort {it}")]
     Abort(TransactionId),
-    /// Every writer has acknowledged the commit, so the coordinator may forget the transaction. Not forced.
+    /// The coordinator is done with this transaction, because every participant that wrote has acknowledged the commit. The
+    /// coordinator does not wait for this record to reach the disk.
     #[display("end {it}")]
     End(TransactionId),
-    /// A participant has prepared a transaction, so it can commit it even after a crash. The record is synced to disk before the
-    /// participant votes yes.
+    /// A participant has prepared transaction `id`. The record holds the balance `changes`, so that the participant can commit
+    /// them even after a crash. It is synced to disk before the participant votes yes.
     #[display("prepare {id}")]
     Prepare {
         id: TransactionId,
         /// The transaction's wait-die priority, which its locks need again after recovery.
         age: WaitDiePriority,
-        /// The participants that write. They may know the outcome if the coordinator does not respond.
+        /// The participants whose accounts the transaction changes. An in-doubt participant can ask them for the outcome if the
+        /// coordinator does not respond.
         writers: Arc<[ActorId]>,
         changes: Arc<[BalanceChange]>,
-        /// The coordinator's low-water mark: all of its earlier transactions have finished everywhere.
+        /// The coordinator's low-water mark. All of its transactions with a smaller ID have finished at every participant.
         settled: TransactionId,
     },
-    /// A participant committed. Forced before it acknowledges.
+    /// A participant committed this transaction. The record is synced to disk before the participant acknowledges the commit.
     #[display("commit {it}")]
     Committed(TransactionId),
-    /// A participant aborted. Neither forced nor acknowledged.
+    /// A participant aborted this transaction. It neither waits for the record to reach the disk nor acknowledges the abort to
+    /// the coordinator.
     #[display("abort {it}")]
     Aborted(TransactionId),
 }
@@ -69,7 +74,8 @@ impl LogRecord {
     }
 }
 
-/// A commit that not every writer has acknowledged yet.
+/// A transaction that the coordinator has committed, and whose commit some of the participants that wrote have yet to
+/// acknowledge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct UnacknowledgedCommit {
     pub client: ActorId,
@@ -105,7 +111,8 @@ pub struct TransactionLog {
     pub prepared: SortedMap<TransactionId, PreparedTransaction>,
     /// The committed transactions that may not have finished everywhere, and that a peer may still ask about.
     pub committed: SortedSet<TransactionId>,
-    /// Each coordinator's low-water mark: all of its earlier transactions have finished everywhere.
+    /// The low-water mark of each coordinator. All of that coordinator's transactions with a smaller ID have finished at every
+    /// participant.
     pub settled: SortedMap<ActorId, TransactionId>,
 }
 
@@ -144,7 +151,8 @@ impl Fold for TransactionLog {
 }
 
 impl TransactionLog {
-    /// Raises a coordinator's low-water mark and discards the commits below it, which no peer will ask about.
+    /// Records that all of a coordinator's transactions with an ID below `new_mark` have finished everywhere. Removes them from
+    /// `committed`, because no peer will ask about them. The mark never moves backwards.
     fn advance_low_water_mark(&mut self, new_mark: TransactionId) {
         let mark = self.settled.entry(new_mark.coordinator).or_insert(new_mark);
         *mark = (*mark).max(new_mark);

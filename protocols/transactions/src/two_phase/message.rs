@@ -47,8 +47,9 @@ pub(super) fn outcome_name(commit: bool) -> &'static str {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(48)]
 pub enum Message {
-    /// A client request. A retry has the same `number`, and `life` is the coordinator incarnation that it is
-    /// addressed to.
+    /// A client asks a coordinator to run `ask`. A retry has the same `number`. `life` is the coordinator incarnation that the
+    /// client expects: after a restart the coordinator refuses to execute an older request, because it may already have rejected
+    /// it.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
     #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
@@ -92,7 +93,8 @@ pub enum Message {
     #[detail("{} transaction {id}", outcome_name(*commit))]
     #[asks]
     Outcome { id: TransactionId, commit: bool },
-    /// The commit is durable at the participant, so the coordinator may forget it.
+    /// A participant acknowledges that its commit of transaction `id` is durable. Once all have done so, the coordinator may
+    /// forget the transaction.
     #[says("ACK")]
     #[detail("acknowledges the commit of transaction {id}")]
     Ack { id: TransactionId },

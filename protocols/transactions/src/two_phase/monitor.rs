@@ -54,7 +54,8 @@ impl TrackedParticipant {
 #[derive(Clone, Debug)]
 struct TrackedTransaction {
     client: ActorId,
-    /// How many transactions had committed when this one began, which is an index into the monitor's `committed_balance_deltas`.
+    /// The length of `Monitor::committed_balance_deltas` when this transaction began. Entries from this index onwards are the
+    /// commits made since then.
     commit_count_at_begin: u64,
     /// Whether the commit decision is durable or some participant has committed.
     is_committed: bool,
@@ -68,12 +69,13 @@ struct TrackedTransaction {
     participants: SortedMap<ActorId, TrackedParticipant>,
 }
 
-/// The newest transaction that a coordinator began for a client. This outlives [`TrackedTransaction`],
-/// because a reply can be delayed.
+/// The newest transaction that a coordinator began for a client. The monitor keeps this after it has dropped the
+/// [`TrackedTransaction`], so that it can still check a reply that reaches the client late.
 #[derive(Clone, Copy, Debug)]
 struct LatestClientTransaction {
     id: TransactionId,
-    /// A shard that aborted the transaction or lost it in a crash, and which of the two happened.
+    /// A participant that aborted the transaction or lost its vote in a crash. The string is the verb for the violation message:
+    /// "aborted" or "lost".
     aborted_by: Option<(ActorId, &'static str)>,
 }
 
@@ -89,11 +91,13 @@ pub struct Monitor {
     /// When the monitor last checked whether a participant has been in doubt for too long.
     in_doubt_checked_at: Time,
     transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
-    /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
+    /// The most recent committed transactions that their coordinators have finished with. In a correct run no node mentions them
+    /// again, but they are kept so that the monitor can resume checking one if a node does.
     recently_completed_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
     latest_transaction_by_session: SortedMap<(ActorId, ActorId), LatestClientTransaction>,
-    /// Each account's balance according to the commit decisions alone.
+    /// The balance that each account should have, by account index. It counts every transaction that was committed or
+    /// acknowledged to its client, whether or not the participants have applied it yet.
     expected_balances: Vec<Coins>,
     /// The balance changes of each committed transaction, in commit order.
     committed_balance_deltas: ChunkedVec<SmallVec<[(Account, Coins); 2]>>,
@@ -155,7 +159,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
     }
 }
 
-/// The maximum number of forgotten transactions that the monitor retains.
+/// The maximum number of committed transactions that the monitor remembers after their coordinators have finished with them.
 const MAX_RETAINED_COMPLETED_TRANSACTIONS: usize = 64;
 
 impl Monitor {
@@ -163,7 +167,8 @@ impl Monitor {
         self.transactions.contains_key(&id).then(|| Arc::make_mut(&mut self.transactions).get_mut(&id))?
     }
 
-    /// Handles a client's receipt of “ok” from a coordinator.
+    /// Records that `client` was told by `coordinator` that its latest transaction committed. Reports a violation if a
+    /// participant had aborted or lost that transaction.
     fn on_commit_acknowledged_to_client(
         &mut self,
         client: ActorId,
@@ -285,8 +290,8 @@ impl Monitor {
         self.remove_if_finished(id);
     }
 
-    /// Handles a participant that aborted or lost a transaction. No participant may have committed it, and it
-    /// must not have been acknowledged.
+    /// Checks the invariants if participant `node` aborted transaction `id` or lost its vote in a crash. Reports a violation if
+    /// another participant committed the transaction, or if the client was told that it committed.
     fn check_aborted_or_lost_vote(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
         let Some(tracked) = self.transactions.get(&id) else { return };
         let Some(part) = tracked.participants.get(&node) else { return };
@@ -430,7 +435,8 @@ impl Monitor {
 
     // --- conservation, locks and termination ---
 
-    /// Records a participant's total balance, and checks it for overdrafts and orphaned locks.
+    /// Checks that none of a participant's accounts is overdrawn, and that each of its locks belongs to a transaction that it
+    /// knows. Also records the sum of its balances.
     fn check_balances_and_locks(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
             report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));

@@ -24,8 +24,8 @@ pub(super) fn money_totals(
     (in_accounts, in_transit)
 }
 
-/// Returns the invariants that are violated now. Conservation is not checked while a node is down, because
-/// only its restart shows what it has lost.
+/// Scans the cluster's current state, and returns each violated invariant with a description. Conservation of money is not
+/// checked while a node is down, because only its restart shows what it has lost.
 pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Invariant, String)> {
     let mut violations = Vec::new();
     let branches = cluster.settings.account_placement();

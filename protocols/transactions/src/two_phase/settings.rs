@@ -181,8 +181,9 @@ impl Settings {
         actor.is_node() && actor.number() <= self.coordinators
     }
 
-    /// An upper bound on the time for four message delays and four disk syncs without faults, including time spent queued behind
-    /// requests from every client. It also allows for one sync that began while a fault made the disk 100 times slower.
+    /// An upper bound on four message delays and four disk syncs, used as a margin in the lab's progress deadlines. It includes
+    /// time spent queued behind requests from every client. It assumes no faults, except for one sync that began while the disk
+    /// was 100 times slower.
     pub fn max_message_exchange_time(&self) -> Span {
         let busy = self.work * (4 * u64::from(self.clients) + 4);
         self.latency_max * 4 + self.sync_max * 4 + busy + Span::millis(500).max(self.sync_max * 100)

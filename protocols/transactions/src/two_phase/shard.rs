@@ -49,9 +49,9 @@ pub struct ParticipantTransaction {
     execution_nonce: u64,
     /// The updates to apply on commit.
     pub changes: Arc<[BalanceChange]>,
-    /// The participants that write, as listed in PREPARE.
+    /// The participants whose accounts this transaction changes, as listed in the PREPARE message.
     writer_shards: ShardIds,
-    /// The coordinator's low-water mark: all of its earlier transactions have finished.
+    /// The coordinator's low-water mark. All of its transactions with a smaller ID have finished at every participant.
     coordinator_low_water_mark: TransactionId,
     /// The transaction's position in the order of arrival at this participant. Unless wait-die is used, waiting transactions get
     /// their locks in this order.
@@ -101,7 +101,7 @@ pub struct Shard {
     last_reported_blocked_transaction_counts: (u64, u64),
     /// When the next inquiry is due.
     inquiry_timer: DeadlineTimer,
-    /// When the next idle transaction times out.
+    /// The timer that aborts transactions whose PREPARE does not arrive in time. It is set to the earliest such deadline.
     idle_transaction_timer: DeadlineTimer,
 }
 
@@ -228,7 +228,8 @@ impl Shard {
         self.rearm_timers_and_report_blocked(context);
     }
 
-    /// Handles a completed sync. The yes votes that waited for it have now been sent.
+    /// Handles a completed disk sync. Transactions whose prepare records it made durable are now in doubt, because their yes
+    /// votes were set to be sent when the sync completed.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.write_ahead_log.on_synced(sync);
         for id in keys_where(&self.transactions, |task| matches!(task.stage, Preparing(of) if of <= sync)) {
@@ -261,7 +262,8 @@ impl Shard {
     }
 
     /// Tries to acquire the locks that transaction `id` still needs, and executes its operation once it holds them all. On a
-    /// conflict, the transaction waits or, under wait-die, may be refused.
+    /// conflict, the transaction waits. Under wait-die, a conflict with an older transaction instead makes the participant refuse
+    /// the operation.
     fn try_lock_and_execute(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
         let mode = if task.part.is_write() { LockMode::Exclusive } else { LockMode::Shared };
@@ -390,7 +392,7 @@ impl Shard {
         }
     }
 
-    /// Forces a prepare record, and votes yes once it is durable.
+    /// Logs a prepare record and syncs it to disk. Votes yes once it is durable.
     fn log_prepare_and_vote(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         let (writers, changes) = (Arc::clone(&task.writer_shards), Arc::clone(&task.changes));
@@ -465,7 +467,7 @@ impl Shard {
         }
     }
 
-    /// Aborts a prepared transaction and logs an unforced abort record.
+    /// Aborts a prepared transaction. Logs an abort record, but does not wait for it to reach the disk.
     fn abort_prepared(&mut self, id: TransactionId, cause: AbortCause, context: &mut Context<'_>) {
         self.write_ahead_log.append_unsynced(LogRecord::Aborted(id), context);
         self.abort_unprepared(id, cause, context);

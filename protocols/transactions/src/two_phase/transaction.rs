@@ -72,7 +72,8 @@ impl ParticipantOperation {
         accounts
     }
 
-    /// A short label for the message on the canvas, such as `rent −20`.
+    /// A short label for the message that carries this operation in the cluster diagram. For example, `rent −20` debits 20 from
+    /// the account named "rent".
     pub fn label(self) -> String {
         match self {
             ReadAllAccounts => "read all".to_owned(),

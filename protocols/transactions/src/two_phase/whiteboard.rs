@@ -12,12 +12,13 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
-/// A transaction that went wrong.
+/// A transaction with an incorrect result, such as a partial commit or a lost update, for the diagram to highlight.
 struct Anomaly {
     id: TransactionId,
     /// The node at which the anomaly occurred.
     node: ActorId,
-    /// When the anomaly occurred, or `None` if it is a wrongful abort, for which no single instant is highlighted.
+    /// When the anomaly occurred, so that the diagram can highlight that instant. `None` if the anomaly is a participant that
+    /// aborted after voting yes.
     occurred_at: Option<Time>,
     description: String,
 }
@@ -56,12 +57,12 @@ struct YesVote<'a> {
     id: TransactionId,
     node: ActorId,
     changes: &'a [BalanceChange],
-    /// When the participant voted, or last found the vote in its log.
+    /// When the participant voted yes, or when it last recovered the prepare record from its log after a restart.
     prepared_since: Time,
 }
 
-/// Searches `facts` for a transaction that went wrong. A participant that wrongly aborted after voting yes takes precedence.
-/// Otherwise, returns the earliest lost prepare record, lost update, or audit that read a wrong total.
+/// Searches `facts` for an incorrect transaction to show in the diagram. It looks first for a participant that wrongly aborted
+/// after voting yes. If there is none, it returns the earliest lost prepare record, lost update or audit with a wrong total.
 fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<Anomaly> {
     let total = settings.account_placement().total_money();
     let tells_early = settings.potholes.tell_before_logging;
@@ -107,9 +108,9 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
     aborts.iter().find_map(|&(id, node, why)| find_unsafe_abort_after_vote(id, node, why, &commits)).or(first)
 }
 
-/// Records the `changes` committed by transaction `id` in `last_changes`, which holds the latest committed change to each
-/// account. Returns a description of a lost update if a change started from a balance other than the one that the previous commit
-/// wrote.
+/// Returns a description of a lost update if transaction `id` caused one. That is the case if one of its `changes` starts from a
+/// different balance than the previous commit left. `last_changes` holds the latest committed change to each account, and is
+/// updated with `changes`.
 fn check_commit_for_lost_update(
     id: TransactionId,
     changes: &[BalanceChange],
@@ -130,8 +131,8 @@ fn check_commit_for_lost_update(
     text
 }
 
-/// Checks an abort of transaction `id` by participant `node` after its yes vote. Returns an anomaly if another node committed the
-/// transaction, or if the participant aborted on its own after a timeout. `commits` lists the `(transaction, node)` pairs that
+/// Returns an anomaly if participant `node` was wrong to abort transaction `id` after voting yes. It was wrong if another node
+/// committed the transaction, or if it aborted on its own after a timeout. `commits` lists the `(transaction, node)` pairs that
 /// committed or decided to commit.
 fn find_unsafe_abort_after_vote(
     id: TransactionId,
@@ -157,7 +158,8 @@ fn find_unsafe_abort_after_vote(
     Some(Anomaly { id, node, occurred_at: None, description })
 }
 
-/// The sequence diagram of a transaction.
+/// Builds the panel with the sequence diagram of transaction `id`, highlighting `anomaly` if there is one. If `id` is `None`, the
+/// diagram shows no transaction.
 fn sequence_panel(
     cluster: &Cluster<'_, TwoPhaseCommit>,
     past: &TraceSoFar<'_>,
@@ -197,9 +199,9 @@ fn sequence_panel(
     Panel::new(&title, Diagram::Lanes(lanes))
 }
 
-/// Adds to `sequence` the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the
-/// coordinator is no longer deciding: it has aborted, made its commit durable, finished an audit or lost the transaction in a
-/// crash.
+/// Draws the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the coordinator is
+/// no longer deciding. That is so once it has aborted, made its commit durable, finished a read-only audit or lost the
+/// transaction in a crash.
 fn draw_node_states_for_transaction(
     sequence: &mut SequenceDiagram<'_>,
     facts: &RecordedFacts<'_>,
