@@ -28,7 +28,8 @@ pub(crate) const fn concat_name_tables<const N: usize>(mut tables: &[&[Name]]) -
     all
 }
 
-/// Builds the display names for inspector fields whose title is simply their ID, such as the account field "ann".
+/// Builds one [`Name::field`] per ID, using the ID itself as the title that the app's node inspector shows. This suits fields
+/// named after accounts, such as "ann".
 pub(crate) const fn field_names_from_ids<const N: usize>(ids: [&'static str; N]) -> [Name; N] {
     let mut all = [EMPTY_FILLER_NAME; N];
     let mut index = 0;

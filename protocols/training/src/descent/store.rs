@@ -10,11 +10,11 @@ pub const PARTS_PER_CHECKPOINT: u8 = 4;
 pub enum ServerDiskRecord {
     /// Records the number of a new set of workers (generation), so that no number is reused after a crash.
     Generation(u32),
-    /// Records a client's training request, whose ID is `number`. The server responds once it has written a checkpoint that
-    /// reaches training step `until`, which is `None` if it rejected the request.
+    /// Records that `client` asked for more training, in its request `number`. `until` is the total number of training steps to
+    /// reach, or `None` if the server rejected the request. The server responds once a checkpoint includes that many steps.
     Asked { client: ActorId, number: u64, until: Option<u64> },
-    /// Part number `piece`, from 0, of a checkpoint of `model`. It goes to a new file, unless `over` is true: then it
-    /// overwrites the last checkpoint and so destroys it.
+    /// One part of a checkpoint of `model`; `piece` numbers the parts from 0. Parts normally go to a new file. If `over` is true
+    /// (an injected bug), they overwrite the previous checkpoint, so there is no valid one until the last part is written.
     Piece { model: Arc<Model>, piece: u8, over: bool },
 }
 

@@ -77,7 +77,8 @@ fn gradient_sum_progress_table(cluster: &Cluster<'_, DistributedTraining>) -> St
     StatePanel::table("Sums", legend, columns, rows)
 }
 
-/// A table of the checkpoint's weights, the most advanced worker's weights and the true weights.
+/// Builds a table that compares three sets of model weights. They are those of the latest checkpoint, those of the worker that
+/// has finished the most steps, and those that generated the training data.
 fn model_weights_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let row = |name: &str, model: &Model, actor: Option<ActorId>| {
         let weights = model.weights().iter().map(|it| TableEntry::new((it / FIXED_POINT_SCALE).to_string()));

@@ -17,22 +17,23 @@ const MAX_PLOTTED_STEPS: u64 = 120;
 struct LossHistory<'a> {
     /// The workers' loss after each recent training step, newest first.
     worker_losses: LossCurve,
-    /// A checkpoint from no later than the first plotted step. `None` if there is none that is sure to equal a single machine's
-    /// model, as when gradients are stale or a guarantee has been violated.
+    /// The checkpoint from which to compute a single machine's losses, taken no later than the first plotted step. `None` if
+    /// there is none, or if it might differ from a single machine's model because gradients are stale or a guarantee has been
+    /// violated.
     baseline_checkpoint: Option<&'a Model>,
 }
 
-/// What the whiteboard needs to draw one worker.
+/// One worker's state, as needed to draw it in the diagram of the gradient exchange.
 struct WorkerSnapshot<'a> {
     id: ActorId,
     /// The worker's state, or `None` while it is down.
     state_if_running: Option<&'a Worker>,
-    /// The worker's progress in summing gradients in the training step being drawn. `None` if it is down, is in an
-    /// older generation or has no gradient for that step.
+    /// The worker's progress in summing gradients in the training step being drawn. `None` if it is down, has not joined the
+    /// latest set of workers, or has no gradient for that step.
     gradient_sum_progress: Option<&'a GradientSumProgress>,
 }
 
-/// What the whiteboard needs to draw how the workers sum their gradients in one training step.
+/// The state needed to draw how the workers sum their gradients in one training step.
 struct GradientExchangeSnapshot<'a> {
     /// The training step being drawn, counting from 0.
     step_number: u64,
@@ -64,8 +65,9 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     Whiteboard { panels }
 }
 
-/// Reads the trace backwards to collect the workers' loss after each of the latest training steps. It also looks for an earlier
-/// checkpoint, so that the chart can compute a single machine's losses for comparison without training from step 0.
+/// Collects the workers' loss after each of the latest training steps, for the loss chart. It also looks for a checkpoint from
+/// before those steps. Starting from it, the chart can compute a single machine's losses for comparison without training from
+/// step 0.
 fn recent_loss_history<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> LossHistory<'a> {
     let mut curve = LossCurve::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
@@ -153,8 +155,8 @@ fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
 }
 
 impl<'a> GradientExchangeSnapshot<'a> {
-    /// Takes a snapshot of the set of workers that most recently started training together. It shows their oldest unfinished
-    /// training step, or the previous step if none of them has begun that one.
+    /// Captures the gradient exchange among the current set of workers. It uses the oldest training step that one of them has not
+    /// finished. If none of them has begun that step, it uses the one before.
     fn from_cluster(cluster: &'a Cluster<'_, DistributedTraining>) -> Self {
         let worker = |id| cluster.actor_state(id).and_then(Actor::worker);
         let all: Vec<ActorId> = cluster.settings.worker_ids().collect();
@@ -213,7 +215,8 @@ impl<'a> GradientExchangeSnapshot<'a> {
         Panel::new(&format!("Ring all-reduce of step {}", self.step_number + 1), Diagram::Graph(graph))
     }
 
-    /// Draws the workers around the parameter server, each pushing its gradient or holding the sum.
+    /// Draws the workers around the parameter server. A worker's arrow points to the server while it waits for the sum of all
+    /// gradients, and from the server once it has received the sum.
     fn parameter_server_panel(
         &self,
         past: &TraceSoFar<'_>,
@@ -263,8 +266,9 @@ impl<'a> GradientExchangeSnapshot<'a> {
         Panel::new("Gradient chunks", Diagram::Grid(grid)).with_note(key, Faint)
     }
 
-    /// Returns a note on what is wrong with the gradient exchange: corruption, duplicate samples, or a worker that the
-    /// others wait for. Returns `None` if it finds none of these.
+    /// Returns a sentence for the diagram that says what went wrong with the gradient exchange. It recognises a corrupt gradient
+    /// that was accepted, two workers that trained on the same samples, and a worker that never sends its gradient. Returns
+    /// `None` if it finds none of these.
     fn describe_bad_or_missing_gradient(&self, past: &TraceSoFar<'_>) -> Option<String> {
         if let Some((member, next)) = self.ring_links().find(|(from, to)| is_corrupting_link(from, to)) {
             let (from, to) = (member.id, next.id);

@@ -15,12 +15,11 @@ use sim::prelude::*;
 /// A worker's progress in summing one training step's gradient with those of the other workers.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct GradientSumProgress {
-    /// The gradient, split into one chunk per worker. Each chunk is the element-wise sum of the workers' gradients that have been
-    /// added to it so far; if the server does the summing, the only entry is this worker's whole gradient. Empty until the worker
-    /// has computed its gradient.
+    /// The running sum of the workers' gradients, split into one chunk per worker in the ring. With a parameter server, the only
+    /// entry is this worker's own whole gradient. It is empty until the worker has computed its gradient.
     pub parts: Vec<Arc<GradientSum>>,
-    /// How many gradient chunks from the previous worker in the ring have been merged in this training step. It is also the hop
-    /// number of the chunk that is needed next: with n workers, each receives 2(n − 1) chunks, numbered from 0.
+    /// How many gradient chunks from the previous worker in the ring have been merged in this training step. Chunks are numbered
+    /// from 0, so this is also the number of the next one needed. With n workers, each receives 2(n − 1) chunks.
     pub(super) merged_chunk_count: u16,
     /// Gradient chunks that cannot be merged yet, because an earlier one or this worker's own gradient is missing. The
     /// key is the hop number: the chunk's position in the order of sending.
@@ -32,7 +31,8 @@ pub struct GradientSumProgress {
     pub(super) complete_sum: Option<Arc<GradientSum>>,
 }
 
-/// The gradient chunk that a worker needs next. If the server does the summing, it stands for the whole sum, with hop number 0.
+/// Identifies the gradient chunk that a worker needs next. With a parameter server there are no chunks, so this identifies the
+/// step's whole gradient sum, and `hop_number` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 struct AwaitedChunk {
     step: u64,
@@ -40,8 +40,8 @@ struct AwaitedChunk {
     hop_number: u16,
 }
 
-/// The messages that a worker is waiting for. If it is waiting for the same one at two resend timeouts in a row, it has made no
-/// progress, so it asks for that message again.
+/// The messages that a worker is waiting for, recorded at each resend timeout. If it is still waiting for the same one at the
+/// next timeout, it repeats its request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 struct AwaitedMessages {
     /// The gradient chunk that the worker needs next for its oldest unfinished training step. `None` if it has not computed its
@@ -166,9 +166,9 @@ impl Worker {
 
     // --- a step ---
 
-    /// Computes and sends the gradient of each requested training step that is at most `Settings::staleness` steps
-    /// ahead of the model, and arms the resend timer if work remains. A worker that trains alone takes one step per
-    /// call, so that it can still send heartbeats.
+    /// Computes and sends the gradients of the training steps that this worker may start now. It may run at most
+    /// `Settings::staleness` steps ahead of its model, and sets the resend timer if work remains. A worker that trains alone
+    /// takes only one step per call, so that it can still send heartbeats.
     fn compute_pending_gradients(&mut self, context: &mut Context<'_>) {
         while self.next_step_to_compute < self.target_step_count
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
@@ -311,8 +311,8 @@ impl Worker {
 
     // --- updating the model ---
 
-    /// Updates the model with each complete gradient sum, in step order. The first worker in the ring also requests a
-    /// checkpoint when one is due.
+    /// Applies each finished gradient sum to the model, in the order of the training steps. When a checkpoint is due, the first
+    /// worker in the ring also asks the server to save the model.
     fn apply_summed_gradients(&mut self, context: &mut Context<'_>) {
         while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();

@@ -49,8 +49,9 @@ pub trait Bank: Protocol {
     /// The operation's arguments, as recorded in the history.
     fn input(ask: &Self::Ask) -> Vec<Value>;
 
-    /// Builds the request message, addressed to incarnation `incarnation` of the server. A server that lost its
-    /// responses in a crash uses the incarnation to recognise requests from before the restart.
+    /// Builds the message that carries request `number` for the operation `ask`. `incarnation` is how many times the client
+    /// believes the server has started. A server that lost its responses in a crash uses it to recognise requests from before the
+    /// restart.
     fn request(number: u64, incarnation: u32, ask: Self::Ask) -> Self::Message;
     /// Extracts the request number and the response, or returns `None` if the message is not a response.
     fn reply(message: Self::Message) -> Option<(u64, BankResponse)>;

@@ -33,8 +33,8 @@ impl DeadlineTimer {
     }
 }
 
-/// The keys whose deadlines have passed. If there are none, the user has fired the timer early, and the keys with the earliest
-/// deadline count as due.
+/// Returns the keys whose deadlines are due when their shared timer fires at `now`. A user of the simulator can make a timer fire
+/// early. If no deadline has passed yet, the keys with the earliest one therefore count as due.
 pub(crate) fn keys_with_due_deadlines<K>(
     deadlines: impl IntoIterator<Item = (K, Time)>,
     now: Time,

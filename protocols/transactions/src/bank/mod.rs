@@ -103,7 +103,7 @@ pub struct AccountPlacement {
     pub first: u16,
     /// The number of shards.
     pub shards: u16,
-    /// The number of customer accounts, which excludes the shop's account ([`Account::SELLER`]).
+    /// The number of customer accounts across all shards. It excludes [`Account::SELLER`], which receives their payments.
     pub accounts: u8,
     /// The initial balance of each account.
     pub opening: Coins,

@@ -36,11 +36,11 @@ pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::reworded("nothing", "none"),
 ];
 
-/// The display names of the inspector's account fields: one per account, titled with the account's name.
+/// The titles of the account fields in the app's node inspector. Each title is the account's name, such as "rent".
 pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::NAMES);
 
-/// Maps the fixed text that the trace records for a bank response or rejection reason to the wording that users see. The recorded
-/// text cannot change, because the trace hash includes it. The first matching entry is used.
+/// Patterns that reword the bank responses and rejection reasons in the trace for display. The first match is used. The trace's
+/// own text cannot change, because recorded runs are verified by a hash that includes it.
 pub(crate) const BANK_RESPONSE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded("{} in all: {}", "total {} ({})"),
     Name::reworded("no, not enough in {}", "rejected because account “{}” has insufficient funds"),
@@ -62,8 +62,8 @@ pub(crate) const BANK_RESPONSE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded("there is no show {}", "there is no “{}” show"),
 ];
 
-/// Maps the fixed text that Percolator and Spanner record for a failed transaction to the wording that users see. The recorded
-/// text cannot change, because the trace hash includes it.
+/// Patterns that reword the failure reasons in Percolator and Spanner traces for display. The trace's own text cannot change,
+/// because recorded runs are verified by a hash that includes it.
 pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded(
         "no, there are only {} coins in both accounts together",
@@ -108,8 +108,8 @@ pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
     ),
 ];
 
-/// Converts the fixed text that the trace records for a response or a failure reason, in any transaction lab, to the wording that
-/// users see.
+/// Rewords a response or failure reason from the trace for display, in any transaction lab. For example, "it took too long"
+/// becomes "the deadline passed".
 pub(crate) fn recorded_response_to_display_text(text: &str) -> String {
     let household = DisplayNames::new(TRANSACTION_FAILURE_DISPLAY_TEXTS).current_wording(text);
     if household == text {
@@ -119,8 +119,8 @@ pub(crate) fn recorded_response_to_display_text(text: &str) -> String {
     }
 }
 
-/// The sentence template that describes a transfer command to the user. It has one alternative for each way to type the
-/// arguments: `rent -> food 20`, `rent food 20` and `rent→food 20`.
+/// The template from which [`Name::command`] describes a transfer command, as in "c1 transfers 20 from account “rent” to account
+/// “food”". Its three variants, separated by `|`, match the arguments `rent -> food 20`, `rent food 20` and `rent→food 20`.
 pub(crate) const TRANSFER_SENTENCE_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
     {who} transfers {3} from account “{1}” to account “{2}” | \
     {who} transfers {2} from one account to another ({1})";

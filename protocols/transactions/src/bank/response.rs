@@ -61,8 +61,8 @@ pub enum RejectionReason {
 }
 
 impl BankResponse {
-    /// Describes the response for display. It rewords the text of `detail()`, which cannot change because the trace hash includes
-    /// it.
+    /// Describes the response for display. It rewords the text of `detail()`, which cannot change because recorded runs are
+    /// verified by a hash that includes it.
     pub(crate) fn describe(&self) -> String {
         super::names::recorded_response_to_display_text(&self.detail())
     }

@@ -10,8 +10,8 @@ pub(super) const NAMES: [&str; 24] = [
     "olga", "paul", "rita", "sam", "tara", "udo", "vera", "will", "yara", "zack",
 ];
 
-/// The largest numeric suffix that a command may use. Names repeat with a suffix (`ann2`) once the list is
-/// exhausted.
+/// The largest number allowed at the end of an account name that a user types. Once every name in `NAMES` is taken, further
+/// accounts reuse them with a number, such as `ann2`.
 const MAX_ACCOUNT_NAME_NUMBER: u32 = 1_000_000;
 
 /// An account. Accounts `2n` and `2n + 1` form household `n`, which may spend up to their combined balance.
@@ -33,7 +33,8 @@ impl Account {
         self.0 / NAMES.len() as u32
     }
 
-    /// The account's name without its numeric suffix.
+    /// The account holder's name without the number that distinguishes accounts of the same name: `ann` for both `ann` and
+    /// `ann2`.
     pub fn holder_name_without_number(self) -> &'static str {
         NAMES[self.0 as usize % NAMES.len()]
     }
@@ -83,7 +84,7 @@ pub fn balance(entries: &[LedgerEntry], initial_balance: Coins) -> Coins {
     initial_balance + entries.iter().map(|booking| booking.amount).sum()
 }
 
-/// Formats an account's entries as `milk-60, tea-20`.
+/// Formats an account's ledger entries as `milk-60, tea+20`. Each is a transaction's name followed by the signed amount.
 pub fn format_entries(entries: &[LedgerEntry]) -> String {
     join_with(entries, ", ")
 }
@@ -93,8 +94,8 @@ pub fn format_account(account: Account, entries: &[LedgerEntry]) -> String {
     format!("{account} = [{}]", format_entries(entries))
 }
 
-/// Returns the response text for a withdrawal that was declined because the household has only `balance`. The trace hash includes
-/// this text, so it must not change; users see a reworded version.
+/// Returns the response text for a withdrawal that was declined because the household (pair of accounts) has only `balance`.
+/// Users see a reworded version. This text must not change, because recorded runs are verified by a hash that includes it.
 pub fn insufficient_funds_text(balance: Coins) -> String {
     format!("no, there are only {balance} coins in both accounts together")
 }

@@ -8,18 +8,20 @@ use sim::prelude::*;
 
 /// The combined balance at or below which a household counts as out of money, so that clients move on to the next one.
 const BALANCE_TRIGGERING_HOUSEHOLD_SWITCH: Coins = Coins(10);
-/// The number of ledger entries in a household's accounts at which clients move on to the next household.
+/// How many ledger entries a household's two accounts may reach in total before clients switch to the next household. This keeps
+/// the stored values short.
 const LEDGER_ENTRIES_BEFORE_HOUSEHOLD_SWITCH: usize = 12;
-/// The number of requests after which a client moves on to the next household, even if it has not seen the current one run out of
-/// money or reach `LEDGER_ENTRIES_BEFORE_HOUSEHOLD_SWITCH`. Every version of an account holds all of its entries, so the lists must stay
-/// short.
+/// The most requests that a client makes before it moves on to the next household (pair of accounts), even if the current one
+/// still seems usable. This keeps the ledgers short, which matters because every version of an account holds all of its entries.
 const MAX_REQUESTS_PER_HOUSEHOLD: u64 = 40;
 
-/// The parameters of the household workload, such as the share of read-only requests. They come from a lab's settings.
+/// The settings that shape the clients' random transactions on households (pairs of accounts), such as the share of read-only
+/// requests.
 #[derive(Clone, Copy, Debug)]
 pub struct WorkloadMix {
     pub clients: u16,
-    /// The number of households in use at a time.
+    /// How many households (pairs of accounts) a client chooses among for each request. Exhausted households are replaced by new
+    /// ones.
     pub households: u32,
     /// The percentage of requests that are read-only.
     pub reads_share: u64,
@@ -32,11 +34,13 @@ pub struct WorkloadMix {
 pub struct HouseholdWorkload {
     /// The number of requests made so far.
     request_count: u64,
-    /// The name of the latest request, such as `milk`. It is unique across all clients.
+    /// The name of the client's latest transaction, such as `milk`. It labels the ledger entries that the transaction writes, and
+    /// is unique across all clients.
     pub what: Arc<str>,
-    /// The index of the first household still in use.
+    /// The index of the lowest household (pair of accounts) that the client still generates transactions for. It has moved on
+    /// from all earlier ones.
     first_active_household: u32,
-    /// The value of `request_count` when the client moved to `first_active_household`.
+    /// How many requests the client had made when it last moved on to a new household (pair of accounts).
     request_count_at_household_switch: u64,
 }
 
@@ -56,8 +60,9 @@ impl HouseholdWorkload {
         }
     }
 
-    /// Stores a unique name for the client's next request in `what`, and counts the request. Moves on to the next household after
-    /// more than `MAX_REQUESTS_PER_HOUSEHOLD` requests without a move.
+    /// Gives the client's next transaction a unique name, stored in `what`, and increments the request count. If the client has
+    /// made more than `MAX_REQUESTS_PER_HOUSEHOLD` requests since it last switched households (pairs of accounts), it switches to
+    /// the next one.
     pub fn name_next_transaction(&mut self, client: ActorId, mix: WorkloadMix) {
         let client_index = u64::from(client.number()) - 1;
         self.what = unique_value(self.request_count * u64::from(mix.clients.max(1)) + client_index);
@@ -84,9 +89,9 @@ impl HouseholdWorkload {
         (request.to_history_ops(&self.what, Some(values_read)), response)
     }
 
-    /// Records a transaction that was declined because the household has only `balance`. Returns the operation's output for the
-    /// history, and the response text. The output holds the reason and the values read, which the checkers verify like any other
-    /// reads.
+    /// Records that a transaction was declined because its household (pair of accounts) has only `balance`. Returns `(output for
+    /// the history, response text)`. The output is the reason followed by the values read, so that the checkers can verify those
+    /// reads too.
     pub fn record_insufficient_funds(
         &mut self,
         request: &TransactionRequest,
@@ -100,8 +105,9 @@ impl HouseholdWorkload {
         ([response.to_value()].into_iter().chain(reads).collect(), response)
     }
 
-    /// Moves the client past the household of `request` if that household is in use and has run out of money or has too many
-    /// entries. `balance` and `entry_count` are totals over the accounts that the request read.
+    /// Stops using the household (pair of accounts) that `request` read, and all earlier ones, if it has run out of money or its
+    /// ledgers are too long. Does nothing if the client is not currently using that household. `balance` and `entry_count` are
+    /// totals over the accounts that the request read.
     fn switch_household_if_used_up(
         &mut self,
         request: &TransactionRequest,
@@ -120,7 +126,7 @@ impl HouseholdWorkload {
     }
 }
 
-/// The command that would issue the same operation.
+/// Returns the user command that would repeat a recorded transaction, such as `add c1 ann 20`.
 pub fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let (verb, words) = TransactionRequest::command_from_history_ops(&operation.input)?;
     Some(format!("{verb} {} {words}", operation.client))

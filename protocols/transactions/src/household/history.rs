@@ -13,18 +13,20 @@ const MAX_TRANSACTIONS_SCANNED_FOR_ANOMALIES: usize = 12;
 #[derive(Clone, Debug)]
 pub struct ClientTransaction {
     pub operation: OperationRecord,
-    /// The entries, such as `milk-60`, that the transaction read from each account. Empty until it has a response.
+    /// The ledger entries that the transaction read from each account, such as `milk-60` for a withdrawal of 60. Empty until the
+    /// client has a response.
     reads: Vec<(Account, Vec<Value>)>,
-    /// The entry that the transaction adds to each account.
+    /// The ledger entry that the transaction appends to each account that it writes. For example, `milk-60` is a withdrawal of 60
+    /// by the transaction named “milk”.
     writes: Vec<(Account, Value)>,
     /// The accounts that the transaction reads.
     pub read_set: Vec<Account>,
-    /// Whether this transaction's reads are evidence of an isolation anomaly, such as write skew. The diagram highlights such
-    /// reads.
+    /// Whether this transaction's reads are evidence of an isolation anomaly, such as write skew. If so, they are highlighted
+    /// when the transaction is drawn.
     pub is_part_of_anomaly: bool,
 }
 
-/// The purchase and the amount in an entry such as `milk-60`.
+/// Splits a ledger entry into its transaction's name and signed amount: `milk-60` gives `milk` and −60.
 fn parse_ledger_entry(entry: &Value) -> Option<(&str, Coins)> {
     let Value::Text(text) = entry else { return None };
     let (name, amount) = text.split_at(text.rfind(['+', '-'])?);
@@ -74,9 +76,8 @@ impl ClientTransaction {
         reads.map(|(account, entries)| format!("{account} {}", initial_balance + booked(entries))).collect()
     }
 
-    /// Finds an account that `other` wrote and this transaction read, such that the read included that write (if `has_seen_write`
-    /// is true) or lacked it (if false). Returns `None` if there is no such account, or if `other` failed or is this same
-    /// transaction.
+    /// Finds an account where this transaction saw the write of `other`, or missed it if `has_seen_write` is false. Only accounts
+    /// that this transaction read count. Returns `None` if there is none, or if `other` failed or is this same transaction.
     fn find_account_by_write_visibility(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
         let is_meant = |(account, entry): &&(Account, Value)| {
             let mut reads = self.reads.iter();
@@ -100,7 +101,7 @@ impl ClientTransaction {
     }
 }
 
-/// The transactions selected for a whiteboard diagram, and any isolation anomaly among them.
+/// The transactions to draw in a lab's diagram, and any isolation anomaly among them.
 pub struct ShownTransactions {
     /// The transactions to draw, oldest first.
     pub transactions: Vec<ClientTransaction>,
@@ -109,9 +110,9 @@ pub struct ShownTransactions {
 }
 
 impl ShownTransactions {
-    /// Selects the transactions to draw. After a recent violation, these are the ones that demonstrate it, if they can be
-    /// identified. Otherwise they are the newest `max_transactions` in the household of `suspect_account`, or in that of the newest
-    /// transaction if `suspect_account` is `None`.
+    /// Selects the transactions to draw. If the diagram is showing a violation, they are the ones that demonstrate it, provided
+    /// that those can be identified. Failing that, they are the newest `max_transactions` that read one household (pair of
+    /// accounts). It is the household of `suspect_account` if that is given, and otherwise that of the newest transaction.
     pub fn select(past: &TraceSoFar<'_>, suspect_account: Option<Account>, max_transactions: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
         let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
@@ -154,8 +155,8 @@ impl ShownTransactions {
     }
 }
 
-/// Returns the last `count` transactions of `all`, where `count` must be at least 1. If they are all read-only, the oldest is
-/// replaced by the latest earlier transaction that writes, if there is one.
+/// Returns the last `count` transactions of `all`, making sure that one of them writes if possible. If they are all read-only,
+/// the latest writer before them replaces the oldest. `count` must be at least 1.
 fn latest_transactions_including_a_writer(
     mut all: Vec<ClientTransaction>,
     count: usize,
@@ -169,8 +170,8 @@ fn latest_transactions_including_a_writer(
     newest
 }
 
-/// The transactions to draw for an anomaly: `reader`, then `missed_writer`, whose write `reader` did not see. If `reader` did see the
-/// write of a transaction in `recent` that began after `missed_writer` completed, the first such transaction follows.
+/// Returns the transactions to draw for an anomaly in which `reader` did not see the write of `missed_writer`. Those two come
+/// first. A third follows if `recent` has one that began after `missed_writer` completed and whose write `reader` did see.
 fn transactions_in_anomaly(
     reader: &ClientTransaction,
     missed_writer: &ClientTransaction,
@@ -214,9 +215,9 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
     }
 }
 
-/// Explains why no serial order fits the checker's counterexample `proof`, by listing up to four cases of one transaction seeing
-/// or missing another's write. Used when no two transactions show the anomaly on their own. Returns `None` if there are no such
-/// cases.
+/// Returns a sentence that explains why the transactions in `proof`, the checker's counterexample, have no serial order. It lists
+/// up to four cases in which one of them saw or missed another's write, and is `None` if there are none. It is used when no two
+/// transactions show the anomaly on their own.
 fn describe_dependency_cycle(proof: &[ClientTransaction]) -> Option<String> {
     let mut edges = Vec::new();
     for (one, other) in proof.iter().flat_map(|one| proof.iter().map(move |other| (one, other))) {

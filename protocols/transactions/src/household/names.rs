@@ -31,11 +31,11 @@ pub(crate) const OPERATION_LABELS: &[Name] = &[
     Name::reworded("{} +{}", "deposit {2} into {1}"),
 ];
 
-/// Expands a request's shorthand, such as "ann -20", into its label on the timeline, "withdraw 20 from ann". The shorthand itself
-/// is part of the trace hash.
+/// Expands a request's shorthand, such as "ann -20", into its label on the timeline, "withdraw 20 from ann". The shorthand cannot
+/// change, because recorded runs are verified by a hash that includes it.
 pub(crate) fn operation_label(request: &str) -> String {
     DisplayNames::new(OPERATION_LABELS).current_wording(request).into_owned()
 }
 
-/// The display names of the inspector's per-account fields. Each field is titled with the account's name, such as "ann".
+/// The titles of the account fields in the app's node inspector. Each title is the account's name, such as "ann".
 pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::account::NAMES);

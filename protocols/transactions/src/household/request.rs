@@ -9,12 +9,11 @@ use std::fmt;
 /// The maximum number of accounts in one withdrawal.
 const MAX_WITHDRAWAL_ACCOUNTS: usize = 12;
 
-/// A transaction request: the accounts to read, and the amounts to add to accounts (`books`, empty if it is
-/// read-only).
+/// A transaction that a client wants to run: the accounts to read (`looks`) and the amounts to add to accounts (`books`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TransactionRequest {
-    /// The read set: both accounts of each household involved, except that a deposit reads only its own
-    /// account.
+    /// The accounts to read. These are both accounts of each household involved, because overdrafts depend on the pair's combined
+    /// balance. A deposit reads only the account that it credits.
     pub looks: Arc<[Account]>,
     /// The write set: the amount to add to each account. It is empty for a read-only transaction.
     pub books: Arc<[(Account, Coins)]>,
@@ -35,7 +34,8 @@ impl TransactionRequest {
         Self::new(accounts, accounts.iter().map(|account| (*account, -amount)).collect())
     }
 
-    /// Deposits `amount`. A deposit is valid whatever the other account holds, so it reads only this one.
+    /// A transaction that deposits `amount` into `account`. A deposit cannot cause an overdraft, so it does not read the
+    /// household's other account.
     pub fn deposit(account: Account, amount: Coins) -> Self {
         Self { looks: [account].into(), books: [(account, amount)].into() }
     }
@@ -55,8 +55,8 @@ impl TransactionRequest {
         Some(LedgerEntry { what: Arc::clone(transaction_name), amount: *amount })
     }
 
-    /// Checks the balances in `values_read` for insufficient funds. Returns the lowest combined balance among the
-    /// households that the transaction would overdraw, or `None` if it overdraws none.
+    /// Checks whether the transaction would overdraw a household (pair of accounts), given the entries in `values_read`. If so,
+    /// returns that household's combined balance before the transaction, or the lowest if there are several.
     pub fn lowest_insufficient_balance(
         &self,
         values_read: &SortedMap<Account, LedgerEntries>,
@@ -144,8 +144,9 @@ impl TransactionRequest {
         })
     }
 
-    /// The inverse of [`TransactionRequest::to_history_ops`]: returns the verb and arguments of the equivalent command, without the
-    /// client.
+    /// Recovers the user command for a transaction from its operations in the history, as written by
+    /// [`TransactionRequest::to_history_ops`]. Returns the verb and its arguments, such as `("add", "ann 20")`. The caller must
+    /// insert the client's name between them.
     pub fn command_from_history_ops(steps: &[Value]) -> Option<(&'static str, String)> {
         let of = |step: &Value| match step {
             Value::List(parts) => Some(parts.iter().map(ToString::to_string).collect()),

@@ -30,7 +30,8 @@ pub enum Fact {
     )]
     #[values(what, start, text)]
     Begins { what: Arc<str>, start: Timestamp, text: Arc<str> },
-    /// A read is blocked by a lock whose transaction may still commit before the reader's snapshot.
+    /// The transaction named `what` must wait to read `account`, which the transaction named `holder` has locked. `holder` may
+    /// still commit before the reader's snapshot.
     #[says("transaction “{what}” waits to read account “{account}”, which transaction “{holder}” has locked")]
     #[matters]
     Waits { what: Arc<str>, account: Account, holder: Arc<str> },
@@ -42,7 +43,8 @@ pub enum Fact {
     )]
     #[matters]
     PassesBy { account: Account, holder: Arc<str> },
-    /// A reader rolled forward a leftover lock whose primary has committed.
+    /// A reader found `account` still locked by the transaction named `holder`, which has already committed. It asks the shard to
+    /// commit that write (roll it forward).
     #[says(
         "worker {me} finds that transaction “{holder}” committed and rolls forward its lock on \
          account “{account}”"
@@ -57,7 +59,8 @@ pub enum Fact {
     Clears { account: Account, holder: Arc<str> },
     #[says("worker {me} declines transaction “{what}” because the household's balance is only {left}")]
     TooLittle { what: Arc<str>, left: Coins },
-    /// The primary has committed, which is the transaction's commit point.
+    /// A worker committed the transaction named `what`, by committing its primary lock. `start` is its start timestamp and `at`
+    /// is its commit timestamp.
     #[says("worker {me} commits transaction “{what}” with start timestamp {start} and commit timestamp {at}")]
     #[matters]
     Done { what: Arc<str>, start: Timestamp, at: Timestamp },
@@ -75,8 +78,9 @@ pub enum Fact {
     #[values(account, what)]
     RollsBack { account: Account, what: Arc<str>, start: Timestamp },
 
-    /// The oracle rejected a commit that would give `pivot` both an incoming and an outgoing read-write
-    /// conflict. `both` is set if the two conflicts are with the same transaction.
+    /// The oracle refused to commit the transaction named `what`, because the result might not be serializable. The transaction
+    /// named `pivot` would have had both an incoming and an outgoing read-write conflict. `both` is true if those two conflicts
+    /// are with the same transaction.
     #[says("timestamp oracle {me} rejects transaction “{what}” because {}", describe_read_write_conflict(what, pivot, *both))]
     #[values(what, pivot)]
     #[matters]

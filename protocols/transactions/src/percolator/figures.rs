@@ -31,8 +31,9 @@ sim::figures! {
     }
 }
 
-/// Measures one point of the "Round trips per commit" figure by simulating a withdrawal in which only messages take time.
-/// `part_index` encodes the commit mode and the number of accounts written, as `mode * MAX_ACCOUNTS_WRITTEN + accounts - 1`.
+/// Returns one point of the "Round trips per commit" figure. It simulates a withdrawal with instantaneous disks and processing,
+/// so that only messages take time. `part_index` is `mode * MAX_ACCOUNTS_WRITTEN + accounts_written - 1`, where `mode` is 0 for
+/// sequential commits and 1 for parallel ones.
 fn measure_commit_round_trips(part_index: u32) -> Vec<CurvePoint> {
     let curve = (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_SETTING_BY_CURVE.len();
     let accounts = part_index % MAX_ACCOUNTS_WRITTEN + 1;

@@ -36,15 +36,15 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("read", "read c1 ann [to n2]", "The client reads both accounts of a household."),
 ];
 
-/// The faults that the protocol tolerates, and that chaos mode injects.
+/// The faults that the protocol tolerates, which are also those that random fault injection uses.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard()
 }
 
-/// The guarantees that the lab claims with these settings.
+/// The guarantees that Percolator should provide with these settings.
 ///
 /// A fresh snapshot includes every earlier commit, so serializability is strict unless stale reads are
-/// enabled. Progress means only that each client gets a response. A conflict counts as one, and under
+/// enabled. Progress means only that each client gets a response. That response may be a conflict error, and under
 /// contention a client may get nothing else for a long time.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);

@@ -12,8 +12,8 @@ pub enum WorkerResponse {
     /// The transaction succeeded. `seen` holds the values that it read.
     #[says("ok")]
     Done { seen: Arc<[(Account, LedgerEntries)]> },
-    /// The transaction was declined and wrote nothing, because the values in `seen` give a combined balance
-    /// of only `left`.
+    /// The transaction was declined for insufficient funds, and wrote nothing. `seen` holds the values that it read, and `left`
+    /// is the combined balance of the household (pair of accounts) that it would have overdrawn.
     #[says("low balance")]
     #[detail("{}", insufficient_funds_text(*left))]
     NotEnough { left: Coins, seen: Arc<[(Account, LedgerEntries)]> },
@@ -49,8 +49,8 @@ pub enum AbortReason {
 }
 
 impl AbortReason {
-    /// The abort reason worded for users, as a clause that can follow "because". It rewords the `Display` text, which cannot
-    /// change because it is part of the trace hash.
+    /// Returns the abort reason as a clause for users, to follow "because". It rewords the `Display` text, which cannot change
+    /// because recorded runs are verified by a hash that includes it.
     pub(super) fn describe(self) -> String {
         crate::bank::names::recorded_response_to_display_text(&self.to_string())
     }
@@ -80,8 +80,8 @@ pub enum Message {
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", crate::bank::names::recorded_response_to_display_text(&answer.detail()))]
     Reply { number: u64, answer: WorkerResponse },
-    /// Announces a worker's restart, once, to every client. `life` is the worker's new incarnation number. A client that misses
-    /// the announcement learns of the restart from the response to its next write.
+    /// A worker tells every client that it has restarted. `life` is its new incarnation number. The message is not resent, so a
+    /// client that misses it finds out when the worker refuses its next transaction that writes.
     #[says("restarted")]
     #[detail("the worker has restarted and has no memory of earlier requests")]
     Back { life: u32 },
@@ -94,8 +94,8 @@ pub enum Message {
     #[says("timestamp {at}")]
     #[detail("the start timestamp is {at}")]
     Began { ticket: u64, at: Timestamp },
-    /// Requests a commit timestamp. Under serializable isolation, it carries the read set (`looks`) and the
-    /// write set (`wrote`).
+    /// Asks the oracle for a commit timestamp for the transaction attempt with ID `ticket`. Under serializable isolation, `looks`
+    /// is its read set and `wrote` is its write set. Under snapshot isolation, both are empty.
     #[says("get commit time")]
     #[detail("requests a commit timestamp for transaction “{what}”, which started at timestamp {start}")]
     #[asks]
@@ -113,8 +113,9 @@ pub enum Message {
     Read { ticket: u64, start: Timestamp, account: Account },
     #[says("{}", format_account(*account, cell))]
     Found { ticket: u64, account: Account, cell: LedgerEntries },
-    /// Responds to a read that is blocked because `account` is locked by a transaction that may still commit before the reader's
-    /// snapshot. That transaction has the name `what`, the start timestamp `by` and its primary lock on `primary`.
+    /// A shard cannot serve a read yet, because `account` is locked by a transaction that may commit before the reader's
+    /// snapshot. The other fields describe that transaction: `what` is its name, `by` is its start timestamp, and `primary` is
+    /// the account with its primary lock. `ticket` identifies the reader's attempt.
     #[says("locked")]
     #[detail(
         "account “{account}” is locked by transaction “{what}” (start timestamp {by}, primary lock on \

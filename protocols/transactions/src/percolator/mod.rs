@@ -80,7 +80,7 @@ use store::{AccountRow, DiskRecord, DurableState};
 use timestamp::Timestamp;
 use worker::Worker;
 
-/// The Percolator protocol, applied to a sharded bank.
+/// Google's Percolator transaction protocol, run on bank accounts that are spread over shards.
 #[derive(Clone, Debug)]
 pub struct Percolator;
 

@@ -9,8 +9,8 @@ use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 use smallvec::SmallVec;
 
-/// The maximum number of transactions that the monitor tracks, and also the maximum number of accounts. Beyond that it forgets
-/// the oldest, which are no longer in use.
+/// The maximum number of transactions that the monitor tracks, and separately of accounts. Beyond that, it forgets the oldest
+/// transactions and the lowest-numbered accounts, which clients have stopped using.
 const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
 
 /// An account's committed balance and lock at its shard.
@@ -112,8 +112,8 @@ impl Monitor {
         fate.push((account, is_committed));
     }
 
-    /// The balance that a new reader would see. A lock counts as applied if its transaction has committed on
-    /// any account.
+    /// The balance that a new reader of `account` would see. If the account is locked by a transaction that has already committed
+    /// on another account, this includes that transaction's write.
     fn balance_visible_to_readers(&self, account: Account) -> Coins {
         let Some(tracked) = self.accounts.get(&account) else { return self.initial_balance };
         let outcomes = |start| self.outcomes_by_start_ts.get(&start).into_iter().flatten();
@@ -121,7 +121,9 @@ impl Monitor {
         done.map_or(tracked.committed_balance, |(_, holds)| holds)
     }
 
-    /// Checks for an overdraft in each household that the transaction writes.
+    /// Reports a violation if a commit leaves a household (a pair of accounts) with a negative combined balance. The transaction
+    /// that began at `start` has just committed on `account`. The households of the accounts that it still has locked are checked
+    /// too.
     fn check_overdrafts(&self, start: Timestamp, account: Account, report: &mut MonitorReport) {
         let locked = self.accounts.iter().filter(|(_, it)| it.prewrite.is_some_and(|(by, _)| by == start));
         for pair in locked.map(|(account, _)| account.household()).chain([account.household()]) {

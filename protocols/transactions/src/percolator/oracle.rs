@@ -10,7 +10,8 @@ use super::{AbortReason, Context, DiskRecord, DurableState, Event, Fact, Isolati
 use crate::household::Account;
 use sim::prelude::*;
 
-/// The number of timestamps reserved by each disk write.
+/// How many timestamps the oracle can issue per disk write. It persists an upper limit this far ahead, instead of persisting
+/// every timestamp.
 pub(super) const TIMESTAMPS_PER_RESERVATION: u64 = 100;
 /// The maximum number of commits remembered. A transaction that began before a discarded commit must retry.
 const MAX_REMEMBERED_COMMITS: usize = 256;
@@ -45,7 +46,7 @@ pub struct TimestampOracle {
 }
 
 impl TimestampOracle {
-    /// Starts the oracle above every timestamp that it may have issued.
+    /// Starts or recovers the oracle. It resumes after the timestamp limit in `store`, so that it never issues a timestamp twice.
     pub fn start(store: &DurableState, context: &mut Context<'_>) -> Self {
         let rewind =
             if context.settings().potholes.oracle_goes_back { TIMESTAMPS_PER_RESERVATION } else { 0 };
@@ -98,9 +99,9 @@ impl TimestampOracle {
         at
     }
 
-    /// Decides whether a transaction may commit: under serializable isolation, its read-write conflicts with concurrent commits
-    /// must not risk a cycle. Returns its commit timestamp, or the reason that it must abort. `requester` is the worker and its
-    /// attempt ID, which identify a resent request.
+    /// Decides whether a transaction may commit, and returns its commit timestamp or the reason to abort. Under serializable
+    /// isolation, it must abort if its read-write conflicts with concurrent transactions could form a cycle. `requester` is the
+    /// worker and its attempt ID, so that a resent request gets the same timestamp.
     fn certify_commit(
         &mut self,
         requester: (ActorId, u64),

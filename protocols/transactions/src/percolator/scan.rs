@@ -5,8 +5,8 @@ use crate::bank::Coins;
 use crate::household::{Account, balance};
 use sim::prelude::*;
 
-/// Returns the invariants that are violated now, or none while a shard is down, because only its restart
-/// shows what it has lost.
+/// Returns the invariants that the cluster's current state violates, each with an explanation. Nothing is checked while a shard
+/// is down, because the writes that it lost are known only once it restarts.
 pub(super) fn find_violations(cluster: &Cluster<'_, Percolator>) -> Vec<(Invariant, String)> {
     let shards = cluster.running(Actor::shard).map(|(_, shard)| shard.store());
     let rows: SortedMap<Account, &AccountRow> = shards.clone().flat_map(|store| store.rows()).collect();

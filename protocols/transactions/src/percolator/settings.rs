@@ -22,7 +22,7 @@ pub enum ReadMode {
     Stale,
 }
 
-/// How a worker prewrites and commits several accounts.
+/// Whether a worker prewrites and commits a transaction's accounts in parallel or one at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum CommitMode {
     /// In parallel, responding as soon as the primary has committed, as TiDB does.
@@ -176,7 +176,8 @@ impl NodeLayout {
         (2..2 + self.worker_count).contains(&node.number())
     }
 
-    /// The shard that stores `account`. Placement is round-robin, so that a household spans two shards.
+    /// The shard that stores `account`. Placement is round-robin, so that the two accounts of a household are on different shards
+    /// if there are several.
     pub fn shard_of(self, account: Account) -> ActorId {
         let index = account.0 % u32::from(self.shard_count.max(1));
         ActorId::node(2 + self.worker_count + u16::try_from(index).unwrap_or_default())
@@ -197,7 +198,8 @@ impl Settings {
         WorkloadMix { clients, households, reads_share, opening }
     }
 
-    /// The longest that a node needs to handle all of the requests that can arrive at once.
+    /// An estimate of the longest that a request waits in a node's queue: the time to process eight messages per client, plus
+    /// four more.
     fn max_queueing_delay(&self) -> Span {
         self.work * (4 + 8 * u64::from(self.clients))
     }
@@ -210,9 +212,9 @@ impl Settings {
         (self.latency_max * 2 + self.sync_max + self.max_queueing_delay()) * (3 + 2 * accounts)
     }
 
-    /// How long a client may wait for a response after all faults have healed. This covers waiting out the
-    /// locks of crashed workers, repeated conflicts, and a first response that only reports a worker restart.
-    /// It also allows for a sync that began while the disk was 100 times slower.
+    /// The longest that a client may have to wait for a response after all faults have healed. It covers the expiry of crashed
+    /// workers' locks, retries after conflicts, and a first response that only reports a worker restart. It also allows for one
+    /// sync that began during a slow-disk fault and takes 100 times as long.
     pub fn recovery_time_bound(&self) -> Span {
         let lock_cleanup = self.patience + self.resend * 4;
         let backoff = self.resend * (self.tries * (self.tries - 1) / 2);
@@ -220,8 +222,8 @@ impl Settings {
         lock_cleanup + tries + self.timeout + self.think * 2 + Span::millis(500).max(self.sync_max * 100)
     }
 
-    /// Whether the timeouts allow progress: clients wait long enough, the lock TTL outlasts an attempt, and
-    /// nodes keep up with resends.
+    /// Whether the timeouts are long enough to guarantee progress. Clients must wait out a recovery, and the lock TTL must
+    /// outlast one transaction attempt. The resend interval must also be at least four times the worst queueing delay.
     pub fn timeouts_allow_progress(&self) -> bool {
         self.give_up >= self.recovery_time_bound()
             && self.patience >= self.max_attempt_duration()

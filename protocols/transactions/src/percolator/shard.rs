@@ -81,8 +81,8 @@ impl Shard {
         self.unsynced_writes.send_after_sync(from, answer, context);
     }
 
-    /// Reads the snapshot at `start`. A lock from that timestamp or earlier blocks the read, because its
-    /// write may belong in the snapshot.
+    /// Reads `account` as of timestamp `start`, and returns the response to send. The response is `Busy` if a transaction that
+    /// started no later than `start` has locked the account, because its write may belong in the snapshot.
     fn read_at_snapshot(
         &self,
         attempt_id: u64,

@@ -5,10 +5,11 @@ use super::Timestamp;
 use crate::household::{Account, LedgerEntries};
 use sim::prelude::*;
 
-/// An uncommitted prewrite: the new value, and the primary whose row decides whether it commits.
+/// A transaction's lock on an account, with the uncommitted value that it has prewritten. The transaction's outcome is decided by
+/// its primary lock, on the account `primary`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Lock {
-    /// The transaction's name.
+    /// The name of the transaction that holds the lock, such as “milk”.
     pub what: Arc<str>,
     /// The transaction's start timestamp.
     pub start: Timestamp,
@@ -58,8 +59,8 @@ impl AccountRow {
     }
 }
 
-/// One disk write. Each row update is atomic, which is all that the underlying store has to provide (section
-/// 2.2).
+/// One disk write by a shard or the timestamp oracle. Each row update is atomic, which is all that Percolator needs from its
+/// store (section 2.2 of the paper).
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     /// The oracle's timestamp limit. It issues nothing higher until it has written a new limit.

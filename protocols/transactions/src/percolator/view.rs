@@ -105,8 +105,8 @@ fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     household::view::accounts_table_panel(&shown, |account| nodes.shard_of(account), opening)
 }
 
-/// Whether `reader` read an account without seeing the write of `writer` to it. Only a committed `writer` that started before the
-/// reader's commit timestamp (or its start timestamp, if it has none) counts.
+/// Whether `reader` read an account that `writer` wrote, but did not see that write. `writer` must have committed, and must have
+/// started before `reader` committed. If `reader` has no commit timestamp, its start timestamp is used instead.
 fn has_missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
     let is_missing =
         |account| reader.seen.get(account).is_some_and(|cell| cell.iter().all(|it| it.what != writer.what));

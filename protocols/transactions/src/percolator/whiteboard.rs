@@ -9,18 +9,19 @@ use crate::whiteboard_helpers::{add_violation_note, diagram_time_range, newest_t
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// How many transactions the whiteboard shows when there is no violation to explain.
+/// How many of the latest transactions the diagram shows when there is no violation to explain.
 const SHOWN_TRANSACTION_COUNT: usize = 3;
-/// The maximum number of columns in the whiteboard's timestamp grid. Only the newest timestamps get one.
+/// The maximum number of columns in the diagram of accounts and transactions by timestamp. Each timestamp has a column, and the
+/// oldest are dropped.
 const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
-/// The most columns that the timestamp grid can have and still scroll on a narrow screen. With more, it omits the oldest columns
-/// that do not fit.
+/// The most columns for which the timestamp diagram scrolls when it is too wide for the screen. A diagram with more columns does
+/// not scroll, but drops the oldest ones that do not fit.
 const MAX_GRID_COLUMNS_WITH_SCROLLING: usize = 7;
 
 type TimestampedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
-/// A row of the whiteboard's timestamp grid, for one account or one transaction. Each cell goes in the column of its timestamp,
-/// and timestamp 0 is the "earlier" column, which precedes the transactions shown.
+/// One account's or one transaction's row in the diagram that has a column per timestamp. Timestamp 0 stands for the "earlier"
+/// column, which covers everything before the transactions shown.
 #[derive(Default)]
 struct TimestampRow {
     heading: DiagramItem,
@@ -70,8 +71,9 @@ fn account_row<'a>(cluster: &'a Cluster<'_, Percolator>, account: Account) -> Op
     cluster.latest_durable_state(cluster.settings.node_layout().shard_of(account), Actor::store)?.row(account)
 }
 
-/// Builds an account's row in the timestamp grid: its versions and rollback records between `from` and `to`, and its lock. If
-/// `partial_commit` is a partial commit that was rolled back on this account, that rollback is highlighted as a violation.
+/// Builds an account's row in the diagram that has a column per timestamp. It shows the account's lock, and its versions and
+/// rollback records between `from` and `to`. If `partial_commit` was rolled back on this account, that rollback is highlighted as
+/// a violation.
 fn account_versions_row(
     cluster: &Cluster<'_, Percolator>,
     account: Account,
@@ -110,8 +112,8 @@ fn account_versions_row(
     TimestampRow { heading, cells, execution_interval: None }
 }
 
-/// Builds a transaction's row in the timestamp grid, with a cell at each attempt's start timestamp and one at the commit
-/// timestamp. `initial_balance` is each account's initial balance.
+/// Builds a transaction's row in the diagram that has a column per timestamp. The row has a cell at each attempt's start
+/// timestamp and one at the commit timestamp. `initial_balance` is the balance that every account starts with.
 fn transaction_row(
     transaction: &ClientTransaction,
     facts: &TimestampedFacts<'_>,

@@ -54,7 +54,7 @@ pub struct OpenTransaction {
     /// transaction is treated as read-only.
     pub lacks: Option<Coins>,
     pub phase: TransactionPhase,
-    /// The accounts that have not yet responded in this phase.
+    /// The accounts whose shards have not yet responded to this phase's request.
     accounts_yet_to_respond: Vec<Account>,
     /// When to resend, or when the backoff ends, on the monotonic clock.
     resend_or_backoff_deadline: Time,
@@ -66,13 +66,13 @@ impl OpenTransaction {
         self.write_set().next()
     }
 
-    /// The write set, which is empty once the transaction has been declined.
+    /// The accounts that the transaction writes. There are none once it has been declined for insufficient funds.
     fn write_set(&self) -> impl Iterator<Item = Account> {
         self.order.books.iter().map(|(account, _)| *account).filter(|_| self.lacks.is_none())
     }
 
-    /// Describes what the worker does after the read phase (prewrite, decline or finish), as a phrase without a subject.
-    /// `reports_reads_to_oracle` is whether a transaction that writes nothing still reports its reads to the oracle.
+    /// Describes what the worker does once it has read all accounts, such as "prewrites transaction “milk”, …".
+    /// `reports_reads_to_oracle` says whether a transaction that writes nothing still sends its read set to the oracle.
     fn describe_next_step(&self, reports_reads_to_oracle: bool) -> String {
         let what = &self.what;
         let oracle = if reports_reads_to_oracle { "and reports" } else { "without reporting" };
@@ -102,7 +102,7 @@ impl OpenTransaction {
 /// A finished transaction, kept for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct FinishedTransaction {
-    /// The transaction's name, which is a purchase such as “milk”.
+    /// The transaction's name for display, such as “milk”.
     pub what: Arc<str>,
     pub order: TransactionRequest,
     /// Whether the transaction was declined for insufficient funds, and so wrote nothing.
@@ -356,7 +356,8 @@ impl Worker {
         }
     }
 
-    /// Records an account's response in the current phase, and advances if it was the last one.
+    /// Records that the shard of `account` has responded in the current phase. The transaction moves to its next phase once every
+    /// account has a response.
     fn on_account_response(&mut self, attempt_id: u64, account: Account, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         let awaited = &mut open.accounts_yet_to_respond;
@@ -484,8 +485,9 @@ impl Worker {
 
     // --- conflicts ---
 
-    /// Handles the reported `holder_status` of transaction `holder`, whose lock on `account` blocks a read by the attempt with ID
-    /// `attempt_id`. If `holder` has committed or rolled back, resolves its lock and repeats the read.
+    /// Handles the status of the transaction `holder`, whose lock on `account` blocks a read by attempt `attempt_id`. If `holder`
+    /// is still running, the read keeps waiting. Otherwise the worker commits or rolls back the lock to match, and repeats the
+    /// read.
     fn on_lock_holder_status(
         &mut self,
         attempt_id: u64,
@@ -528,8 +530,8 @@ impl Worker {
         }
     }
 
-    /// Aborts an attempt and schedules a retry from a new snapshot after a random backoff. Reports a conflict
-    /// if no attempts are left.
+    /// Aborts an attempt, and schedules a retry from a new snapshot after a random backoff. If no attempts are left, it tells the
+    /// client that the transaction failed with a conflict.
     fn abort_and_retry(&mut self, attempt_id: u64, why: AbortReason, context: &mut Context<'_>) {
         self.roll_back_locks(attempt_id, context);
         let Some(mut open) = self.open_transactions.remove(&attempt_id) else { return };

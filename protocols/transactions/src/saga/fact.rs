@@ -11,8 +11,8 @@ use sim::prelude::*;
 pub(super) const ORCHESTRATOR_ROLE: Role = Role::new(RoleCategory::Leader, "orchestrator", 0);
 pub(super) const PARTICIPANT_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
 
-/// An event in a saga run. A fact about an order has the order ID as its first value, which duration measures
-/// use to match facts.
+/// An event that a saga run records in its trace. An event about an order lists the order ID first in its `#[values]`, because
+/// duration measurements pair up events by that value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// The orchestrator started, with `records` records and `open` unfinished orders in its saga log.
@@ -68,8 +68,9 @@ pub enum Fact {
     Known { key: IdempotencyKey },
     #[says("orchestrator {me} completes client {client}'s audit with a total balance of {total}")]
     Audited { client: ActorId, total: Coins },
-    /// The numbers of open orders and of those being compensated (`undoing`). `on_its_way` is the orchestrator's view of the
-    /// money in transit: the total price of the open orders that are no longer waiting for their charge.
+    /// The orchestrator's totals changed. `open` counts the unfinished orders, and `undoing` counts those of them that are being
+    /// compensated. `on_its_way` is its estimate of the money in transit: the total price of the open orders that are past the
+    /// charge step.
     #[says(
         "orchestrator {me} has {} ({undoing} being rolled back) and {on_its_way} coins in transit",
         pluralize(*open, "open order")

@@ -32,14 +32,14 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that a saga tolerates, and that chaos mode injects.
+/// The faults that a saga tolerates, which are also those that random fault injection uses.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard()
 }
 
-/// The guarantees that the lab claims: an order is either completed or fully compensated, money and seats are
-/// conserved, and orders make progress once all faults have healed. Isolation is not claimed, so an audit may
-/// miss money in transit.
+/// The guarantees that the saga should provide with these settings. Every order is completed or fully compensated, and money and
+/// seats are conserved. If the timeouts allow it, orders also finish once all faults have healed. Isolation is not guaranteed, so
+/// a read of all balances (an audit) may miss money in transit.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);

@@ -33,7 +33,8 @@ pub enum OutboxPayload {
 pub enum OrderStage {
     /// The orchestrator has requested this step and is waiting for its result.
     Doing(SagaStep),
-    /// This step is being compensated, whether or not it ran. The earlier steps follow in reverse order.
+    /// The order failed for the given reason, and the orchestrator is waiting for this step to be compensated. After a timeout,
+    /// the step may never have run. Earlier steps are compensated next, in reverse order.
     Undoing(SagaStep, RejectionReason),
 }
 
@@ -79,7 +80,8 @@ pub enum LogRecord {
     Move { order: OrderId, stage: OrderStage },
     /// An order finished.
     End { order: OrderId, ending: OrderOutcome },
-    /// A participant applied or rejected a step or compensation.
+    /// A participant applied or rejected the saga step or compensation identified by `key`. `change` is the new balance or seat
+    /// count, if one changed.
     Step {
         key: IdempotencyKey,
         outcome: StepOutcome,
@@ -88,7 +90,7 @@ pub enum LogRecord {
         /// discarded.
         settled: OrderId,
     },
-    /// An outbox message was acknowledged. Not forced, because losing this record only causes a resend.
+    /// An outbox message was acknowledged. This record needs no disk sync, because losing it only causes a resend.
     Arrived(IdempotencyKey),
 }
 
@@ -96,7 +98,7 @@ pub enum LogRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct AtomicLogWrite {
     pub record: LogRecord,
-    /// The outgoing message and its idempotency key, if the record causes one.
+    /// The message to add to the outbox in the same write as `record`, if any, with its idempotency key.
     pub parcel: Option<(IdempotencyKey, OutboxMessage)>,
 }
 
@@ -148,8 +150,8 @@ pub struct ClientSession {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct StepResult {
     pub outcome: StepOutcome,
-    /// How many times the step changed state: normally 1, or 0 if it was rejected or there was nothing to
-    /// compensate.
+    /// How many times the step changed a balance or seat count. It is normally 1, or 0 if the step was rejected or there was
+    /// nothing to compensate. More than 1 means that a duplicate was wrongly applied.
     pub times: u32,
 }
 
@@ -167,9 +169,9 @@ pub struct SagaLog {
     pub keys: SortedMap<IdempotencyKey, StepResult>,
     balances: SortedMap<Account, Coins>,
     free_seats_by_show: SortedMap<TheatreShow, u64>,
-    /// The number of seats sold at this participant by finished orders whose idempotency keys have been discarded.
+    /// The number of seats that this participant has sold to old orders, whose entries have been discarded from `keys`.
     pub sold: u64,
-    /// The highest low-water mark that this participant has logged. All orders with lower IDs have finished.
+    /// The order ID below which this participant knows that all orders have finished (its low-water mark).
     pub settled: OrderId,
     /// The messages that have not been acknowledged yet.
     pub outbox: SortedMap<IdempotencyKey, OutboxMessage>,
@@ -252,7 +254,8 @@ impl SagaLog {
         self.free_seats_by_show.get(&show).copied().unwrap_or(initial_seats)
     }
 
-    /// The accounts that have been written, with their balances.
+    /// The current balance of each account that a saga step has changed. Other accounts still have their initial balance and are
+    /// omitted.
     pub fn written_balances(&self) -> impl Iterator<Item = (Account, Coins)> {
         self.balances.iter().map(|(account, coins)| (*account, *coins))
     }

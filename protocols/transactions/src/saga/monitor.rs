@@ -31,7 +31,8 @@ impl TrackedOrder {
         Self { purchase, accepted_at, outcome: None, forward_and_compensation_counts: SortedMap::new() }
     }
 
-    /// Records that a step or compensation has been applied `apply_count` times, and checks that this is allowed.
+    /// Records that a step or compensation has been applied `apply_count` times. Reports a violation if that is more than once,
+    /// or if it contradicts the outcome of a finished order.
     fn record_step(&mut self, key: IdempotencyKey, apply_count: u32, report: &mut MonitorReport) {
         self.forward_and_compensation_counts.insert((key.step, key.undo), apply_count);
         report.violation_if(apply_count > 1, StepAppliedAtMostOnce, || {
@@ -87,7 +88,7 @@ struct ShardHoldings {
     free_seats: u64,
 }
 
-/// How often deadlines are checked while no fact arrives.
+/// How often the monitor checks for orders that have been open too long, even if no trace event prompts it.
 const DEADLINE_CHECK_INTERVAL: Span = Span::millis(250);
 
 #[derive(Clone, Debug, Default)]
@@ -96,11 +97,12 @@ pub struct Monitor {
     /// How long an order may stay open after all faults have healed.
     max_order_duration: Span,
     health: ClusterHealth,
-    /// When deadlines were last checked.
+    /// When the monitor last checked for orders that have been open too long.
     deadlines_checked_at: Time,
     /// The open orders and the most recently finished ones.
     orders: Arc<SortedMap<OrderId, TrackedOrder>>,
-    /// The number of seats sold by orders that are no longer tracked.
+    /// The number of seats sold to finished orders that have been evicted from `orders`. They still count towards the total of
+    /// seats.
     seats_sold_by_evicted_orders: u64,
     total_seats: u64,
     shard_totals: SortedMap<ActorId, ShardHoldings>,
@@ -203,7 +205,8 @@ impl Monitor {
         self.seats_sold_by_evicted_orders += removed.filter(TrackedOrder::occupies_seat).count() as u64;
     }
 
-    /// Updates the applied steps and accepted orders from the log that a node recovered.
+    /// Brings the monitor's records in line with the log that `node` recovered at startup. A crash may have lost a participant's
+    /// latest saga steps, or the orchestrator's latest orders.
     fn on_node_started(&mut self, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some((log, _)) = state.and_then(Actor::log_and_durable_count) else { return };
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
@@ -231,7 +234,8 @@ impl Monitor {
         }
     }
 
-    /// Records a participant's total money and free seats, and checks it for overdrafts.
+    /// Reports a violation for each of the participant's accounts that is overdrawn. Also records its total money and free seats,
+    /// for the check that both are conserved.
     fn check_shard_balances(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
             report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
@@ -258,7 +262,8 @@ impl Monitor {
         self.check_deadlines(at, report);
     }
 
-    /// Reports orders that have been open for too long since the last fault ended.
+    /// Reports a violation for each order that has been open for longer than `max_order_duration`. Only the time since the last
+    /// fault healed counts.
     fn check_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
         self.deadlines_checked_at = at;
         let Some(healthy_since) = self.health.healthy_since() else { return };

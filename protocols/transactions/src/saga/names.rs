@@ -20,7 +20,8 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     ORDER_LABELS,
 ];
 
-/// Rewords a purchase for display on the timeline: "jazz from rent" becomes "jazz seat (rent account)".
+/// Rewords a purchase for display on the timeline. For the show "jazz" and the account "rent", "jazz from rent" becomes "jazz
+/// seat (rent account)".
 const ORDER_LABELS: &[Name] = &[Name::reworded("{} from {}", "{} seat ({} account)")];
 
 const THEATRE_SHOW_FIELD_NAMES: &[Name] = &field_names_from_ids(super::order::THEATRE_SHOW_NAMES);

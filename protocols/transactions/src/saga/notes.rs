@@ -3,8 +3,8 @@
 use super::Settings;
 use sim::Parameters;
 
-/// Returns a warning for each setting that another one overrides or defeats. Each warning is a sentence that says what the run
-/// will actually do.
+/// Returns warnings about settings that conflict, such as a price above the initial balance. Each warning is a sentence that says
+/// what the run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { patience, price, opening, .. } = Settings::of(parameters);
     let requested = Settings::read(parameters).patience;

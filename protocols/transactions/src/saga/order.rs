@@ -29,13 +29,14 @@ impl TheatreShow {
         })
     }
 
-    /// The shard that sells this show's seats. Show `n` is placed on the same shard as account `n + 1`.
+    /// The participant that stores this show's free seats and handles its bookings. Shows are placed like accounts: show `n` is
+    /// on the same shard as account `n + 1`.
     pub fn selling_shard(self, placement: &AccountPlacement) -> ActorId {
         placement.shard_of(Account(self.0 + 1))
     }
 }
 
-/// A purchase: the show, the account to charge and the price.
+/// A purchase of one seat at a theatre show, with the account to charge and the price.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{show} from {account}")]
 pub struct Purchase {
@@ -69,9 +70,9 @@ pub enum ShopRequest {
 #[display("{it}")]
 pub struct OrderId(pub u64);
 
-/// A step of an order, which is a local transaction at one participant. The first two can be compensated.
-/// Once the second (the pivot) succeeds, the order can only complete, and the last step is retried until it
-/// succeeds.
+/// A step of an order, which runs as a local transaction at one participant. An order that fails before its seat booking is
+/// confirmed is undone by compensating the charge and the booking. After that point of no return (the pivot), paying the seller
+/// is retried until it succeeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum SagaStep {
     /// Debits the price from the buyer's account.

@@ -11,7 +11,8 @@ use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{DeadlineTimer, WriteAheadLog};
 use sim::prelude::*;
 
-/// A node's log, together with the relay that sends its outbox messages.
+/// A node's transactional outbox. It logs each outgoing message together with the state change that caused it, and resends the
+/// message until it is acknowledged.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Outbox {
     wal: WriteAheadLog<SagaLog>,
@@ -43,8 +44,8 @@ impl Outbox {
         self.wal.on_synced(sync);
     }
 
-    /// Commits a local transaction: forces `record` together with its outgoing message, which is sent once
-    /// both are durable.
+    /// Commits a local transaction by writing `record` and the `outgoing` message to the log atomically, and syncing the disk.
+    /// The message is sent once the write is durable.
     pub fn commit_with_message(
         &mut self,
         record: LogRecord,
@@ -75,7 +76,8 @@ impl Outbox {
         self.arm_resend_timer(context);
     }
 
-    /// Sends a message, without retries, once all forced records are durable.
+    /// Sends a message once, after all disk syncs started so far have completed. The message bypasses the outbox, so it is not
+    /// resent.
     pub fn send_when_durable(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
         self.wal.send_when_durable(to, message, context);
     }
@@ -96,7 +98,7 @@ impl Outbox {
         }
     }
 
-    /// Handles the relay timer by resending the messages that are overdue.
+    /// Resends the outbox messages whose acknowledgement is overdue.
     pub fn on_resend_timer(&mut self, context: &mut Context<'_>) {
         self.resend_timer.mark_fired();
         self.resend_overdue(context);

@@ -54,7 +54,8 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
     totals
 }
 
-/// The highest low-water mark in any of the `logs`. All orders with lower IDs have finished.
+/// Returns an order ID below which all orders have finished (a low-water mark). It is the highest such ID that any of the `logs`
+/// shows.
 fn finished_orders_low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
     let marks = logs.iter().map(|(node, log)| match *node == Settings::ORCHESTRATOR {
         true => orchestrator_low_water_mark(log),
@@ -63,8 +64,8 @@ fn finished_orders_low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
     marks.max().unwrap_or_default()
 }
 
-/// Returns the invariants that are violated now. Conservation is not checked while a node is down, because
-/// only its restart shows what it has lost.
+/// Returns the invariants that the cluster's current state violates, each with an explanation. The totals of money and seats are
+/// not checked while a node is down, because the writes that it lost are known only once it restarts.
 pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, String)> {
     let (logs, settings) = (node_logs(cluster), cluster.settings);
     let mut violations = Vec::new();

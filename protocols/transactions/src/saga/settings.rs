@@ -112,9 +112,9 @@ impl Settings {
         AccountPlacement { first: 2, shards, accounts, opening }
     }
 
-    /// How long an order may stay open after all faults have healed. This covers the saga deadline, resending
-    /// the messages lost to the fault, and the longest sequence of steps, each with a round trip and syncs on
-    /// both sides. It also allows for a sync that began while the disk was 100 times slower.
+    /// The longest that an order may stay open after all faults have healed. It adds up the saga deadline, two resend intervals
+    /// for lost messages, and the round trips and disk syncs of the longest sequence of steps. It also allows for one sync that
+    /// began during a slow-disk fault and takes 100 times as long.
     pub fn max_order_duration(&self) -> Span {
         self.patience + self.resend * 2 + (self.latency_max * 2 + self.sync_max * 4) * 5 + self.sync_max * 100
     }

@@ -21,7 +21,7 @@ use sim::prelude::*;
 pub struct Shard {
     id: ActorId,
     placement: AccountPlacement,
-    /// The number of shows, and the initial number of seats per show.
+    /// How many theatre shows there are across all participants, and how many seats each show starts with.
     show_count_and_capacity: (u8, u64),
     outbox: Outbox,
 }
@@ -49,7 +49,7 @@ impl Shard {
         balances(self.id, &self.placement, self.log())
     }
 
-    /// The number of free seats for each show that this participant sells.
+    /// The number of free seats for each theatre show whose seats this participant sells.
     pub fn free_seats(&self) -> impl Iterator<Item = (TheatreShow, u64)> {
         free_seats(self.id, &self.placement, self.show_count_and_capacity, self.log())
     }

@@ -12,7 +12,7 @@ use crate::bank::{Account, views_and_metrics as drawn};
 use sim::kit::inspector::*;
 use sim::view::Gauge;
 
-/// The maximum number of orders shown. The newest are kept.
+/// The maximum number of rows in the table of orders. It shows the newest orders.
 const MAX_SHOWN_ORDERS: usize = 12;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &SagaLog, view: &mut ActorView) {

@@ -16,7 +16,7 @@ const MAX_ORDERS_SCANNED_FOR_VIOLATION: usize = 16;
 
 type TimedTraceFacts<'a> = [(Time, ActorId, &'a Fact)];
 
-/// An order, reconstructed from the facts and the logs.
+/// How far an order has got, reconstructed for the diagram from the trace and the nodes' logs.
 struct OrderProgress {
     id: OrderId,
     purchase: Purchase,
@@ -117,7 +117,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     Whiteboard { panels: vec![messages, steps] }
 }
 
-/// The order that a fact is about.
+/// The ID of the order that a trace event concerns, or `None` if it does not concern a single order.
 fn order_id_mentioned_by(fact: &Fact) -> Option<OrderId> {
     use Fact::*;
     match fact {
@@ -188,8 +188,8 @@ fn sequence_diagram_message_label(kind: &'static str) -> Option<&'static str> {
     }
 }
 
-/// Builds the panel that shows the state of the three steps of `order` from top to bottom, with the compensations of the first
-/// two beside them. `violating_step` is the step or compensation to highlight as the cause of a violation.
+/// Draws the state of each step of `order`: charge, book and pay from top to bottom, with the refund and seat release beside
+/// them. `violating_step` is the step or compensation to highlight as the cause of a violation.
 fn steps_panel(
     settings: &Settings,
     logs: &LogsByNode<'_>,

@@ -21,8 +21,9 @@ enum AttemptPhase {
     SnapshotRead(Time),
     /// A read-write transaction is acquiring its locks and reading.
     Locking,
-    /// The transaction is being declined for insufficient funds, and the field is the household's combined balance. The client
-    /// releases its locks and checks that it held them throughout, since otherwise its reads may be inconsistent.
+    /// The client is releasing its locks, because the transaction would overdraw a household (a pair of accounts) with this
+    /// combined balance. It declines the transaction only if it held the locks throughout, since otherwise its reads may be
+    /// inconsistent.
     DecliningOverdraft(Coins),
     Committing,
 }
@@ -34,7 +35,7 @@ struct ClientAttempt {
     phase: AttemptPhase,
     /// For a read-only transaction, the index of the replica to read from in every group.
     read_replica_index: u16,
-    /// The groups that have not yet responded in this phase.
+    /// The indices of the Paxos groups that have not yet responded in this phase.
     awaited_groups: SortedSet<u16>,
     values_read: SortedMap<Account, LedgerEntries>,
     /// For each group, the ballot of the leader that granted the locks.
@@ -218,18 +219,21 @@ impl Requests for HouseholdClient {
     }
 }
 
-/// The coordinator group: the one that stores the first account written.
+/// The index of the Paxos group that coordinates the two-phase commit. It is the group that stores the first account written, or
+/// 0 for a read-only transaction.
 fn coordinator_group(request: &TransactionRequest, groups: GroupLayout) -> u16 {
     request.books.first().map_or(0, |(account, _)| groups.group_storing(*account))
 }
 
-/// The groups that store the transaction's read set.
+/// The indices of the Paxos groups that take part in the transaction. These store the accounts that it reads, which include all
+/// that it writes.
 fn participant_groups(request: &TransactionRequest, groups: GroupLayout) -> SortedSet<u16> {
     request.looks.iter().map(|account| groups.group_storing(*account)).collect()
 }
 
 impl HouseholdClient {
-    /// Sends each group its request for the current phase.
+    /// Sends or resends the current phase's request (read, commit or release locks) to the Paxos groups that store the
+    /// transaction's accounts.
     fn send_requests(&self, request: &TransactionRequest, context: &mut Context<'_>) {
         let Some(attempt) = &self.current_attempt else { return };
         let ClientAttempt { txn, phase, read_replica_index, awaited_groups, .. } = attempt;
