@@ -63,7 +63,7 @@ impl WidgetsBelowCanvas {
 /// the charts. Returns zero if no tab is shown.
 pub fn preferred_lab_view_height(state: &State) -> f32 {
     match state.active_lab_view() {
-        Some(strip) => strip::preferred_height(strip),
+        Some(strip) => strip::preferred_panel_height(strip),
         None if state.is_overview_shown() || state.active_view_id() == RULES_TAB_ID => {
             whiteboard::PREFERRED_WHITEBOARD_HEIGHT
         }
@@ -98,7 +98,7 @@ pub fn lab_view_ui(
     actions: &mut Vec<UiAction>,
 ) {
     let tabs = state.view_tab_ids();
-    widgets.lab_view_panel.set_lab_names(state.lab().names());
+    widgets.lab_view_panel.set_display_names(state.lab().names());
     if let Some(strip) = state.active_lab_view() {
         let version_word = state.lab().about().version;
         let shown = strip::LabViewPanelInputs {
@@ -121,7 +121,7 @@ pub fn lab_view_ui(
             playback: &state.playback,
             chosen: &chosen,
             tabs: &tabs,
-            time: main_timeline_inputs(state),
+            time: open_run_timeline_inputs(state),
             seconds_in_sight: is_timeline_visible,
         };
         actions.extend(widgets.time_series_panel.show(ui, &mut widgets.timeline, shown));
@@ -159,8 +159,7 @@ pub fn playback_timeline_ui(
     actions: &mut Vec<UiAction>,
 ) {
     // The markers for explanations and comparisons belong to the main run.
-    let markers =
-        if is_main_playback(state, playback) { state.analysis_timeline_markers() } else { Vec::new() };
+    let markers = if is_open_run(state, playback) { state.analysis_timeline_markers() } else { Vec::new() };
     widgets.timeline.set_displayed_run(playback, state.timeline_auto_fit_target(), state.is_beginner_mode());
     actions.extend(widgets.timeline.show_with_playback(
         ui,
@@ -169,12 +168,12 @@ pub fn playback_timeline_ui(
     ));
 }
 
-fn is_main_playback(state: &State, playback: &Playback) -> bool {
+fn is_open_run(state: &State, playback: &Playback) -> bool {
     std::ptr::eq(playback, &state.playback)
 }
 
 /// Returns the timeline's inputs for the open run, `state.playback`, as opposed to a run that it is compared with.
-fn main_timeline_inputs(state: &State) -> timeline::TimelineInputs<'_> {
+fn open_run_timeline_inputs(state: &State) -> timeline::TimelineInputs<'_> {
     timeline_inputs_for(state, &state.playback, &[])
 }
 
@@ -183,7 +182,7 @@ fn timeline_inputs_for<'a>(
     playback: &'a Playback,
     markers: &'a [(Time, String)],
 ) -> timeline::TimelineInputs<'a> {
-    let is_main = is_main_playback(state, playback);
+    let is_main = is_open_run(state, playback);
     let proof: &[OperationId] = match (playback.first_checked_guarantee_verdict(), playback.counterexample())
     {
         (LiveVerdict::Broken { .. }, Some(evidence)) => &evidence.operations,

@@ -28,7 +28,7 @@ pub enum CommandCategory {
     /// Commands that inject a fault into the selected node or client, or heal faults.
     Faults,
     /// Commands on the whole run, such as undo, copy link and run until.
-    WholeRun,
+    RunActions,
     /// Commands that open pages and panels or change the app's appearance.
     Window,
 }
@@ -38,7 +38,7 @@ impl CommandCategory {
     pub const ALL: &'static [CommandCategory] = &[
         CommandCategory::Playback,
         CommandCategory::Faults,
-        CommandCategory::WholeRun,
+        CommandCategory::RunActions,
         CommandCategory::Window,
     ];
 
@@ -47,7 +47,7 @@ impl CommandCategory {
         match self {
             CommandCategory::Playback => "Time",
             CommandCategory::Faults => "Faults",
-            CommandCategory::WholeRun => "Run",
+            CommandCategory::RunActions => "Run",
             CommandCategory::Window => "Window",
         }
     }
@@ -132,27 +132,27 @@ commands! {
     HealAllFaults: "heal", "Heal everything", "End all partitions and other faults, and restart crashed nodes", Faults,
         [unmodified_shortcut(Key::H)], Some(Icon::Restart);
 
-    Undo: "undo", "Undo", "Undo the last change and keep its outcome as a branch", WholeRun,
+    Undo: "undo", "Undo", "Undo the last change and keep its outcome as a branch", RunActions,
         [ctrl_or_cmd_shortcut(Key::Z)], Some(Icon::Undo);
-    Redo: "redo", "Redo", "Redo the last change that you undid", WholeRun,
+    Redo: "redo", "Redo", "Redo the last change that you undid", RunActions,
         [KeyboardShortcut::new(Modifiers::COMMAND.plus(Modifiers::SHIFT), Key::Z), ctrl_or_cmd_shortcut(Key::Y)], Some(Icon::Redo);
-    CopyLink: "copy_link", "Copy link", "Copy a link that opens this run at this moment", WholeRun,
+    CopyLink: "copy_link", "Copy link", "Copy a link that opens this run at this moment", RunActions,
         [ctrl_or_cmd_shortcut(Key::C)], Some(Icon::Link);
-    AddCaption: "tell", "Add a caption …", "Write the caption that people see when they open a link to this run", WholeRun, [], None;
-    Export: "export", "Export …", "Save the space-time diagram, or a log for another viewer, as a file", WholeRun,
+    AddCaption: "tell", "Add a caption …", "Write the caption that people see when they open a link to this run", RunActions, [], None;
+    Export: "export", "Export …", "Save the space-time diagram, or a log for another viewer, as a file", RunActions,
         [ctrl_or_cmd_shortcut(Key::S)], None;
-    RunUntil: "run_until", "Run until …", "Play the run until a condition is true", WholeRun, [unmodified_shortcut(Key::U)], Some(Icon::Flag);
-    ShowCommandList: "commands", "Commands", "View and edit the commands in this run", WholeRun,
+    RunUntil: "run_until", "Run until …", "Play the run until a condition is true", RunActions, [unmodified_shortcut(Key::U)], Some(Icon::Flag);
+    ShowCommandList: "commands", "Commands", "View and edit the commands in this run", RunActions,
         [unmodified_shortcut(Key::E)], None;
-    ShowLabSettings: "parameters", "Settings and planted bugs", "Change the lab's settings, potholes (planted bugs) and seed", WholeRun,
+    ShowLabSettings: "parameters", "Settings and planted bugs", "Change the lab's settings, potholes (planted bugs) and seed", RunActions,
         [unmodified_shortcut(Key::O)], Some(Icon::Gear);
     SearchForViolation: "break_it", "Break something",
-        "Open a ready-made failure, or search for a run that violates a guarantee", WholeRun,
+        "Open a ready-made failure, or search for a run that violates a guarantee", RunActions,
         [unmodified_shortcut(Key::B)], Some(Icon::Lightning);
-    EditProgram: "program", "Your program", "Edit the program that the nodes run", WholeRun, [], None;
-    CompareSideBySide: "beside", "Side by side", "Compare this run with another lab or setting under the same faults", WholeRun,
+    EditProgram: "program", "Your program", "Edit the program that the nodes run", RunActions, [], None;
+    CompareSideBySide: "beside", "Side by side", "Compare this run with another lab or setting under the same faults", RunActions,
         [unmodified_shortcut(Key::V)], None;
-    SendRequest: "client", "Send a request", "Send a client request manually", WholeRun, [unmodified_shortcut(Key::A)], Some(Icon::Hand);
+    SendRequest: "client", "Send a request", "Send a client request manually", RunActions, [unmodified_shortcut(Key::A)], Some(Icon::Hand);
 
     OpenCommandPalette: "palette", "Search", "Search labs, lessons, faults and commands", Window,
         [ctrl_or_cmd_shortcut(Key::P), ctrl_or_cmd_shortcut(Key::K), unmodified_shortcut(Key::Slash)], Some(Icon::Search);

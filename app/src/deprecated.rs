@@ -87,7 +87,7 @@ macro_rules! aliases {
     } };
     (background::forecast) => { sim::renamed! {
         impl BackgroundFailureForecast {
-            fn fate(&self) -> &FailureForecaster => estimator;
+            fn fate(&self) -> &FailureForecaster => forecaster;
             fn is_working(&self) -> bool => is_running;
         }
     } };
@@ -183,7 +183,7 @@ macro_rules! aliases {
             fn at(&self, fraction: f32) -> Pos2 => point_at;
             fn heading(&self, fraction: f32) -> Vec2 => direction_at;
             fn points(&self) -> Vec<Pos2> => polyline_points;
-            fn meets(&self, polyline: &[Pos2]) -> Option<f32> => first_intersection;
+            fn meets(&self, polyline: &[Pos2]) -> Option<f32> => first_crossing_fraction;
             fn distance(&self, point: Pos2) -> f32 => distance_to;
         }
     } };
@@ -263,14 +263,14 @@ macro_rules! aliases {
         impl ElementOutline {
             fn depth(&self, other: &ElementOutline) -> f32 => overlap_depth;
             fn depth_in(&self, rect: Rect) -> f32 => overlap_depth_with_rect;
-            fn heights(&self, x_range: Rangef) -> (f32, f32) => y_extent_within;
+            fn heights(&self, x_range: Rangef) -> (f32, f32) => top_and_bottom_within;
             fn holds(&self, rect: Rect) -> bool => contains_rect;
         }
     } };
     (canvas::partition) => { sim::renamed! {
         use Pair => ActorPair;
         fn crossing(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32, f32)> => segment_intersection_fractions;
-        fn meets(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> => first_intersection;
+        fn meets(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> => first_crossing_fraction;
         fn distance(point: Pos2, argument1: [Pos2; 2]) -> f32 => distance_to_segment;
         fn commands(links: &[ActorPair], crossed_links: &[ActorPair]) -> Vec<Command> => partition_commands;
         fn cut_off(actors: &[ActorId], all_actors: &[ActorId]) -> Option<Command> => isolate_command;
@@ -372,7 +372,7 @@ macro_rules! aliases {
         fn pressed(context: &Context, letter_shortcuts_enabled: bool) -> PressedShortcuts => take_pressed_shortcuts;
         impl CommandCategory {
             Time => Playback;
-            Run => WholeRun;
+            Run => RunActions;
             const fn name(self) -> &'static str => display_name;
         }
         impl Command {
@@ -609,7 +609,7 @@ macro_rules! aliases {
             fn dare(&mut self) => record_startup_attempt;
             fn rest(&mut self) => clear_startup_attempt;
             fn painted(&mut self) -> bool => record_painted_frame;
-            fn goes_on(&mut self) -> bool => try_recover_from_panic;
+            fn goes_on(&mut self) -> bool => record_panic;
             fn set_aside(&mut self, saved: &SavedState) -> String => back_up_state_after_panic;
             fn forget_aside(&mut self) => delete_backup;
             fn keep_changes(&mut self, state: &mut State) => save_if_changed;
@@ -630,7 +630,7 @@ macro_rules! aliases {
             fn place(&self, rect: Rect) -> ChartLayout => lay_out;
             fn bars(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> => bar_rects;
             fn is_numbered(&self) -> bool => curves_need_number_badges;
-            fn ticks(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) => y_and_x_ticks;
+            fn ticks(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) => tick_values;
             fn names(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> => lay_out_category_labels;
             fn height_tick(&self, value: f64) -> String => y_tick_label;
             fn axis_words(&self) -> (String, String) => axis_titles;
@@ -700,7 +700,7 @@ macro_rules! aliases {
         impl App {
             #[cfg(not(target_arch = "wasm32"))] fn open_written(&mut self, content: UserLessonContent, path: std::path::PathBuf) => open_lesson_and_watch_file;
             fn on(state: State) -> App => from_state;
-            fn link(&self) -> String => run_link;
+            fn link(&self) -> String => link_to_current_run;
             fn frame(&mut self, ui: &mut Ui) => run_frame;
         }
     } };
@@ -781,7 +781,7 @@ macro_rules! aliases {
         fn derived(run: &Run, variation: &ComparisonVariation) -> Result<(Run, usize), String> => derive_compared_run;
         fn name(variation: &ComparisonVariation, variant_lab: &'static dyn Lab) -> String => compared_run_title;
         impl SideBySideComparison {
-            fn change(&self) -> &ComparisonVariation => variation;
+            fn change(&self) -> &ComparisonVariation => difference_from_original;
             fn other(&self) -> &Playback => compared_run_playback;
             fn left_out(&self) -> usize => unsupported_command_count;
             fn inside(&self) -> Option<&FirstDifferenceBetweenRuns> => first_trace_difference;
@@ -969,7 +969,7 @@ macro_rules! aliases {
     (state::lesson_control) => { sim::renamed! {
         impl State {
             fn is_held(&self) -> bool => is_prediction_pending;
-            fn shows(&self, part: &str) -> bool => is_ui_element_revealed;
+            fn shows(&self, part: &str) -> bool => lesson_allows_ui_element;
             fn is_plain(&self) -> bool => is_beginner_mode;
             fn name_of(&self, actor: ActorId) -> String => actor_display_name;
             fn reveal_for_the_lesson(&mut self) => reveal_panels_for_lesson_step;
@@ -1157,7 +1157,7 @@ macro_rules! aliases {
         use Shown => LabViewPanelInputs;
         struct StripPanel => LabViewPanel;
         const HEAD: f32 => HEADER_HEIGHT;
-        fn height(strip: &StatePanel) -> f32 => preferred_height;
+        fn height(strip: &StatePanel) -> f32 => preferred_panel_height;
         fn head_height(ui: &Ui, tab_count: usize) -> f32 => header_height;
         fn head_ui(ui: &mut Ui, labels: &mut LabelCache, header_rect: Rect, title: &str, legend: &str, tabs: &[&str], actions: &mut Vec<UiAction>) => show_header;
         use scale => clock_offsets;
@@ -1340,7 +1340,7 @@ macro_rules! aliases {
         impl<'a> TimelinePainter<'a> {
             fn flush(&mut self) => flush_shapes_and_icons;
             fn clipped(&mut self, clip: Rect, paint: impl FnOnce(&mut TimelinePainter<'_>)) => with_clip;
-            fn is_free(&self, rect: Rect) -> bool => is_area_free;
+            fn is_free(&self, rect: Rect) -> bool => is_clear_of_labels;
             fn text_if_free(&mut self, kind: PaintedElementKind, argument1: (Pos2, Align2), style: LabelStyle, text: &str, colour: Color32) -> bool => paint_text_unless_overlapping;
             fn ticks(&mut self, y: f32, bottom: f32) => paint_time_ticks;
             fn names(&mut self, story: &TimelineData, right_x: f32, is_simplified: bool, is_selected: impl Fn(sim::ActorId) -> bool) => paint_lane_names;

@@ -137,7 +137,7 @@ fn render_timeline_png(
         )
     };
     let mut timeline = Timeline::default();
-    timeline.set_lab_names(source.trace.names());
+    timeline.set_display_names(source.trace.names());
     let image = raster::take_screenshot(
         ScreenshotOptions { size, scale: PNG_PIXELS_PER_POINT, theme, frames: 3 },
         |ui| {

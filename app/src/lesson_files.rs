@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use lessons::file::MAX_FILE_BYTES;
+use lessons::file::MAX_LESSON_FILE_BYTES;
 use lessons::folder::COURSE_FILE_NAME;
 use lessons::{CourseFileKind, LessonFolder};
 
@@ -25,13 +25,13 @@ pub fn read_lesson_texts_by_name(path: &Path) -> Result<Vec<(String, String)>, S
         let name = file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
         let cannot = |why: String| format!("{}: {why}", file.display());
         let length = fs::metadata(&file).map_err(|error| cannot(error.to_string()))?.len();
-        if length > MAX_FILE_BYTES as u64 {
+        if length > MAX_LESSON_FILE_BYTES as u64 {
             if path.is_dir() {
                 continue;
             }
             return Err(cannot(format!(
                 "the file is too large for a lesson (the limit is {} kB)",
-                MAX_FILE_BYTES / 1000
+                MAX_LESSON_FILE_BYTES / 1000
             )));
         }
         let bytes = fs::read(&file).map_err(|error| cannot(error.to_string()))?;

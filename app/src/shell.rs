@@ -241,7 +241,7 @@ impl App {
     }
 
     /// The state of the Overview tab, which shows the lab's diagram, as of the last frame. For tests.
-    pub fn last_painted_overview_tab(&self) -> &crate::whiteboard::OverviewTab {
+    pub fn last_painted_overview_diagram(&self) -> &crate::whiteboard::OverviewTab {
         self.panel_states.lower_panes.overview_tab()
     }
 
@@ -251,7 +251,7 @@ impl App {
     }
 
     /// The link to the run at the current time, without the leading `#`.
-    pub fn run_link(&self) -> String {
+    pub fn link_to_current_run(&self) -> String {
         self.state.playback.shareable_link()
     }
 
@@ -275,7 +275,7 @@ impl App {
         self.handle_presenter_remote_keys(&context);
         self.handle_shortcuts(&context);
         self.exit_presentation_on_escape(&context);
-        self.open_incoming_files(&context);
+        self.open_downloaded_or_dropped_files(&context);
         #[cfg(not(target_arch = "wasm32"))]
         self.reload_watched_file(&context);
         self.advance_playback_and_timers(&context);
@@ -299,7 +299,7 @@ impl App {
     }
 
     /// Handles finished server requests, and opens dropped files such as runs and histories.
-    fn open_incoming_files(&mut self, context: &Context) {
+    fn open_downloaded_or_dropped_files(&mut self, context: &Context) {
         for arrived in server_requests::take_fetch_results() {
             match arrived {
                 ServerResponse::File { name, bytes } => self.state.on_file_fetched(&name, bytes),
@@ -602,7 +602,7 @@ impl App {
         use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
         let Err(panic) = catch_unwind(AssertUnwindSafe(|| frame(self, ui))) else { return };
         let Some(persister) = self.persister.as_mut() else { resume_unwind(panic) };
-        if !persister.try_recover_from_panic() {
+        if !persister.record_panic() {
             resume_unwind(panic);
         }
         let backup = persister.back_up_state_after_panic(&self.state.to_saved_state());

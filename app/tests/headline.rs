@@ -26,7 +26,7 @@ fn headline_at_end(run: Run) -> (Verdict, String) {
     let end = RunPosition::end_of(run.end);
     let mut playback = Playback::new(run);
     playback.seek(end);
-    while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
     let headline = VerdictHeadline::for_playback(&playback);
     (headline.verdict, headline.words)
 }

@@ -307,10 +307,10 @@ fn a_copied_link_opens_the_same_moment() {
     pass(&mut window, 2);
     window.state_mut().open_link(&format!("#{link}")).expect("the link reads");
     window.run();
-    assert_eq!(window.state().run_link(), link);
+    assert_eq!(window.state().link_to_current_run(), link);
     assert_eq!(status(&window, 2), ActorStatus::Down);
     assert!(window.state_mut().open_link("#nonsense").is_err());
-    assert_eq!(window.state().run_link(), link, "nothing was lost");
+    assert_eq!(window.state().link_to_current_run(), link, "nothing was lost");
 }
 
 #[test]

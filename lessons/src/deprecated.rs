@@ -77,7 +77,7 @@ macro_rules! aliases {
     } };
     (file) => { sim::renamed! {
         const WORDS_LIMIT: usize => MAX_PROSE_WORDS_PER_STEP;
-        const SIZE_LIMIT: usize => MAX_FILE_BYTES;
+        const SIZE_LIMIT: usize => MAX_LESSON_FILE_BYTES;
         const PARTS: &[&str] => REVEALABLE_UI_ELEMENTS;
         struct Step => LessonStep;
         struct Lines => StepInstructionLineNumbers;

@@ -12,10 +12,10 @@ const MAX_DRAFTED_STEPS: usize = 20;
 /// The simulated time between the run's last command and the draft's final question, which asks whether a guarantee held. The
 /// wait is shorter if the run ends first.
 const WAIT_AFTER_LAST_COMMAND: Span = Span::secs(5);
-/// The maximum number of calls to `Playback::advance_pending_work` while waiting for the consistency checkers to decide whether
+/// The maximum number of calls to `Playback::advance_seek_and_checks` while waiting for the consistency checkers to decide whether
 /// the run violated a guarantee.
 const MAX_CONSISTENCY_CHECKER_POLLS: u32 = 200;
-/// The event budget for each call to `Playback::advance_pending_work` while waiting for the consistency checkers.
+/// The event budget for each call to `Playback::advance_seek_and_checks` while waiting for the consistency checkers.
 const EVENTS_PER_CHECKER_POLL: u64 = 100_000;
 
 /// The placeholder sentences that the teacher should replace.
@@ -153,7 +153,7 @@ fn draft_closing_question_step(playback: &mut Playback) -> String {
     let end = (from + WAIT_AFTER_LAST_COMMAND).min(playback.run().end);
     playback.seek(RunPosition::end_of(end));
     for _ in 0..MAX_CONSISTENCY_CHECKER_POLLS {
-        if playback.advance_pending_work(EVENTS_PER_CHECKER_POLL) == run::PlaybackProgress::Done {
+        if playback.advance_seek_and_checks(EVENTS_PER_CHECKER_POLL) == run::PlaybackProgress::Done {
             break;
         }
     }

@@ -51,7 +51,7 @@ use std::fmt;
 /// The maximum number of words in a step's prose.
 pub const MAX_PROSE_WORDS_PER_STEP: usize = 60;
 /// The maximum size of a lesson or assignment file, in bytes.
-pub const MAX_FILE_BYTES: usize = 200_000;
+pub const MAX_LESSON_FILE_BYTES: usize = 200_000;
 /// The maximum number of steps. Opening a link to the last step has to replay all the earlier ones.
 const MAX_STEPS_PER_LESSON: usize = 60;
 /// The largest `N` allowed in a step's `search N` action, which tests a program in `N` generated runs.
@@ -269,8 +269,8 @@ impl Lesson {
     /// # Errors
     /// Returns the line number and what was expected there.
     pub fn parse(id: &str, text: &str) -> Result<Self, LessonFileError> {
-        if text.len() > MAX_FILE_BYTES {
-            let reason = format!("the file is larger than the limit of {MAX_FILE_BYTES} bytes");
+        if text.len() > MAX_LESSON_FILE_BYTES {
+            let reason = format!("the file is larger than the limit of {MAX_LESSON_FILE_BYTES} bytes");
             return Err(LessonFileError { file: display_file_name(id), line: 1, reason });
         }
         let text = crate::markdown::without_comments(text.trim_start_matches('\u{feff}'));

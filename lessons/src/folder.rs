@@ -3,7 +3,7 @@
 //! A folder may contain `course.md`, with a `# ` title followed by a list of the lesson files in order. Without it, the title is
 //! the folder's name, and lessons are sorted by the number in `path:` and then by file name.
 
-use crate::file::{Lesson, LessonFileError, MAX_FILE_BYTES};
+use crate::file::{Lesson, LessonFileError, MAX_LESSON_FILE_BYTES};
 use crate::header::display_file_name;
 use crate::markdown::{BULLET_CHARS, without_comments};
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ pub const COURSE_FILE_NAME: &str = "course.md";
 /// The maximum number of lessons in a course.
 pub const MAX_COURSE_LESSONS: usize = 100;
 /// The maximum total size of a course, in bytes. It has to fit in a browser's storage.
-pub const MAX_COURSE_BYTES: usize = 5 * MAX_FILE_BYTES;
+pub const MAX_COURSE_BYTES: usize = 5 * MAX_LESSON_FILE_BYTES;
 
 /// The kinds of file that a teacher can write for a course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
 /// The maximum number of events to simulate while waiting for a condition to become true. The same number is used as the batch
-/// size when a run is replayed with `Playback::advance_pending_work`.
+/// size when a run is replayed with `Playback::advance_seek_and_checks`.
 const CONDITION_WAIT_EVENT_BUDGET: u64 = 300_000;
 
 /// The learner's phase within a step.
@@ -281,7 +281,7 @@ impl LessonSession {
             self.restore_checkpoint(self.step_index, playback);
             if self.solution_uses_learner_program() {
                 playback.set_program(program);
-                while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
+                while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET)
                     != run::PlaybackProgress::Done
                 {}
             }
@@ -688,7 +688,7 @@ impl LessonSession {
                     playback
                         .set_parameter(&format!("{parameter}={value}"))
                         .map_err(|e| wrong(e.to_string()))?;
-                    while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
+                    while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET)
                         != run::PlaybackProgress::Done
                     {}
                 } else {
@@ -706,7 +706,7 @@ impl LessonSession {
                     }
                 };
                 playback.set_program(code);
-                while playback.advance_pending_work(CONDITION_WAIT_EVENT_BUDGET)
+                while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET)
                     != run::PlaybackProgress::Done
                 {}
             }

@@ -21,7 +21,7 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let mut vocabulary = KnownLabNames::new(&run);
     lesson.programs.iter().for_each(|(_, text)| vocabulary.append_node_program_text(text));
-    extend_vocabulary_from_solution_run(lesson, &mut vocabulary);
+    add_names_from_solution(lesson, &mut vocabulary);
     let mut warnings = Vec::new();
     for step in &lesson.steps {
         for (line, condition, _) in step_expressions(step) {
@@ -35,7 +35,7 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
 
 /// Plays the lesson's solution and adds the names that appear in the run to `vocabulary`. Returns `None` as soon as playing
 /// cannot continue; a solution that fails is reported by `check`, not here.
-fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut KnownLabNames) -> Option<()> {
+fn add_names_from_solution(lesson: &LessonHandle, vocabulary: &mut KnownLabNames) -> Option<()> {
     let (mut session, mut playback) = LessonSession::begin(lesson.clone()).ok()?;
     session.skip_solution_program_tests();
     while let Some(step) = lesson.steps.get(session.step_index()) {

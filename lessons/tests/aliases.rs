@@ -13,7 +13,7 @@ fn parse(lines: &str) -> Run {
 fn at(run: Run, millis: u64) -> Playback {
     let mut playback = Playback::new(run);
     playback.seek(RunPosition::end_of(Time::millis(millis)));
-    while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
     playback
 }
 

@@ -68,10 +68,7 @@ macro_rules! conformance {
 
         #[test]
         fn every_pothole_violates_only_what_it_declares() {
-            $crate::conformance::assert_potholes_violate_declared_guarantees(
-                &$lab,
-                $crate::RECORDED_RUNS_FOLDER,
-            );
+            $crate::conformance::assert_planted_bugs_are_detected(&$lab, $crate::RECORDED_RUNS_FOLDER);
         }
 
         #[test]

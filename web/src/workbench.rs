@@ -11,13 +11,13 @@ pub fn create_app(cc: &eframe::CreationContext<'_>, link: Option<&str>) -> Potho
 }
 
 /// Simulates the run that the JSON `request` describes, without showing it in the app. Returns the result, or an error, as JSON.
-pub fn run_json_request(request: &str) -> String {
+pub fn simulate_json_request(request: &str) -> String {
     run::run_json_request(request, catalog::labs())
 }
 
 impl Workbench for potholes::App {
     fn link(&self) -> String {
-        potholes::App::run_link(self)
+        potholes::App::link_to_current_run(self)
     }
 
     fn state_json(&self) -> String {

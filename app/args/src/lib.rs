@@ -150,7 +150,7 @@ pub enum CliCommand {
     #[command(after_help = FAULT_COMMANDS_HELP)]
     Run {
         #[command(flatten)]
-        what: RunSpecArgs,
+        what: RunSelectionArgs,
         #[command(flatten)]
         to: RunOutputOptions,
     },
@@ -313,7 +313,7 @@ pub struct ServeArgs {
 
 /// A run, in words.
 #[derive(Debug, Clone, Default, Args)]
-pub struct RunSpecArgs {
+pub struct RunSelectionArgs {
     /// The ID of the lab to run (see `potholes labs`). To start from an existing run instead, pass a link, a saved run,
     /// an assignment or a lesson. With --bin, the default is the `yours` lab.
     #[arg(
@@ -381,7 +381,7 @@ pub struct ProgramOptions {
 #[derive(Debug, Clone, Args)]
 pub struct DebugArgs {
     #[command(flatten)]
-    pub what: RunSpecArgs,
+    pub what: RunSelectionArgs,
     /// The node whose inputs to replay, such as n2.
     #[arg(long, value_name = "NODE")]
     pub node: String,
@@ -426,7 +426,7 @@ pub struct RunOutputOptions {
 #[derive(Debug, Clone, Args)]
 pub struct SweepArgs {
     #[command(flatten)]
-    pub what: RunSpecArgs,
+    pub what: RunSelectionArgs,
     /// The range of seeds to run, from A up to but not including B.
     #[arg(long, value_name = "A..B")]
     pub seeds: String,
@@ -450,7 +450,7 @@ pub struct SweepArgs {
 #[derive(Debug, Clone, Args)]
 pub struct ViolationSearchArgs {
     #[command(flatten)]
-    pub what: RunSpecArgs,
+    pub what: RunSelectionArgs,
     /// The guarantee to violate, as listed by `potholes lab LAB`, or "any".
     #[arg(long, value_name = "GUARANTEE", default_value = "any")]
     pub guarantee: String,

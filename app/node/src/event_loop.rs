@@ -98,7 +98,7 @@ enum ScheduledAction {
     /// Restart a random Kafka client.
     RestartClient,
     /// The Kafka client with this index polls again, because its last poll at the end of the run returned nothing.
-    RetryFinalRead(usize),
+    RetryFinalReadOfClient(usize),
 }
 
 /// Returns a message body, truncated for display.
@@ -467,7 +467,7 @@ impl<'a> EventLoop<'a> {
     fn on_scheduled_action(&mut self, scheduled_at: u64, action: ScheduledAction) {
         match action {
             ScheduledAction::SendRequest => self.send_next_request(scheduled_at),
-            ScheduledAction::RetryFinalRead(worker) => self.send_final_read(worker),
+            ScheduledAction::RetryFinalReadOfClient(worker) => self.send_final_read(worker),
             ScheduledAction::RequestTimeout(worker, message) => self.on_request_timeout(worker, message),
             ScheduledAction::InjectOrHealFault => self.inject_or_heal_fault(scheduled_at),
             ScheduledAction::NextPhase => self.enter_next_phase(),

@@ -54,7 +54,7 @@ impl FinishedRun {
             return Ok(ImportedHistory::from_history(None, History::new(), Vec::new(), &|_| None));
         }
         // The echo workload has no model, and any model can parse its history.
-        let model = self.report.workload.model_name().parse().unwrap_or(DataModelName::Kv);
+        let model = self.report.workload.checker_model_name().parse().unwrap_or(DataModelName::Kv);
         let options = HistoryReadOptions {
             format: Some(Format::Edn),
             model: Some(model),

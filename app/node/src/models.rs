@@ -43,7 +43,7 @@ impl FinishedRun {
     pub fn check_models_lacking_equivalent_guarantee(&mut self, models: &[Model], interrupted: &AtomicBool) {
         let models: Vec<Model> =
             models.iter().copied().filter(|model| guarantee_for_model(*model).is_none()).collect();
-        let data_model = self.report.workload.model_name().parse::<DataModelName>();
+        let data_model = self.report.workload.checker_model_name().parse::<DataModelName>();
         if models.is_empty() || !data_model.is_ok_and(|model| model.is_transactional()) {
             return;
         }
@@ -71,7 +71,7 @@ impl FinishedRun {
                         let name = operation.name.as_deref().unwrap_or(&operation.client);
                         format!(
                             "{name} on {}: {}",
-                            self.node_of(operation).unwrap_or("a node"),
+                            self.node_that_received(operation).unwrap_or("a node"),
                             operation.label
                         )
                     });

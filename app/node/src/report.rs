@@ -177,7 +177,7 @@ impl FinishedRun {
             messages: message_log.stats_with_per_request_averages(asked),
             elements: parsed_history
                 .as_ref()
-                .filter(|_| config.workload.model_name() == "set")
+                .filter(|_| config.workload.checker_model_name() == "set")
                 .and_then(statistics::compute_set_element_stats),
             open: early_end_reason
                 .map(|why| format!("the run ended early: {why}"))
@@ -205,7 +205,7 @@ impl FinishedRun {
 
     /// Returns the name of the node that received `operation`, which is part of a counterexample to a guarantee. Returns `None`
     /// if the node is not known.
-    pub fn node_of(&self, operation: &CounterexampleOperation) -> Option<&str> {
+    pub fn node_that_received(&self, operation: &CounterexampleOperation) -> Option<&str> {
         let node = self.node_by_event_index.get(&u64::try_from(operation.index?).ok()?)?;
         Some(&self.participant_names[*node as usize])
     }
@@ -232,7 +232,7 @@ impl FinishedRun {
         for (claim_index, claim) in self.report.claims.iter().enumerate() {
             for (index, operation) in claim.evidence.iter().flat_map(|proof| &proof.operations).enumerate() {
                 let entry = &mut document["claims"][claim_index]["evidence"]["operations"][index];
-                entry["node"] = json!(self.node_of(operation));
+                entry["node"] = json!(self.node_that_received(operation));
                 entry["fault"] = json!(self.first_fault_active_during(operation));
             }
         }

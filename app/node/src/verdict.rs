@@ -40,7 +40,7 @@ pub(crate) fn check_history(
     interrupted: &AtomicBool,
 ) -> HistoryCheckResult {
     let workload = config.workload;
-    let Ok(model) = workload.model_name().parse() else { return HistoryCheckResult::default() };
+    let Ok(model) = workload.checker_model_name().parse() else { return HistoryCheckResult::default() };
     let (text, lines) = recorder.history_text_for_checker();
     let options =
         HistoryReadOptions { format: Some(Format::Edn), model: Some(model), ..HistoryReadOptions::default() };

@@ -8,7 +8,7 @@ use workers::ForecastWorkerPool;
 /// Estimates, in the background, when a run's failure became inevitable, by replaying the run from many points with different
 /// random choices. Dropping it cancels the replays.
 pub struct BackgroundFailureForecast {
-    estimator: FailureForecaster,
+    forecaster: FailureForecaster,
     is_stopped: bool,
     #[cfg(not(target_arch = "wasm32"))]
     workers: Option<ForecastWorkerPool>,
@@ -24,17 +24,17 @@ impl BackgroundFailureForecast {
             workers: (!plan.is_empty()).then(|| ForecastWorkerPool::start(&plan)),
             #[cfg(target_arch = "wasm32")]
             time_slicer: super::spare::TimeSlicer::default(),
-            estimator: FailureForecaster::new(plan),
+            forecaster: FailureForecaster::new(plan),
         }
     }
 
     /// Returns the estimator, which holds the failure probabilities estimated from the replays finished so far.
-    pub fn estimator(&self) -> &FailureForecaster {
-        &self.estimator
+    pub fn forecaster(&self) -> &FailureForecaster {
+        &self.forecaster
     }
 
     pub fn is_running(&self) -> bool {
-        !self.is_stopped && !self.estimator.is_done()
+        !self.is_stopped && !self.forecaster.is_done()
     }
 
     /// Advances the replays without blocking for long, and returns whether work remains. On the desktop it only collects the
@@ -49,9 +49,9 @@ impl BackgroundFailureForecast {
             // The workers already use every core, so this thread is left to the UI.
             let _ = events_per_slice;
             if let Some(workers) = &self.workers {
-                workers.drain_results_into(&mut self.estimator);
+                workers.drain_results_into(&mut self.forecaster);
             }
-            if self.estimator.is_done() {
+            if self.forecaster.is_done() {
                 self.workers = None;
             }
         }

@@ -22,7 +22,7 @@ impl FailureSearchStatus {
     fn from_search(search: &FailureSearch, has_ended: bool) -> Self {
         Self {
             progress: search.progress(),
-            tried: search.run_and_event_counts(),
+            tried: search.total_runs_and_events(),
             best: search.smallest_failure(),
             ended: has_ended || search.is_done(),
         }
@@ -39,14 +39,14 @@ pub struct SearchAttemptCounts {
     pub generated_run_count: u64,
     /// The progress of trying each possible fault on its own, in a separate copy of the run that the search started from. `None`
     /// if the search has not listed those faults, for example because that run is too long.
-    pub single_fault_coverage: Option<SingleFaultCoverage>,
+    pub single_fault_progress: Option<SingleFaultCoverage>,
 }
 
 impl SearchAttemptCounts {
     fn from_search(search: &FailureSearch) -> Self {
         Self {
             generated_run_count: search.generated_run_count(),
-            single_fault_coverage: search.single_fault_coverage(),
+            single_fault_progress: search.single_fault_coverage(),
         }
     }
 }

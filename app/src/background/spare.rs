@@ -12,12 +12,12 @@ const FRAME_BUDGET_RANGE_MS: [f64; 2] = [6.0, 60.0];
 /// slice ended, so the work and the UI share the thread about equally.
 pub struct TimeSlicer {
     /// When the previous slice ended, in milliseconds since the Unix epoch.
-    last_slice_ended_at_ms: f64,
+    last_work_ended_at_ms: f64,
 }
 
 impl Default for TimeSlicer {
     fn default() -> Self {
-        Self { last_slice_ended_at_ms: js_sys::Date::now() }
+        Self { last_work_ended_at_ms: js_sys::Date::now() }
     }
 }
 
@@ -27,8 +27,8 @@ impl TimeSlicer {
     pub fn run_slice(&mut self, mut advance_and_check_done: impl FnMut() -> bool) {
         let began = js_sys::Date::now();
         let slice_ms =
-            (began - self.last_slice_ended_at_ms).within(FRAME_BUDGET_RANGE_MS[0], FRAME_BUDGET_RANGE_MS[1]);
+            (began - self.last_work_ended_at_ms).within(FRAME_BUDGET_RANGE_MS[0], FRAME_BUDGET_RANGE_MS[1]);
         while !advance_and_check_done() && js_sys::Date::now() - began < slice_ms {}
-        self.last_slice_ended_at_ms = js_sys::Date::now();
+        self.last_work_ended_at_ms = js_sys::Date::now();
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Nodes are placed clockwise on an ellipse that fills the canvas, starting at the left. Large clusters use several
 //! concentric ellipses. Clients form a column to the left. Every actor gets space for its rings and crown, and for its
-//! captions if possible (see [`ReservedLabelSpace`]). If the ellipse is too narrow for discs that can hold a name, the actors are
+//! captions if possible (see [`LabelSpacePolicy`]). If the ellipse is too narrow for discs that can hold a name, the actors are
 //! placed in rows instead. A lab whose calls flow in one direction uses columns from left to right, and chooses the clients'
 //! column itself.
 //!
@@ -109,38 +109,38 @@ fn height_reserved_for_crown(radius: f32) -> f32 {
 
 /// How much space the layout leaves for text next to the discs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum ReservedLabelSpace {
+enum LabelSpacePolicy {
     /// Space for one line of caption under each node and two under each client.
     Captions,
     /// No space for captions. Text that does not fit is available in the actor's tooltip.
     None,
     /// No space for captions, because the caller has already reserved space for name plates.
-    AlreadyReservedForNamePlates,
+    NamePlates,
 }
 
-impl ReservedLabelSpace {
+impl LabelSpacePolicy {
     /// Returns the smallest node radius to try with this option, in points. If the nodes do not fit at this radius, the layout
     /// falls back to reserving less space or to another arrangement.
     fn min_disc_radius(self) -> f32 {
-        if self == ReservedLabelSpace::Captions { 17.0 } else { MIN_RADIUS_TO_FIT_NAME }
+        if self == LabelSpacePolicy::Captions { 17.0 } else { MIN_RADIUS_TO_FIT_NAME }
     }
 
     /// Returns the height reserved for the caption under a node of this radius, in points. It is zero if captions get no space,
     /// or if the node is large enough to hold its caption inside.
     fn caption_height(self, radius: f32) -> f32 {
         // A large disc holds its caption inside.
-        if self == ReservedLabelSpace::Captions && radius < 21.0 { NODE_CAPTION_HEIGHT } else { 0.0 }
+        if self == LabelSpacePolicy::Captions && radius < 21.0 { NODE_CAPTION_HEIGHT } else { 0.0 }
     }
 
     /// Returns the extra margin at the canvas edge, in points. It keeps the expanding ring that marks an actor's state change
     /// from being clipped.
     fn extra_canvas_margin(self) -> f32 {
-        if self == ReservedLabelSpace::Captions { 10.0 } else { 0.0 }
+        if self == LabelSpacePolicy::Captions { 10.0 } else { 0.0 }
     }
 
     /// The size reserved for a client's caption.
     fn client_caption_size(self) -> Vec2 {
-        if self == ReservedLabelSpace::Captions { CLIENT_CAPTION_SIZE } else { Vec2::ZERO }
+        if self == LabelSpacePolicy::Captions { CLIENT_CAPTION_SIZE } else { Vec2::ZERO }
     }
 }
 
@@ -155,7 +155,7 @@ impl ActorLayout {
         if nodes.len() > MAX_SINGLE_RING_NODES {
             return Self::on_concentric_rings(&nodes, &clients, area);
         }
-        for label_space in [ReservedLabelSpace::Captions, ReservedLabelSpace::None] {
+        for label_space in [LabelSpacePolicy::Captions, LabelSpacePolicy::None] {
             let mut radius = wanted;
             while radius >= label_space.min_disc_radius() {
                 if let Some(found) = Self::try_on_ellipse(&nodes, &clients, area, radius, label_space) {
@@ -187,9 +187,9 @@ impl ActorLayout {
 
     /// Places the nodes on one ellipse, which may be as flat as a wide, short `area` requires. Returns `None` if nodes of this
     /// radius do not fit. `actors` must be sorted, and `area` must already exclude the space for name plates.
-    pub(super) fn try_on_flat_ellipse(actors: &[ActorId], area: Rect, radius: f32) -> Option<Self> {
+    pub(super) fn try_on_wide_ellipse(actors: &[ActorId], area: Rect, radius: f32) -> Option<Self> {
         let (nodes, clients) = actors.split_at(actors.partition_point(|actor| actor.is_node()));
-        Self::try_on_ellipse(nodes, clients, area, radius, ReservedLabelSpace::AlreadyReservedForNamePlates)
+        Self::try_on_ellipse(nodes, clients, area, radius, LabelSpacePolicy::NamePlates)
     }
 
     /// Places the nodes on one ellipse. Returns `None` if discs of this radius do not fit.
@@ -198,9 +198,9 @@ impl ActorLayout {
         clients: &[ActorId],
         area: Rect,
         radius: f32,
-        label_space: ReservedLabelSpace,
+        label_space: LabelSpacePolicy,
     ) -> Option<Self> {
-        let half = if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates {
+        let half = if label_space == LabelSpacePolicy::NamePlates {
             client_half_width_with_icon(radius)
         } else {
             client_square_half_width(radius)
@@ -209,7 +209,7 @@ impl ActorLayout {
         let mut around = area;
         // Leave some length for the clients' links.
         around.min.x += client_grid.width
-            + if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates && !clients.is_empty() {
+            + if label_space == LabelSpacePolicy::NamePlates && !clients.is_empty() {
                 area.width() * 0.08
             } else {
                 0.0
@@ -230,8 +230,8 @@ impl ActorLayout {
         if inner.width() < 0.0 || inner.height() < 0.0 {
             return None;
         }
-        let is_flat = label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
-            || area.height() < 200.0 && area.width() > 600.0;
+        let is_flat =
+            label_space == LabelSpacePolicy::NamePlates || area.height() < 200.0 && area.width() > 600.0;
         let ring = NodeEllipse::fit_to_area(
             nodes.len(),
             inner,
@@ -249,7 +249,7 @@ impl ActorLayout {
     /// Places a large cluster on concentric rings.
     fn on_concentric_rings(nodes: &[ActorId], clients: &[ActorId], area: Rect) -> Self {
         let half = client_square_half_width(MIN_RADIUS_TO_FIT_NAME);
-        let client_grid = ClientGrid::new(clients.len(), area, half, ReservedLabelSpace::None);
+        let client_grid = ClientGrid::new(clients.len(), area, half, LabelSpacePolicy::None);
         let width = client_grid.as_ref().map_or(0.0, |client_grid| client_grid.width);
         let inner = area.with_min_x(area.left() + width).shrink(MIN_RADIUS_TO_FIT_NAME + 8.0);
         let ring = NodeEllipse::fit_to_area(nodes.len(), inner, 0.0);
@@ -432,16 +432,13 @@ impl ClientGrid {
         clients: usize,
         area: Rect,
         client_half_width: f32,
-        label_space: ReservedLabelSpace,
+        label_space: LabelSpacePolicy,
     ) -> Option<Self> {
         let mut caption_size = label_space.client_caption_size();
         let side = 2.0 * radius_with_status_rings(client_half_width) + GAP_BETWEEN_ACTORS;
         let max_rows = (area.height() / (side + caption_size.y)) as usize;
         // Name plates go between the columns.
-        if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
-            && clients > max_rows
-            && area.width() > 600.0
-        {
+        if label_space == LabelSpacePolicy::NamePlates && clients > max_rows && area.width() > 600.0 {
             caption_size.x = side + 72.0;
         }
         if clients == 0 {
@@ -449,7 +446,7 @@ impl ClientGrid {
         }
         let column_count = clients.div_ceil(max_rows.max(1));
         // More than two columns of captions would take too much space from the nodes.
-        if max_rows == 0 || (label_space == ReservedLabelSpace::Captions && column_count > 2) {
+        if max_rows == 0 || (label_space == LabelSpacePolicy::Captions && column_count > 2) {
             return None;
         }
         let width = column_count as f32 * side.max(caption_size.x);

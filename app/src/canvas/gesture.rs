@@ -98,7 +98,7 @@ pub fn partition_commands_for_drawn_line(
     let nodes = || view.links.iter().filter(|(_, b)| b.is_node());
     // A column layout draws only the links in use, and those are the ones that the user means.
     let hidden = !layout.columns && nodes().count() > geometry.links.len();
-    let crosses = |ends: [Pos2; 2]| partition::first_intersection(ends, &line).is_some();
+    let crosses = |ends: [Pos2; 2]| partition::first_crossing_fraction(ends, &line).is_some();
     let crossed: Vec<ActorPair> = if hidden {
         let ends = |pair: &&ActorPair| {
             let positions = (layout.position_of(pair.0), layout.position_of(pair.1));
@@ -109,7 +109,7 @@ pub fn partition_commands_for_drawn_line(
         geometry
             .links
             .iter()
-            .filter(|link| link.route.first_intersection(&line).is_some())
+            .filter(|link| link.route.first_crossing_fraction(&line).is_some())
             .map(|link| link.pair)
             .collect()
     };
@@ -134,7 +134,7 @@ fn partition_commands_for_declared_links(
     let (mut links, mut crossed) = (Vec::new(), Vec::new());
     for link in &geometry.links {
         links.push(link.pair);
-        crossed.extend(link.route.first_intersection(line).map(|_| link.pair));
+        crossed.extend(link.route.first_crossing_fraction(line).map(|_| link.pair));
     }
     let mut add_undrawn = |all: bool| {
         for &(a, b) in &view.links {
@@ -144,7 +144,7 @@ fn partition_commands_for_declared_links(
                 && !links.contains(&(a, b))
             {
                 links.push((a, b));
-                crossed.extend(partition::first_intersection([from.at, to.at], line).map(|_| (a, b)));
+                crossed.extend(partition::first_crossing_fraction([from.at, to.at], line).map(|_| (a, b)));
             }
         }
         (partition::splits_cluster(&links, &crossed), partition::partition_commands(&links, &crossed))

@@ -146,7 +146,7 @@ impl Canvas {
         }
     }
 
-    pub(super) fn show_actors(
+    pub(super) fn paint_and_handle_actors(
         &mut self,
         ui: &mut Ui,
         inputs: &CanvasInputs<'_>,

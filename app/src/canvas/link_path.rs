@@ -114,10 +114,11 @@ impl LinkPath {
     }
 
     /// Returns where this path first crosses `polyline`, as a fraction of the path from 0 to 1, or `None` if they do not cross.
-    pub fn first_intersection(&self, polyline: &[Pos2]) -> Option<f32> {
+    pub fn first_crossing_fraction(&self, polyline: &[Pos2]) -> Option<f32> {
         let count = if self.is_straight() { 1.0 } else { f32::from(CURVE_SEGMENT_COUNT) };
-        self.segments_with_start_fractions()
-            .find_map(|(from, piece)| Some(from + partition::first_intersection(piece, polyline)? / count))
+        self.segments_with_start_fractions().find_map(|(from, piece)| {
+            Some(from + partition::first_crossing_fraction(piece, polyline)? / count)
+        })
     }
 
     /// The distance from `point` to the route.
@@ -172,13 +173,13 @@ mod tests {
     fn a_line_meets_it_where_it_is_drawn() {
         let route = LinkPath { ends: ENDS, bend: 50.0 };
         let down = [pos2(100.0, 20.0), pos2(100.0, 80.0)];
-        assert!((route.first_intersection(&down).unwrap() - 0.5).abs() < 0.01);
+        assert!((route.first_crossing_fraction(&down).unwrap() - 0.5).abs() < 0.01);
         assert_eq!(
-            route.first_intersection(&[pos2(100.0, -20.0), pos2(100.0, 20.0)]),
+            route.first_crossing_fraction(&[pos2(100.0, -20.0), pos2(100.0, 20.0)]),
             None,
             "the straight way is empty"
         );
-        assert!(LinkPath::straight(ENDS).first_intersection(&down).is_none());
+        assert!(LinkPath::straight(ENDS).first_crossing_fraction(&down).is_none());
         assert!((route.distance_to(pos2(100.0, 50.0))) < 0.5);
     }
 

@@ -87,8 +87,11 @@ impl CanvasPainter<'_> {
                 (false, true) => true,
                 _ => continue,
             };
-            let part =
-                boundary.lines.iter().find_map(|line| link.route.first_intersection(line)).unwrap_or(0.5);
+            let part = boundary
+                .lines
+                .iter()
+                .find_map(|line| link.route.first_crossing_fraction(line))
+                .unwrap_or(0.5);
             let (at, heading) = (
                 route.point_at(part),
                 if back { -route.direction_at(part) } else { route.direction_at(part) },

@@ -159,7 +159,7 @@ pub struct Canvas {
 
 impl Canvas {
     /// Sets the lab's table of display titles for roles, messages, timers and Byzantine behaviours.
-    pub fn set_lab_names(&mut self, names: DisplayNames) {
+    pub fn set_display_names(&mut self, names: DisplayNames) {
         self.lab_display_names = names;
     }
 
@@ -291,7 +291,7 @@ impl Canvas {
         // Widgets registered later win hit tests, so the order is links, messages, actors.
         self.interact_with_links(ui, &inputs, &geometry, to_screen, &mut brush, &mut actions);
         self.interact_with_messages(ui, &inputs, &geometry, to_screen, &pills, &mut actions);
-        self.show_actors(ui, &inputs, to_screen, &mut brush, &mut actions);
+        self.paint_and_handle_actors(ui, &inputs, to_screen, &mut brush, &mut actions);
         let now = inputs.view.moment.at;
         let veiled = |actor| inputs.lens.is_some_and(|lens| lens.is_dimmed_at(actor, now));
         brush.paint_texts_in_regions(&geometry.regions, &self.label_cache, &texts, &veiled);
@@ -502,7 +502,7 @@ impl Canvas {
     fn links_crossed_by_drag(&self, geometry: &NetworkGeometry, to_screen: TSTransform) -> Vec<ActorPair> {
         let Some(DragGesture::Cut { line }) = &self.drag else { return Vec::new() };
         let crosses = |link: &&network_geometry::DrawnLink| {
-            link.route.in_screen_space(to_screen).first_intersection(line).is_some()
+            link.route.in_screen_space(to_screen).first_crossing_fraction(line).is_some()
         };
         geometry.links.iter().filter(crosses).map(|link| link.pair).collect()
     }

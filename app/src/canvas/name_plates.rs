@@ -108,7 +108,7 @@ impl<'a> NamePlatePlanner<'a> {
                     continue;
                 }
                 let inner = Rect::from_min_max(area.min + vec2(aside, 0.0), area.max - vec2(aside, below));
-                let Some(mut ring) = ActorLayout::try_on_flat_ellipse(self.sorted_actor_ids, inner, radius)
+                let Some(mut ring) = ActorLayout::try_on_wide_ellipse(self.sorted_actor_ids, inner, radius)
                 else {
                     continue;
                 };

@@ -33,7 +33,7 @@ const MAX_ACTORS_FOR_WIDE_DETOURS: usize = 4;
 const MAX_NODES_SHOWING_ALL_LINKS: usize = 12;
 /// The most links with a message in flight that a large cluster draws. If there are more, the messages are drawn without these
 /// links.
-const MAX_ACTIVE_LINKS_DRAWN: usize = 240;
+const MAX_BUSY_LINKS_DRAWN: usize = 240;
 /// The number of links above which a layout in columns hides idle links. A link is then drawn while it carries a message and for
 /// `IDLE_LINK_LINGER_DURATION` afterwards. Selected and faulty links stay visible, as may the links that the lab declares between
 /// nodes.
@@ -345,7 +345,7 @@ impl NetworkGeometryInputs<'_> {
         let stopping = self.frontiers.iter().filter(|frontier| frontier.blocks_messages(from, to));
         stopping
             .flat_map(|frontier| &frontier.lines)
-            .filter_map(|curve| route.first_intersection(curve))
+            .filter_map(|curve| route.first_crossing_fraction(curve))
             .min_by(f32::total_cmp)
     }
 
@@ -372,7 +372,7 @@ impl NetworkGeometryInputs<'_> {
         let cast = &self.arrangement.actor_descriptions;
         if self.arrangement.columns {
             let talking = if cast.has_declared_connections() {
-                self.declared_or_active_links(&busy_links)
+                self.declared_or_used_links(&busy_links)
             } else {
                 self.communicating_pairs()
             };
@@ -411,7 +411,7 @@ impl NetworkGeometryInputs<'_> {
                 }
             }
         } else {
-            let some = if busy_links.len() > MAX_ACTIVE_LINKS_DRAWN { 0 } else { MAX_ACTIVE_LINKS_DRAWN };
+            let some = if busy_links.len() > MAX_BUSY_LINKS_DRAWN { 0 } else { MAX_BUSY_LINKS_DRAWN };
             for &pair in busy_links
                 .keys()
                 .take(some)
@@ -433,7 +433,7 @@ impl NetworkGeometryInputs<'_> {
 
     /// Returns the links between actors that the lab declares as connected. It also includes any link that carries a message
     /// (`busy_links`), is selected, or is the only target of a fault.
-    fn declared_or_active_links(&self, busy_links: &SortedMap<ActorPair, ()>) -> SortedSet<ActorPair> {
+    fn declared_or_used_links(&self, busy_links: &SortedMap<ActorPair, ()>) -> SortedSet<ActorPair> {
         let mut pairs: SortedSet<ActorPair> = busy_links.keys().copied().collect();
         let positions = &self.arrangement.spots;
         // Nodes that are about to start have no links in the view yet.

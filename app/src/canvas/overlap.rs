@@ -103,7 +103,7 @@ impl ElementOutline {
 
     /// Returns the top and bottom y coordinates of the part of the outline that lies within `x_range`. A box always returns its
     /// full height.
-    pub fn y_extent_within(&self, x_range: Rangef) -> (f32, f32) {
+    pub fn top_and_bottom_within(&self, x_range: Rangef) -> (f32, f32) {
         match self {
             Self::Disc(at, radius) => {
                 let aside = (x_range.min - at.x).max(at.x - x_range.max).max(0.0);

@@ -29,7 +29,7 @@ pub fn segment_intersection_fractions(a: [Pos2; 2], b: [Pos2; 2]) -> Option<(f32
 }
 
 /// Returns the first intersection of `segment` with the polyline `polyline`, as a fraction of the segment's length.
-pub fn first_intersection(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> {
+pub fn first_crossing_fraction(segment: [Pos2; 2], polyline: &[Pos2]) -> Option<f32> {
     polyline
         .windows(2)
         .filter_map(|part| segment_intersection_fractions(segment, [part[0], part[1]]))
@@ -444,7 +444,7 @@ mod tests {
         assert_eq!(lines.len(), 1, "{lines:?}");
         for link in &links {
             assert!(
-                first_intersection(*link, &lines[0]).is_some_and(|part| part > 0.3 && part < 0.6),
+                first_crossing_fraction(*link, &lines[0]).is_some_and(|part| part > 0.3 && part < 0.6),
                 "{link:?}"
             );
         }
@@ -458,7 +458,7 @@ mod tests {
         let links: Vec<[Pos2; 2]> = one.iter().flat_map(|a| other.iter().map(|b| [a.0, b.0])).collect();
         let lines = partition_boundary_curves(&one, &other, &links);
         for link in links {
-            assert!(lines.iter().any(|line| first_intersection(link, line).is_some()), "{link:?}");
+            assert!(lines.iter().any(|line| first_crossing_fraction(link, line).is_some()), "{link:?}");
         }
     }
 }

@@ -502,7 +502,7 @@ fn a_real_run() {
                     );
                 });
                 let logs = view.strips.first().unwrap();
-                part(ui, crate::strip::preferred_height(logs), &mut |ui| {
+                part(ui, crate::strip::preferred_panel_height(logs), &mut |ui| {
                     strip.show(ui, crate::strip::LabViewPanelInputs::without_tabs(logs, &selection, "term"));
                 });
                 part(ui, crate::timeline::preferred_height(story), &mut |ui| {

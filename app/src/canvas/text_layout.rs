@@ -45,7 +45,7 @@ const MIN_TEXT_GAP: f32 = 2.0;
 /// The length, in characters, to which a caption is cut when there is no room for all of it.
 const TRUNCATED_CAPTION_CHARS: usize = 9;
 /// Text avoids the crosses that mark lost messages only while there are at most this many crosses.
-const LOSS_MARKER_AVOIDANCE_LIMIT: usize = 16;
+const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
 /// The maximum number of broadcasts that get a label at one time. More labels would only hide each other.
 const MAX_BROADCAST_LABELS: usize = 8;
 /// The geometry of the queue indicator: (size of one bar, distance between bars, maximum number of bars).
@@ -203,7 +203,7 @@ impl TextPlacer<'_> {
         let losses = &self.inputs.placed.losses;
         let lost = |at: Pos2| wide.expand(4.5).contains(self.inputs.to_screen * at);
         self.inputs.room.contains_rect(rect)
-            && (losses.len() > LOSS_MARKER_AVOIDANCE_LIMIT || !losses.iter().any(|loss| lost(loss.at)))
+            && (losses.len() > MAX_LOSS_MARKERS_TO_AVOID || !losses.iter().any(|loss| lost(loss.at)))
             && !self.placed_texts.things.iter().any(|thing| thing.outline.overlap_depth_with_rect(wide) > 0.0)
     }
 
@@ -705,7 +705,7 @@ impl TextPlacer<'_> {
         let max_shift = rect.height() + 4.0;
         let mut best: Option<f32> = None;
         for thing in &self.placed_texts.things {
-            let (top, bottom) = thing.outline.y_extent_within(rect.x_range().expand(MIN_TEXT_GAP));
+            let (top, bottom) = thing.outline.top_and_bottom_within(rect.x_range().expand(MIN_TEXT_GAP));
             for by in [top - rect.bottom() - MIN_TEXT_GAP - 0.1, bottom - rect.top() + MIN_TEXT_GAP + 0.1] {
                 let nearer = best.is_none_or(|best| by.abs() < best.abs());
                 if by.abs() <= max_shift && nearer && self.is_area_free(rect.translate(vec2(0.0, by))) {

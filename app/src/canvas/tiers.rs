@@ -5,7 +5,7 @@
 
 use eframe::egui::{Pos2, Rect, pos2};
 use sim::ActorId;
-use sim::kit::plural;
+use sim::kit::plural_form;
 use sim::roster::Roster;
 
 use super::actor_layout::{ActorLayout, ActorPosition, client_half_width_with_icon};
@@ -132,7 +132,7 @@ pub(super) fn roster_with_tier_titles(
                 && !roster.groups().iter().any(|group| group.members.contains(actor))
         };
         if column.iter().all(is_unnamed) {
-            titled = titled.with_group(&plural(part.name), column);
+            titled = titled.with_group(&plural_form(part.name), column);
         }
     }
     titled

@@ -104,7 +104,7 @@ fn protocol_rule_summary(lab: &dyn Lab) -> RuleCard {
 fn rule_json(rule: &Rule) -> Value {
     let line = |line: &PseudocodeLine| {
         let changes = line
-            .changes
+            .buggy_variants
             .iter()
             .map(|change| json!({ "pothole": change.pothole_id, "text": change.buggy_line }));
         json!({ "text": line.text, "changes": changes.collect::<Value>() })
@@ -130,7 +130,7 @@ fn lab_vocabulary_of_kind(
         NameKind::LabCommand => lab.verbs().iter().map(|verb| verb.name).collect(),
         _ => Vec::new(),
     };
-    ids.extend(lab.names().lab_names().iter().filter(|name| name.kind() == kind).map(Name::id));
+    ids.extend(lab.names().lab_specific_names().iter().filter(|name| name.kind() == kind).map(Name::id));
     ids.sort_unstable();
     ids.dedup();
     ids

@@ -56,7 +56,7 @@ impl From<LessonFileError> for LessonDiagnostic {
 /// The result of checking one lesson or assignment.
 #[derive(Default)]
 struct LessonCheckResult {
-    step_count: usize,
+    lesson_step_count: usize,
     simulated_event_count: u64,
     errors: Vec<LessonDiagnostic>,
     /// Likely mistakes that do not make the file unusable.
@@ -81,7 +81,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
             name,
             file,
             LessonCheckResult {
-                step_count,
+                lesson_step_count,
                 simulated_event_count,
                 errors,
                 warnings,
@@ -106,7 +106,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
                 "schema": 1,
                 "lesson": name,
                 "holds": errors.is_empty(),
-                "steps": step_count,
+                "steps": lesson_step_count,
                 "events": simulated_event_count,
                 "wrong": reasons,
                 "lines": located(&errors),
@@ -116,15 +116,15 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
             });
             out.print_json(&document)?;
         } else if errors.is_empty() {
-            let step_count = if step_count > 0 {
-                format!(", {}", pluralize(step_count as u64, "step"))
+            let lesson_step_count = if lesson_step_count > 0 {
+                format!(", {}", pluralize(lesson_step_count as u64, "step"))
             } else {
                 String::new()
             };
             let informational_note = informational_note
                 .map(|informational_note| format!("; {informational_note}"))
                 .unwrap_or_default();
-            out.print_line(&format!("{name}: ok{step_count}{informational_note}"))?;
+            out.print_line(&format!("{name}: ok{lesson_step_count}{informational_note}"))?;
         }
         for errors in errors.iter().filter(|_| !json) {
             out.print_line(&format!("{file}:{}: {}", errors.line, errors.reason))?;
@@ -141,7 +141,7 @@ fn check_lesson(lesson: ::lessons::LessonHandle) -> LessonCheckResult {
     let wrong =
         checked.wrong.into_iter().map(|wrong| LessonDiagnostic { line: wrong.line, reason: wrong.reason });
     LessonCheckResult {
-        step_count: checked.steps,
+        lesson_step_count: checked.steps,
         simulated_event_count: checked.events,
         errors: wrong.collect(),
         ..LessonCheckResult::default()

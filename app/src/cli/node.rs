@@ -264,7 +264,7 @@ fn describe_operation_route_with_fault(
     finished_run: &FinishedRun,
     operation: &CounterexampleOperation,
 ) -> String {
-    let node = finished_run.node_of(operation).map(|node| format!(" → {node}"));
+    let node = finished_run.node_that_received(operation).map(|node| format!(" → {node}"));
     let fault = finished_run.first_fault_active_during(operation);
     let fault = fault.map(|fault| format!(", during the {} at {:.3} s", fault.kind, fault.started_at));
     format!("{}{}{}", operation.client, node.unwrap_or_default(), fault.unwrap_or_default())

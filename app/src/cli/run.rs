@@ -13,14 +13,14 @@ use sim::RunPosition;
 use super::terminal::Console;
 use super::{CliError, atomic_write, external, history, run_spec};
 use crate::export;
-use args::{RunOutputOptions, RunSpecArgs};
+use args::{RunOutputOptions, RunSelectionArgs};
 
 /// The number of simulated events, or checker steps, between updates of the progress display.
 const STEPS_PER_PROGRESS_UPDATE: u64 = 200_000;
 
 /// Runs `potholes run`: simulates the run that the arguments describe, prints its report and returns the exit code.
 pub(crate) fn run_simulation_command(
-    run_spec: &RunSpecArgs,
+    run_spec: &RunSelectionArgs,
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {

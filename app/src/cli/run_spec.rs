@@ -14,13 +14,13 @@ use sim::{Lab, ProgramSource, RunPosition, TimedCommand};
 use super::terminal::Console;
 use super::{CliError, truncate_for_error_message};
 use crate::state::link_params::ParsedLinkParams;
-use args::{CliCommand, LessonCommand, RunSpecArgs, SimulationOptions};
+use args::{CliCommand, LessonCommand, RunSelectionArgs, SimulationOptions};
 
 /// The size limit for run files and scripts.
 const MAX_INPUT_FILE_BYTES: u64 = ::run::text_format::MAX_RUN_TEXT_BYTES as u64;
 
 /// Builds the run that these arguments describe.
-pub(super) fn build_run_from_args(spec: &RunSpecArgs) -> Result<Run, CliError> {
+pub(super) fn build_run_from_args(spec: &RunSelectionArgs) -> Result<Run, CliError> {
     build_run(&spec.how, &spec.lab)
 }
 
@@ -78,7 +78,7 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
     if !run.has_room_for_command(0) {
         return Err(CliError::from_display(::run::text_format::ParseRunErrorKind::TextTooLong));
     }
-    run.resolve_aliases();
+    run.resolve_command_aliases();
     run.sort_commands();
     Ok(run)
 }

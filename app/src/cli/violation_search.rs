@@ -75,7 +75,7 @@ pub(crate) fn run_violation_search(
         std::thread::sleep(POLL_INTERVAL);
     };
     let wall_ms = elapsed_ms();
-    let single_faults = search.coverage().single_fault_coverage;
+    let single_faults = search.coverage().single_fault_progress;
     let stopped_early = interrupted.load(Ordering::Relaxed);
     if stopped_early && status.best.is_none() {
         out.print_error("potholes: the search was interrupted, so the result is inconclusive");

@@ -4,7 +4,7 @@ use ::run::guarantees;
 use ::run::report::OperationCounts;
 use serde_json::Value;
 use sim::Lab;
-use sim::kit::{capitalized, join_as_prose_list, plural, pluralize};
+use sim::kit::{capitalized, join_as_prose_list, plural_form, pluralize};
 use sim::names::{Name, NameKind};
 
 use crate::number_format::format_number;
@@ -57,7 +57,7 @@ pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, in_progres
         .map(|(count, outcome)| format!("{count} {outcome}"))
         .collect();
     let counts = if parts.is_empty() { "none".to_owned() } else { parts.join(", ") };
-    format!("{}: {counts}", capitalized(&plural(noun)))
+    format!("{}: {counts}", capitalized(&plural_form(noun)))
 }
 
 /// Formats a metric's value with [`format_number`], or as a dash if it is not finite.

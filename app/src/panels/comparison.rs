@@ -114,7 +114,7 @@ fn show_active_comparison(
     comparison: &SideBySideComparison,
     actions: &mut Vec<UiAction>,
 ) {
-    let same_lab = matches!(comparison.variation(), ComparisonVariation::Setting(_));
+    let same_lab = matches!(comparison.difference_from_original(), ComparisonVariation::Setting(_));
     if same_lab {
         show_first_difference(
             ui,
@@ -179,7 +179,7 @@ fn show_first_difference(
         return;
     };
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
-        let event = match comparison.variation() {
+        let event = match comparison.difference_from_original() {
             ComparisonVariation::Setting(_) => {
                 comparison.compared_run_playback().actor_roles().label_ids_with_actor_kinds(event)
             }

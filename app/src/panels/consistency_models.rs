@@ -142,7 +142,7 @@ impl ConsistencyModelsPage {
             Some(history) => history.playhead_position(),
             None => state.playback.shown_moment(),
         };
-        self.counterexample_timeline.set_lab_names(if state.history.is_some() {
+        self.counterexample_timeline.set_display_names(if state.history.is_some() {
             DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES
         } else {
             state.lab().names()
@@ -187,7 +187,8 @@ fn violation_time(timeline: &sim::TimelineData, counterexample_operations: &[Ope
 /// Returns the consistency models for one kind of history (transactions or single-object operations). Strict serializability is
 /// always included, because it is the strongest model for both kinds.
 fn models_for_history_kind(history_kind: OperationGranularity) -> ModelSet {
-    let shown = |model: &Model| model.history_kind() == history_kind || *model == Model::StrictSerializable;
+    let shown =
+        |model: &Model| model.operation_granularity() == history_kind || *model == Model::StrictSerializable;
     Model::ALL.into_iter().filter(shown).collect()
 }
 

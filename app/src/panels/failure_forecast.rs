@@ -33,7 +33,7 @@ pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: 
         }
         return;
     };
-    let analysis = futures.estimator();
+    let analysis = futures.forecaster();
     widgets::full_width_separator(ui);
     ui.label(theme::heading_text("Point of no return"));
     if !state.forecast_matches_current_run() {
@@ -49,7 +49,7 @@ pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: 
         crate::text_format::format_count_with_noun(steps as u64, "point")
     );
     ui.label(theme::secondary_text(ui, text));
-    let decided = analysis.estimate_when_violation_became_likely();
+    let decided = analysis.estimate_violation_onset();
     let jump = if let ViolationOnsetEstimate::At(jump) = decided { Some(jump) } else { None };
     show_failure_rate_chart(ui, state, analysis, jump, actions);
     show_forecast_conclusion(ui, analysis, decided, futures.is_running(), actions);
@@ -98,7 +98,7 @@ fn show_forecast_conclusion(
                  run.",
                 counted(0)
             ),
-            (false, ViolationOnsetEstimate::AvoidableUntilViolation) => format!(
+            (false, ViolationOnsetEstimate::StayedAvoidable) => format!(
                 "The outcome was open until the very end. The failure occurred in only {} replays from the last \
                  point before the violation.",
                 counted(last)

@@ -81,7 +81,7 @@ impl GuaranteeRow {
             .as_ref()
             .map(|_| playback.attribute_violation(id))
         {
-            None => match playback.invariant_applicability(id) {
+            None => match playback.invariant_guarantee_status(id) {
                 InvariantGuaranteeStatus::AppliesNow => {
                     (GuaranteeApplicability::Guaranteed, Some(true), String::new())
                 }
@@ -141,7 +141,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         let mut name = guarantees::describe_guarantee(playback.lab(), status.guarantee);
         let proof = status.broken.as_ref().map_or(&[][..], |breach| &breach.operations);
         if let Some(anomaly) =
-            stale_read::more_accurate_anomaly_name(status.guarantee, &playback.timeline().operations, proof)
+            stale_read::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
         {
             name.violation_name = anomaly.into();
         }

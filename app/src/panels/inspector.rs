@@ -135,7 +135,7 @@ impl Inspector {
             ui.label(theme::secondary_text(ui, "Rewind to just before:"));
             for step in steps {
                 if ui.button(step.sentence.as_str()).clicked() {
-                    actions.push(UiAction::Seek(state.playback.moment_before_event(step.event)));
+                    actions.push(UiAction::Seek(state.playback.position_before_event(step.event)));
                     ui.close();
                 }
             }

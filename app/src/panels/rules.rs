@@ -84,8 +84,11 @@ impl RulesTab {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let head = rect.with_max_y(rect.top() + strip::header_height(ui, tabs.len()));
         self.label_cache.begin_frame(ui.ctx());
-        let tabs =
-            strip::ViewTabs { lab_names: state.lab().names(), view_ids: tabs, active_view_id: RULES_TAB_ID };
+        let tabs = strip::ViewTabs {
+            lab_display_names: state.lab().names(),
+            view_ids: tabs,
+            active_view_id: RULES_TAB_ID,
+        };
         tabs.show(
             ui,
             &mut self.label_cache,
@@ -338,8 +341,11 @@ pub fn describe_firing(playback: &Playback, firing: &RuleFiring) -> String {
 fn show_pseudocode_line(ui: &mut Ui, playback: &Playback, line: &PseudocodeLine) {
     let palette = theme::palette(ui);
     let code = |text: &str| RichText::new(text).font(theme::mono_font(TextSize::Small));
-    let mut changes =
-        line.changes.iter().filter(|change| is_pothole_enabled(playback, &change.pothole_id)).peekable();
+    let mut changes = line
+        .buggy_variants
+        .iter()
+        .filter(|change| is_pothole_enabled(playback, &change.pothole_id))
+        .peekable();
     if !line.text.is_empty() {
         let text = if changes.peek().is_some() {
             code(&line.text).color(palette.faint).strikethrough()

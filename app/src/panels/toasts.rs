@@ -32,7 +32,7 @@ pub fn show_toasts(
             Frame::popup(ui.style()).show(ui, |ui| {
                 ui.set_max_width(room);
                 ui.horizontal(|ui| {
-                    let text = state.prefix_actor_ids_with_roles(&toast.text);
+                    let text = state.add_actor_kinds_to_sentence(&toast.text);
                     let text = if text == toast.text { text } else { capitalized(&text) };
                     let label = ui.scope(|ui| {
                         ui.set_max_width(room - theme::control_height(ui) - spacing::STANDARD_GAP);

@@ -47,11 +47,11 @@ const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
 /// The widths of the "Go to latest" button, in points: with its full label, and with the short label "Latest".
-const GO_TO_LATEST_BUTTON_WIDTHS: [f32; 2] = [108.0, 70.0];
+const GO_TO_LATEST_FULL_AND_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
 
 /// The width of the "Go to latest" button with its full label, in points, or zero if the button is hidden.
 fn go_to_latest_button_width(state: &State) -> f32 {
-    if state.playback.is_showing_past() { GO_TO_LATEST_BUTTON_WIDTHS[0] } else { 0.0 }
+    if state.playback.is_showing_past() { GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[0] } else { 0.0 }
 }
 
 /// Returns the extra width that the verdict badge needs beyond [`SHORT_VERDICT_BADGE_WIDTH`], in points, or zero if it needs
@@ -82,7 +82,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             return;
         }
         if state.is_beginner_mode() {
-            if state.is_ui_element_revealed("time") {
+            if state.lesson_allows_ui_element("time") {
                 show_clock(ui, state, actions);
             }
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -189,7 +189,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
                 actions.push(UiAction::Window(key));
             }
         }
-        if !state.is_beginner_mode() || state.is_ui_element_revealed("time") {
+        if !state.is_beginner_mode() || state.lesson_allows_ui_element("time") {
             show_clock(ui, state, actions);
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -309,12 +309,14 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
         - MIN_TOP_BAR_WIDTH
         - pace
         - search
-        - GO_TO_LATEST_BUTTON_WIDTHS[0]
+        - GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[0]
         - EXTRA_WIDTH_FOR_FULL_BADGES;
     let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
-    let max_width =
-        (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - GO_TO_LATEST_BUTTON_WIDTHS[1])
-            .max(MIN_LAB_PICKER_WIDTH);
+    let max_width = (ui.available_width()
+        - WIDTH_RESERVED_RIGHT_OF_TITLE
+        - search
+        - GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[1])
+        .max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
             ui.set_max_width(max_width);

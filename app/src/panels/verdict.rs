@@ -36,7 +36,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
         (LiveVerdict::Broken { at, event, .. }, breach)
             if breach.is_none() || lab_guarantees_checked_consistency(state) =>
         {
-            let moment = state.playback.moment_after_event(*event).unwrap_or(RunPosition::end_of(*at));
+            let moment = state.playback.position_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_consistency_violation(ui, state, &headline, moment, actions);
         }
         (_, Some(breach)) => show_invariant_violation(ui, state, &headline, &breach, actions),
@@ -156,7 +156,7 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
             format!("{kept} {}", pending_requests_text(*pending_count))
         }
         (HeadlineSubject::HistoryCheck, LiveVerdict::Broken { .. }) => return,
-        (HeadlineSubject::HistoryCheck, LiveVerdict::NotDecided { .. }) => match state.playback.uncheckable_reason() {
+        (HeadlineSubject::HistoryCheck, LiveVerdict::NotDecided { .. }) => match state.playback.uncheckable_history_reason() {
             Some(why) => why,
             None => "The checker is still working. Each request with an unknown outcome makes the check take longer.".to_owned(),
         },
@@ -248,7 +248,7 @@ fn show_consistency_violation(
     if Button::secondary("Rewind to before the failure").full_width().show(ui).clicked() {
         let first = state.playback.counterexample().and_then(|evidence| evidence.moments.first());
         actions.push(UiAction::Seek(
-            first.map_or(RunPosition::START, |step| state.playback.moment_before_event(step.event)),
+            first.map_or(RunPosition::START, |step| state.playback.position_before_event(step.event)),
         ));
     }
 }

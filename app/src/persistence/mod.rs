@@ -190,7 +190,7 @@ impl StatePersister {
     }
 
     /// Records a panic and returns whether the window can recover. It cannot if it has only just recovered from another panic.
-    pub fn try_recover_from_panic(&mut self) -> bool {
+    pub fn record_panic(&mut self) -> bool {
         let again = self.has_recovered_from_panic && self.painted_frame_count < FRAMES_TO_CONFIRM_STARTUP;
         (self.has_recovered_from_panic, self.painted_frame_count) = (true, 0);
         !again
@@ -402,7 +402,7 @@ pub(crate) mod tests {
         shelf.write(STATE_STORAGE_KEY, &saved(RUN).to_json()).unwrap();
         let (mut keeper, begin) = visit(&shelf, false);
         let mut state = State::restore(begin.saved);
-        while state.playback.advance_pending_work(u64::MAX) != run::PlaybackProgress::Done {}
+        while state.playback.advance_seek_and_checks(u64::MAX) != run::PlaybackProgress::Done {}
         keeper.save_if_changed(&mut state);
         state.apply_action(crate::action::UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
         keeper.save_if_changed(&mut state);

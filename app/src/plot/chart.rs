@@ -336,7 +336,7 @@ impl Chart<'_> {
     }
 
     /// Returns the tick values of the y-axis and of the x-axis, in that order.
-    pub fn y_and_x_ticks(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) {
+    pub fn tick_values(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) {
         let xs = if self.categories.is_empty() {
             layout.x.tick_values(X_AND_Y_TICK_SPACING[0])
         } else {
@@ -389,7 +389,7 @@ impl Chart<'_> {
         let small = LabelStyle::monospace(TextSize::Small);
         let hairline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline);
         let plot_area = layout.room;
-        let (ys, xs) = self.y_and_x_ticks(layout);
+        let (ys, xs) = self.tick_values(layout);
         for value in ys {
             let y = layout.y.value_to_y(value);
             paint.shapes.push(Shape::hline(plot_area.x_range(), y, hairline));
@@ -810,7 +810,7 @@ mod tests {
         }
         assert!(mine[0].right() < theirs[1].left() && mine[1].height() < mine[0].height());
         let names: Vec<&str> = chart.lay_out_category_labels(&placed).map(|name| name.2).collect();
-        assert_eq!((names, chart.y_and_x_ticks(&placed).1.len()), (vec!["disks", "SSDs"], 0));
+        assert_eq!((names, chart.tick_values(&placed).1.len()), (vec!["disks", "SSDs"], 0));
         assert_eq!(
             chart.accessible_summary_with_sources(SOURCES),
             "a, reference (derived): disks 97.4, SSDs 0; a, simulated: disks 97, SSDs 40"

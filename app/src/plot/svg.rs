@@ -121,7 +121,7 @@ fn write_axes(markup: &mut String, chart: &Chart<'_>, layout: &ChartLayout, pale
             hex_colour(colour)
         );
     };
-    let (ys, xs) = chart.y_and_x_ticks(layout);
+    let (ys, xs) = chart.tick_values(layout);
     for value in &ys {
         let y = layout.y.value_to_y(*value);
         rule(pos2(plot_area.left(), y), pos2(plot_area.right(), y), palette.hairline);

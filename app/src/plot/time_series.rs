@@ -284,7 +284,7 @@ impl TimeSeriesPanel {
         let (tabs_rect, buttons_rect) =
             header.split_left_right_at_x((header.right() - buttons_width).max(header.center().x));
         let tabs = strip::ViewTabs {
-            lab_names: inputs.playback.lab().names(),
+            lab_display_names: inputs.playback.lab().names(),
             view_ids: inputs.tabs,
             active_view_id: CHARTS_TAB_ID,
         };

@@ -25,13 +25,13 @@ impl App {
         let Self { state, panel_states, .. } = self;
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
         let area = if plain { shopping_lists::capped_drawing_area(rect) } else { rect };
-        let canvas_area = if state.is_ui_element_revealed("lists") {
+        let canvas_area = if state.lesson_allows_ui_element("lists") {
             shopping_lists::area_left_of_shopping_lists(area)
         } else {
             area
         };
         let low = rect.height() < NARRATION_HEIGHT_BREAKPOINT;
-        let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
+        let has_chips = state.lesson_allows_ui_element("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
         let is_tight = rect.height() < STATUS_MARGINS_HEIGHT_BREAKPOINT;
         let chips = if is_tight {
@@ -94,7 +94,7 @@ pub(super) fn canvas_ui(
         preview: state.preview.as_ref().map(|(command, _)| command),
         you: (state.actor_display_name(you) == "you").then_some(you),
         plain: is_beginner_mode,
-        lists: state.is_ui_element_revealed("lists"),
+        lists: state.lesson_allows_ui_element("lists"),
         keys: state.saved.preferences.letter_keys,
         reserved: top_inset,
         below: bottom_inset,
@@ -102,7 +102,7 @@ pub(super) fn canvas_ui(
         lens: state.causal_filter(),
         ..canvas::CanvasInputs::new(state.displayed_view(), state.playback.timeline(), &state.selection)
     };
-    canvas.set_lab_names(lab.names());
+    canvas.set_display_names(lab.names());
     // Omit the name plates on a newcomer's screen, which stays plain and has its lists in their place.
     let no_cast = sim::roster::Roster::default();
     canvas.set_actor_descriptions(if is_beginner_mode || shown.lists {

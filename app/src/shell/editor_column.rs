@@ -48,7 +48,7 @@ impl App {
     /// Whether the right side of the desktop layout is the editor's column. A lesson may introduce the editor in a later step.
     pub(super) fn has_editor_column(&self) -> bool {
         self.state.program_text().is_some()
-            && (self.state.is_ui_element_revealed("program")
+            && (self.state.lesson_allows_ui_element("program")
                 || self.state.saved.layout.tab == SidePanelTab::CodeEditor)
     }
 
@@ -160,7 +160,7 @@ impl App {
         let mut tabs = vec![
             (SidePanelTab::Lesson, if state.lesson.is_some() { "Lesson" } else { "Story" }, has_lesson_tab),
             (SidePanelTab::CodeEditor, "Log", true),
-            (SidePanelTab::Inspector, "Inspector", state.is_ui_element_revealed("inspector")),
+            (SidePanelTab::Inspector, "Inspector", state.lesson_allows_ui_element("inspector")),
             (SidePanelTab::ViolationSearch, "Break it", state.search.latest_search().is_some()),
             (SidePanelTab::Verdict, "Verdict", false),
             (SidePanelTab::Commands, "Commands", false),

@@ -169,7 +169,7 @@ fn compared_run_cluster_ui(
         version_word: lab.about().version,
         ..canvas::CanvasInputs::new(playback.view(), playback.timeline(), &state.selection)
     };
-    canvas.set_lab_names(lab.names());
+    canvas.set_display_names(lab.names());
     canvas.set_actor_descriptions(playback.actor_roles());
     actions.extend(canvas.show(ui, shown));
 }

@@ -104,12 +104,12 @@ impl State {
             record_user_caused_violation(&mut self.saved, &self.playback);
             return;
         }
-        if let Some(moment) = self.playback.moment_after_event(event) {
+        if let Some(moment) = self.playback.position_after_event(event) {
             self.playback.seek(moment);
         }
         self.pause_playback();
-        self.saved.layout.verdict |= self.is_ui_element_revealed("verdict");
-        self.saved.layout.inspector |= self.is_ui_element_revealed("inspector");
+        self.saved.layout.verdict |= self.lesson_allows_ui_element("verdict");
+        self.saved.layout.inspector |= self.lesson_allows_ui_element("inspector");
         record_user_caused_violation(&mut self.saved, &self.playback);
     }
 

@@ -20,7 +20,7 @@ struct BranchComparison {
     run_comparison: RunComparison,
     /// The value of `Playback::trace_version` when the comparison started. If the version changes, the trace has been rewritten
     /// and the comparison restarts.
-    trace_version_at_start: u64,
+    compared_trace_version: u64,
 }
 
 /// The state of two analyses that simulate alternatives to the open run. The failure forecast replays it with other random
@@ -43,7 +43,7 @@ impl AlternativeRunsState {
                 BranchComparison {
                     branch_name: branch_index.name.clone(),
                     run_comparison: RunComparison::new(&branch_index.run),
-                    trace_version_at_start: playback.trace_version(),
+                    compared_trace_version: playback.trace_version(),
                 }
             });
     }
@@ -53,9 +53,9 @@ impl AlternativeRunsState {
         let replaying =
             self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(SIM_EVENTS_PER_FRAME));
         let Some(comparison) = &mut self.branch_comparison else { return replaying };
-        if comparison.trace_version_at_start != playback.trace_version() {
+        if comparison.compared_trace_version != playback.trace_version() {
             comparison.run_comparison = RunComparison::new(&comparison.run_comparison.run().clone());
-            comparison.trace_version_at_start = playback.trace_version();
+            comparison.compared_trace_version = playback.trace_version();
         }
         let comparing = !comparison.run_comparison.advance_comparison(playback.trace(), SIM_EVENTS_PER_FRAME);
         replaying || comparing
@@ -98,7 +98,7 @@ impl State {
 
     fn open_sampled_future_as_branch(&mut self, fork_point_index: usize, should_violate: bool) {
         let Some(futures) = &self.alternative_runs.failure_forecast else { return };
-        let (plan, points) = (futures.estimator().plan(), futures.estimator().estimates());
+        let (plan, points) = (futures.forecaster().plan(), futures.forecaster().estimates());
         let found = points
             .get(fork_point_index)
             .and_then(|point| if should_violate { point.breaks } else { point.escapes });
@@ -130,7 +130,7 @@ impl State {
 
     fn return_to_original_run(&mut self) {
         let Some(futures) = &self.alternative_runs.failure_forecast else { return };
-        let plan = futures.estimator().plan();
+        let plan = futures.forecaster().plan();
         let mut run = plan.base_run().clone();
         if run.chaos == sim::chaos::ChaosLevel::None {
             run.end = self.playback.run().end.max(run.end);
@@ -175,7 +175,7 @@ impl State {
     /// settings, commands and level of random fault injection are unchanged.
     pub fn forecast_matches_current_run(&self) -> bool {
         self.failure_forecast().is_some_and(|futures| {
-            let (base, run) = (futures.estimator().plan().base_run(), self.playback.run());
+            let (base, run) = (futures.forecaster().plan().base_run(), self.playback.run());
             base.seed == run.seed
                 && base.parameters == run.parameters
                 && base.chaos == run.chaos
@@ -202,7 +202,7 @@ impl State {
         let analysis = self
             .failure_forecast()
             .filter(|_| self.forecast_matches_current_run())
-            .map(background::BackgroundFailureForecast::estimator);
+            .map(background::BackgroundFailureForecast::forecaster);
         let jump = analysis.and_then(|analysis| {
             let jump = analysis.largest_probability_jump()?;
             Some((analysis.plan().fork_points().get(jump.step)?.at.at, "point of no return".to_owned()))

@@ -98,7 +98,7 @@ impl State {
 
     fn select(&mut self, selection: Selection) {
         // Selecting something does not open the inspector before the lesson has introduced it.
-        if selection != Selection::None && self.is_ui_element_revealed("inspector") {
+        if selection != Selection::None && self.lesson_allows_ui_element("inspector") {
             self.saved.layout.inspector = !self.is_welcome_screen();
             self.saved.layout.drawer = true;
             self.saved.layout.tab = SidePanelTab::Inspector;
@@ -162,7 +162,7 @@ impl State {
     }
 
     fn seek_to_event(&mut self, event: sim::EventId) {
-        if let Some(moment) = self.playback.moment_after_event(event) {
+        if let Some(moment) = self.playback.position_after_event(event) {
             self.seek(moment);
         }
     }

@@ -46,7 +46,7 @@ impl State {
         let open = saved
             .lesson
             .as_ref()
-            .map(|(name, step)| ActiveLesson::resume_at_step_reference(name, *step, saved.folder.as_ref()));
+            .map(|(name, step)| ActiveLesson::resume_from_permalink_id(name, *step, saved.folder.as_ref()));
         if let Some(Ok((course, playback))) = open {
             self.open_run(playback);
             self.reset_for_new_run();

@@ -27,7 +27,7 @@ impl State {
 
     /// Returns the run to show when the user opens `lab`. If the user has saved a program for this lab, the run has that program
     /// and the settings saved with it. Otherwise it is the lab's default run.
-    pub(super) fn initial_run(&self, lab: &'static dyn Lab) -> Run {
+    pub(super) fn saved_or_default_run(&self, lab: &'static dyn Lab) -> Run {
         let written = self.saved.programs.get(lab.about().id);
         let opened = written.and_then(|written| Run::parse(&written.run, catalog::labs()).ok());
         let run = opened.map(|opened| opened.run).filter(|run| run.parameters.code().is_some());

@@ -24,12 +24,12 @@ pub struct FirstDifferenceBetweenRuns {
 /// A comparison of the open run with a variant that has another lab or one changed setting. It holds the variant's playback and
 /// the differences found so far.
 pub struct SideBySideComparison {
-    variation: ComparisonVariation,
+    difference_from_original: ComparisonVariation,
     /// The run that the variant was derived from.
     original_run: Run,
     compared_run_playback: Playback,
     /// The number of the original run's commands that the second run leaves out because its lab does not support them.
-    omitted_command_count: usize,
+    num_unsupported_commands: usize,
     /// The progress and result of comparing the two traces.
     trace_comparison: TraceComparison,
     first_client_difference: Option<FirstDifferenceBetweenRuns>,
@@ -54,8 +54,8 @@ const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 impl SideBySideComparison {
     /// The setting or lab in which the second run differs from the original.
-    pub fn variation(&self) -> &ComparisonVariation {
-        &self.variation
+    pub fn difference_from_original(&self) -> &ComparisonVariation {
+        &self.difference_from_original
     }
 
     pub fn compared_run_playback(&self) -> &Playback {
@@ -66,7 +66,7 @@ impl SideBySideComparison {
     /// the titles of two labs.
     pub fn run_titles(&self) -> [String; 2] {
         [&self.original_run, self.compared_run_playback.run()].map(|run| {
-            let setting = match &self.variation {
+            let setting = match &self.difference_from_original {
                 ComparisonVariation::Setting(assignment) => resolve_setting_assignment(run, assignment),
                 ComparisonVariation::Lab(_) => None,
             };
@@ -79,7 +79,7 @@ impl SideBySideComparison {
 
     /// The number of the original run's commands that the second run leaves out because its lab does not support them.
     pub fn unsupported_command_count(&self) -> usize {
-        self.omitted_command_count
+        self.num_unsupported_commands
     }
 
     /// The first difference in the nodes' behaviour. Always `None` for different labs, whose events are not comparable.
@@ -195,10 +195,10 @@ impl SideBySideComparison {
         let (trace_comparison, first_client_difference, client_difference_cache_key) =
             (TraceComparison::default(), None, (0, 0, RunPosition::START));
         Ok(Self {
-            variation,
+            difference_from_original: variation,
             original_run: playback.run().clone(),
             compared_run_playback,
-            omitted_command_count: omitted_count,
+            num_unsupported_commands: omitted_count,
             trace_comparison,
             first_client_difference,
             client_difference_cache_key,
@@ -217,9 +217,9 @@ impl SideBySideComparison {
         {
             self.compared_run_playback.seek(to);
         }
-        let working = self.compared_run_playback.advance_pending_work(SIM_EVENTS_PER_FRAME)
+        let working = self.compared_run_playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME)
             != run::PlaybackProgress::Done;
-        if matches!(self.variation, ComparisonVariation::Setting(_)) {
+        if matches!(self.difference_from_original, ComparisonVariation::Setting(_)) {
             let known =
                 self.compared_run_playback.latest_simulated_moment().min(playback.latest_simulated_moment());
             self.trace_comparison.compare_up_to(playback.trace(), self.compared_run_playback.trace(), known);
@@ -230,8 +230,8 @@ impl SideBySideComparison {
 
     /// Recreates the variant run from `run`, the edited original, and discards the differences found so far.
     fn rebuild_compared_run(&mut self, run: &Run) -> Result<(), String> {
-        let (other, omitted_count) = derive_compared_run(run, &self.variation)?;
-        (self.original_run, self.omitted_command_count) = (run.clone(), omitted_count);
+        let (other, omitted_count) = derive_compared_run(run, &self.difference_from_original)?;
+        (self.original_run, self.num_unsupported_commands) = (run.clone(), omitted_count);
         let mut with_commands = self.compared_run_playback.run().clone();
         with_commands.commands.clone_from(&other.commands);
         if with_commands == other {

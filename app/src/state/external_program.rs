@@ -54,7 +54,7 @@ mod tests {
 
     impl Process for Logger {
         fn step(&mut self, input: &ProcessInput) -> ProcessOutput {
-            ProcessOutput { log: input.stdin_line.iter().cloned().collect(), ..ProcessOutput::default() }
+            ProcessOutput { stderr: input.stdin_line.iter().cloned().collect(), ..ProcessOutput::default() }
         }
     }
 

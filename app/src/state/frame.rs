@@ -18,7 +18,7 @@ impl State {
     /// Advances the state by a frame that took `frame_seconds`. Returns whether another frame is needed immediately.
     pub fn tick(&mut self, frame_seconds: f64) -> bool {
         self.poll_deferred_action();
-        self.working = match self.playback.advance_pending_work(SIM_EVENTS_PER_FRAME) {
+        self.working = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
             PlaybackProgress::Done => None,
             PlaybackProgress::Working { share } => Some(share),
         };

@@ -187,8 +187,7 @@ impl ViolatedProperty {
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
         let proof =
             promise.and_then(|promise| promise.broken.as_ref()).map_or(&[][..], |breach| &breach.operations);
-        match stale_read::more_accurate_anomaly_name(self.property_id, &playback.timeline().operations, proof)
-        {
+        match stale_read::anomaly_name_override(self.property_id, &playback.timeline().operations, proof) {
             Some(anomaly) => anomaly.to_owned(),
             None => guarantees::violation_headline(
                 playback.lab(),
@@ -263,7 +262,7 @@ impl State {
 
     /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes
     /// "consumer n5 skips offset 3". In beginner lessons and for imported histories, `sentence` is returned unchanged.
-    pub fn prefix_actor_ids_with_roles(&self, sentence: &str) -> String {
+    pub fn add_actor_kinds_to_sentence(&self, sentence: &str) -> String {
         let has_cast = !self.is_beginner_mode() && self.history.is_none();
         if has_cast {
             self.playback.actor_roles().label_ids_with_actor_kinds(sentence)

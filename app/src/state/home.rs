@@ -293,7 +293,7 @@ mod tests {
         saved.run = Some("potholes 1\nlab raft 1\nat 1s crash n1\nshown 2s\n".to_owned());
         let mut state = State::restore(saved);
         assert_eq!(state.home, Some(AppPage::Home), "who returns begins at home");
-        while state.playback.advance_pending_work(10_000) != run::PlaybackProgress::Done {}
+        while state.playback.advance_seek_and_checks(10_000) != run::PlaybackProgress::Done {}
         assert_eq!(
             state.current_activity_title_and_progress(),
             (state.lab().about().title.to_owned(), "At 2.000 s, 1 command".to_owned())

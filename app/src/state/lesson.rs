@@ -134,7 +134,7 @@ impl ActiveLesson {
     ///
     /// # Errors
     /// A message for the user, if there is no such lesson or the step cannot be reached.
-    pub fn resume_at_step_reference(
+    pub fn resume_from_permalink_id(
         reference: &str,
         fallback_step_index: usize,
         user_folder: Option<&LessonFolder>,
@@ -197,7 +197,7 @@ impl ActiveLesson {
 
     /// Identifies the current step as `LESSON~STEP_ID`, which stays valid when steps are added to the lesson. For a lesson that
     /// is not built in, it is only the lesson's name.
-    pub fn stable_step_reference(&self) -> String {
+    pub fn step_permalink_id(&self) -> String {
         step_references::format_step_reference(self.lesson_id(), &self.current_step().id)
     }
 

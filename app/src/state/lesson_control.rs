@@ -18,7 +18,7 @@ impl State {
 
     /// Whether the UI element named `element_name`, such as `verdict`, may be shown. A lesson hides an element until one of its
     /// steps introduces it.
-    pub fn is_ui_element_revealed(&self, element_name: &str) -> bool {
+    pub fn lesson_allows_ui_element(&self, element_name: &str) -> bool {
         match &self.lesson {
             Some(active_lesson) => active_lesson.session().is_ui_element_visible(element_name),
             None => !matches!(element_name, "plain" | "lists"),
@@ -27,7 +27,7 @@ impl State {
 
     /// Whether a lesson for newcomers is open. The window then avoids technical terms, and hides the controls that need them.
     pub fn is_beginner_mode(&self) -> bool {
-        self.is_ui_element_revealed("plain")
+        self.lesson_allows_ui_element("plain")
     }
 
     /// An actor's display name. Lessons for newcomers call the first client "you".
@@ -72,7 +72,7 @@ impl State {
         }
         let user_folder = self.saved.folder.as_ref();
         let begun = match lessons::step_references::split_lesson_and_step(name) {
-            (_, Some(_)) => ActiveLesson::resume_at_step_reference(name, 0, user_folder),
+            (_, Some(_)) => ActiveLesson::resume_from_permalink_id(name, 0, user_folder),
             (_, None) => lesson::find_lesson(name, user_folder).and_then(ActiveLesson::begin),
         };
         match begun {
@@ -101,7 +101,7 @@ impl State {
     /// Resumes a lesson at a step. If that fails, the run stays open without the lesson.
     pub(super) fn resume_lesson(&mut self, name: &str, step: usize) {
         if let Ok((active_lesson, playback)) =
-            ActiveLesson::resume_at_step_reference(name, step, self.saved.folder.as_ref())
+            ActiveLesson::resume_from_permalink_id(name, step, self.saved.folder.as_ref())
         {
             self.switch_to_resumed_lesson(active_lesson, playback);
         }

@@ -259,7 +259,7 @@ impl State {
         let mut link = self.playback.shareable_link();
         let mut add = |word: &str, text: &str| link.push_str(&format!("&{word}={}", percent_encode(text)));
         if let Some(beside) = &self.beside {
-            match beside.variation() {
+            match beside.difference_from_original() {
                 ComparisonVariation::Setting(assignment) => add("beside", assignment),
                 ComparisonVariation::Lab(id) => add("beside", id),
             }

@@ -48,7 +48,7 @@ impl State {
             .highlight_mode
             .narration_line(&self.playback)
             .unwrap_or_else(|| describe_latest_event(&self.playback));
-        self.prefix_actor_ids_with_roles(&line)
+        self.add_actor_kinds_to_sentence(&line)
     }
 }
 

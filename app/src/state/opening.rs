@@ -17,7 +17,7 @@ use crate::action::{Selection, SidePanelTab};
 impl State {
     /// Starts a new run of a lab and plays it.
     pub fn open_lab(&mut self, lab: &'static dyn Lab) {
-        self.open_run(Playback::new(self.initial_run(lab)));
+        self.open_run(Playback::new(self.saved_or_default_run(lab)));
         self.reset_for_new_run();
         self.saved.layout.reveal_all_panels();
         self.bring_overview_to_front();

@@ -97,7 +97,7 @@ impl SearchEntry {
         Self { told: description.into(), ..self }
     }
 
-    fn actions(&self) -> &[UiAction] {
+    fn actions_when_chosen(&self) -> &[UiAction] {
         match &self.chosen {
             SearchEntryAction::Does(actions) => actions,
             SearchEntryAction::Opens(_) | SearchEntryAction::NoAction => &[],
@@ -106,7 +106,7 @@ impl SearchEntry {
 
     fn is_guarantee(&self) -> bool {
         self.kind == SearchEntryKind::GlossaryTerm
-            && self.actions().contains(&UiAction::ShowTab(SidePanelTab::Verdict))
+            && self.actions_when_chosen().contains(&UiAction::ShowTab(SidePanelTab::Verdict))
     }
 
     /// The category that is shown beside the entry in search results, such as "Lesson" or "Guarantee".

@@ -68,7 +68,7 @@ pub struct PlaybackSpeed {
     leftover_fractional_ns: f64,
     /// How long the network has been idle during the current fast-forward, in real seconds. Routine messages, such as heartbeats,
     /// count as idle. Any other message in flight resets it to 0.
-    seconds_without_significant_message: f64,
+    fast_forward_idle_seconds: f64,
     /// How long the current fast-forward has had messages in flight, in real seconds. Routine messages, such as heartbeats, do
     /// not count. Once this exceeds [`TRAFFIC_SECONDS_BEFORE_SPEEDUP`], playback accelerates.
     fast_forward_traffic_seconds: f64,
@@ -81,7 +81,7 @@ impl Default for PlaybackSpeed {
             factor: 1.0,
             virtual_ns_per_second: 0.0,
             leftover_fractional_ns: 0.0,
-            seconds_without_significant_message: 0.0,
+            fast_forward_idle_seconds: 0.0,
             fast_forward_traffic_seconds: 0.0,
         }
     }
@@ -146,16 +146,16 @@ impl PlaybackSpeed {
     /// only routine messages such as heartbeats, and slowly while other messages are in flight.
     pub fn fast_forward_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
         if is_significant_message_in_flight(view) {
-            self.seconds_without_significant_message = 0.0;
+            self.fast_forward_idle_seconds = 0.0;
             self.fast_forward_traffic_seconds += frame_seconds;
             let doublings = (self.fast_forward_traffic_seconds - TRAFFIC_SECONDS_BEFORE_SPEEDUP).max(0.0)
                 / TRAFFIC_SECONDS_PER_RATE_DOUBLING;
             return rate_after_doublings(desired_rate * FAST_FORWARD_MESSAGE_SPEEDUP, doublings);
         }
-        self.seconds_without_significant_message += frame_seconds;
+        self.fast_forward_idle_seconds += frame_seconds;
         rate_after_doublings(
             desired_rate,
-            (self.seconds_without_significant_message - IDLE_SECONDS_BEFORE_SPEEDUP).max(0.0)
+            (self.fast_forward_idle_seconds - IDLE_SECONDS_BEFORE_SPEEDUP).max(0.0)
                 / IDLE_SECONDS_PER_RATE_DOUBLING,
         )
     }
@@ -163,7 +163,7 @@ impl PlaybackSpeed {
     /// Forgets the previous frame's rate and the time spent fast-forwarding, so that playback accelerates from zero again. Call
     /// it when playback starts, pauses or seeks.
     pub fn reset_rate_smoothing(&mut self) {
-        (self.seconds_without_significant_message, self.fast_forward_traffic_seconds) = (0.0, 0.0);
+        (self.fast_forward_idle_seconds, self.fast_forward_traffic_seconds) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
         self.leftover_fractional_ns = 0.0;
     }

@@ -107,7 +107,7 @@ mod tests {
             for (at, mistake) in demos_for_lab(*lab).iter().enumerate() {
                 assert!(mistake.hint.ends_with(['.', '?']), "{}", mistake.hint);
                 state.apply_action(UiAction::Search(action::ViolationSearchAction::Ready(at)));
-                while state.playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+                while state.playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
                 assert!(
                     mistake.is_demo_run(state.playback.run())
                         && !mistake.has_user_added_command(state.playback.run())

@@ -75,7 +75,7 @@ impl RunSummary {
     fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
-                .find(|mark| playback.moment_after_event(mark.event) == Some(step.moment))?;
+                .find(|mark| playback.position_after_event(mark.event) == Some(step.moment))?;
             Some((step.moment, playback.lab().names().reformat_with_aliases(&mark.text)))
         };
         self.command_text_per_manual_step =
@@ -105,7 +105,7 @@ pub struct WhatIfAlternative {
     /// The run with the change applied.
     changed_run: Run,
     /// A moment just before `changed_run` is expected to differ from the original. Playback of the alternative starts here.
-    diverges_at: RunPosition,
+    playback_start: RunPosition,
 }
 
 /// Whether the original failure still happens after the user has edited the summarised run.
@@ -208,7 +208,7 @@ impl RunSummaryState {
         if let Some(without) = &self.generated_summary.without
             && changed_run.parameters.assign(without).is_ok()
         {
-            let diverges_at = self
+            let playback_start = self
                 .generated_summary
                 .chapters
                 .first()
@@ -216,7 +216,7 @@ impl RunSummaryState {
             alternatives.push(WhatIfAlternative {
                 words: "Fix the bug".to_owned(),
                 changed_run,
-                diverges_at,
+                playback_start,
             });
         }
         for (number, step) in (1..).zip(&self.generated_summary.chapters).filter(|(_, step)| step.by_hand) {
@@ -227,7 +227,7 @@ impl RunSummaryState {
                 alternatives.push(WhatIfAlternative {
                     words: format!("Skip step {number}"),
                     changed_run,
-                    diverges_at: step.position_before_step(),
+                    playback_start: step.position_before_step(),
                 });
             }
         }
@@ -261,7 +261,7 @@ impl RunSummaryState {
     /// Returns true if more work remains.
     fn continue_building_summary(&mut self, event_budget: u64) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
-        if replay.advance_pending_work(event_budget) != PlaybackProgress::Done {
+        if replay.advance_seek_and_checks(event_budget) != PlaybackProgress::Done {
             return true;
         }
         let found = SummarizedFailure::from_playback(replay);
@@ -585,7 +585,7 @@ fn summary_step_at_event(
     description: &str,
     is_manual: bool,
 ) -> Option<SummaryStep> {
-    let moment = playback.moment_after_event(event)?;
+    let moment = playback.position_after_event(event)?;
     Some(SummaryStep { moment, told: tidy_summary_sentence(description), by_hand: is_manual })
 }
 
@@ -686,7 +686,11 @@ impl State {
             .map(RunSummaryState::what_if_alternatives)
             .unwrap_or_default();
         let Some(other) = alternatives.into_iter().nth(index) else { return };
-        self.playback.open_on_new_branch(other.changed_run, other.diverges_at, &other.words.to_lowercase());
+        self.playback.open_on_new_branch(
+            other.changed_run,
+            other.playback_start,
+            &other.words.to_lowercase(),
+        );
         self.rearm_alerts_after_run_edit();
         self.pace.motion = PlaybackDirection::Forwards;
     }
@@ -802,7 +806,7 @@ mod tests {
             let helps = |other: &WhatIfAlternative| {
                 let mut playback = Playback::new(other.changed_run.clone());
                 playback.seek(tale.summarized_until);
-                while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+                while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
                 let went = tale.outcome_of_edited_run(&playback);
                 println!("    {}: {went:?}", other.words);
                 went == EditedRunOutcome::FailureAvoided

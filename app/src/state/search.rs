@@ -28,7 +28,7 @@ pub struct ViolationSearch {
     background_task: Option<background::BackgroundFailureSearch>,
     status: FailureSearchStatus,
     was_stopped: bool,
-    regression_replays: FailingRunRetests,
+    earlier_failure_replays: FailingRunRetests,
     coverage: background::SearchAttemptCounts,
     /// Whether the learner has been told of the first failure.
     is_failure_announced: bool,
@@ -38,7 +38,11 @@ pub struct ViolationSearch {
 }
 
 impl ViolationSearch {
-    fn start_in_background(base_run: Run, goal: SearchGoal, regression_replays: FailingRunRetests) -> Self {
+    fn start_in_background(
+        base_run: Run,
+        goal: SearchGoal,
+        earlier_failure_replays: FailingRunRetests,
+    ) -> Self {
         let mut background_task = background::BackgroundFailureSearch::start(&base_run, goal, None);
         let status = background_task.poll_status();
         let background_task = Some(background_task);
@@ -48,7 +52,7 @@ impl ViolationSearch {
             background_task,
             status,
             was_stopped: false,
-            regression_replays,
+            earlier_failure_replays,
             coverage: background::SearchAttemptCounts::default(),
             is_failure_announced: false,
             failing_run_opened_early: None,
@@ -81,7 +85,7 @@ impl ViolationSearch {
     /// crash. `None` if there are no such faults to try. They are enumerated only for runs of at most
     /// `MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH` events.
     pub fn single_fault_search_progress(&self) -> Option<SingleFaultCoverage> {
-        self.coverage.single_fault_coverage
+        self.coverage.single_fault_progress
     }
 
     /// Describes the search's progress in a sentence.
@@ -115,13 +119,13 @@ impl ViolationSearch {
     /// Polls the background search and updates `status`. Returns true only from the call that sees the search end.
     fn poll_for_completion(&mut self) -> bool {
         let Some(running) = &mut self.background_task else { return false };
-        if let Some((run, violation)) = self.regression_replays.poll_failing_run() {
+        if let Some((run, violation)) = self.earlier_failure_replays.poll_failing_run() {
             let shrink_stats =
                 ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 1 };
             let best = Some((run, violation, shrink_stats));
             self.status =
                 FailureSearchStatus { progress: SearchProgress::Done, best, ended: true, ..self.status };
-        } else if self.regression_replays.is_done() || self.was_stopped {
+        } else if self.earlier_failure_replays.is_done() || self.was_stopped {
             // Read first, so that it never counts a run whose failure the status does not show yet.
             self.coverage = running.coverage();
             self.status = running.poll_status();
@@ -144,7 +148,7 @@ impl ViolationSearch {
 #[derive(Default)]
 pub struct SearchPanelState {
     selected_goal: Option<(&'static str, SearchGoal)>,
-    includes_open_run_commands: bool,
+    keeps_existing_commands: bool,
     latest_search: Option<ViolationSearch>,
     earlier_exercise_failures: ExerciseFailingRuns,
 }
@@ -161,7 +165,7 @@ impl SearchPanelState {
     /// Whether the search keeps the open run's commands in every run that it tries, instead of starting from a run without
     /// commands.
     pub fn includes_open_run_commands(&self) -> bool {
-        self.includes_open_run_commands
+        self.keeps_existing_commands
     }
 
     pub fn latest_search(&self) -> Option<&ViolationSearch> {
@@ -210,7 +214,7 @@ impl State {
             action::ViolationSearchAction::Choose(goal) => {
                 self.search.selected_goal = Some((self.lab().about().id, goal))
             }
-            action::ViolationSearchAction::Keep(keep) => self.search.includes_open_run_commands = keep,
+            action::ViolationSearchAction::Keep(keep) => self.search.keeps_existing_commands = keep,
             action::ViolationSearchAction::StartSearch => self.start_violation_search_if_allowed(),
             action::ViolationSearchAction::BeginWith(name) => {
                 if let Ok(goal) = SearchGoal::parse(&self.base_run_for_search(), name) {
@@ -248,11 +252,11 @@ impl State {
     }
 
     fn start_violation_search(&mut self) {
-        let regression_replays = self.regression_replays(&self.search.earlier_exercise_failures);
+        let earlier_failure_replays = self.regression_replays(&self.search.earlier_exercise_failures);
         self.search.latest_search = Some(ViolationSearch::start_in_background(
             self.base_run_for_search(),
             self.search_goal(),
-            regression_replays,
+            earlier_failure_replays,
         ));
     }
 
@@ -273,7 +277,7 @@ impl State {
             return challenge;
         }
         let mut run = self.playback.run().clone();
-        if !self.search.includes_open_run_commands {
+        if !self.search.keeps_existing_commands {
             run.parameters = self.playback.parameters().clone();
             run.commands.clear();
         }
@@ -354,7 +358,7 @@ impl State {
     /// exercise's own settings and looked for any violation.
     fn record_passing_run_count(&mut self) {
         let Some(search) =
-            self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
+            self.search.latest_search.as_ref().filter(|search| search.earlier_failure_replays.is_done())
         else {
             return;
         };
@@ -504,7 +508,7 @@ mod tests {
         let search = state.search.latest_search.as_mut().unwrap();
         search.status = FailureSearchStatus {
             progress: chase.progress(),
-            tried: chase.run_and_event_counts(),
+            tried: chase.total_runs_and_events(),
             best: chase.smallest_failure(),
             ended: false,
         };

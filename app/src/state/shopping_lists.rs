@@ -127,7 +127,7 @@ impl State {
             &self.playback.timeline().operations,
             ActorId::client(1),
         );
-        lists.retain(|list| list.actor.is_client() || self.is_ui_element_revealed("lists"));
+        lists.retain(|list| list.actor.is_client() || self.lesson_allows_ui_element("lists"));
         lists
     }
 }

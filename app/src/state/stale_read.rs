@@ -17,7 +17,7 @@ pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&Operation
 /// Returns a better name for the anomaly in the counterexample `proof`, or `None` if the usual name for violating this guarantee
 /// fits. The only such case is a read of a value that nobody wrote: it violates every consistency model, but is neither stale nor
 /// out of order.
-pub(crate) fn more_accurate_anomaly_name(
+pub(crate) fn anomaly_name_override(
     guarantee_id: &str,
     operations: &[OperationRecord],
     proof: &[sim::OperationId],

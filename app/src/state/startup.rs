@@ -33,7 +33,7 @@ impl State {
         let open = saved
             .lesson
             .as_ref()
-            .map(|(name, step)| ActiveLesson::resume_at_step_reference(name, *step, saved.folder.as_ref()));
+            .map(|(name, step)| ActiveLesson::resume_from_permalink_id(name, *step, saved.folder.as_ref()));
         if let Some(Ok((course, playback))) = open {
             let mut state = State::new(playback, saved);
             state.lesson = Some(course);
@@ -91,7 +91,7 @@ impl State {
     pub fn to_saved_state(&self) -> SavedState {
         let shown = self.playback.shown_moment();
         let run = (!self.is_welcome_screen()).then(|| self.playback.run().to_text(Some(shown), None));
-        let lesson = self.lesson.as_ref().map(|course| (course.stable_step_reference(), course.step_index()));
+        let lesson = self.lesson.as_ref().map(|course| (course.step_permalink_id(), course.step_index()));
         let assignment = self.assignment.as_ref().map(assignment::ActiveAssignment::link_params);
         SavedState { run, lesson, assignment, ..self.saved.clone() }
     }

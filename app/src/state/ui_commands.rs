@@ -17,7 +17,7 @@ impl State {
                 None => self.run_playback_command(ui_command),
             },
             CommandCategory::Faults => self.run_fault_command(ui_command),
-            CommandCategory::WholeRun => self.run_edit_command(ui_command),
+            CommandCategory::RunActions => self.run_edit_command(ui_command),
             CommandCategory::Window => self.run_page_or_panel_command(ui_command),
         }
     }
@@ -45,11 +45,11 @@ impl State {
                     self.toasts.show_message("You are at the start of the run");
                 }
             }
-            _ => self.step_forward(ui_command),
+            _ => self.step_to_next_event(ui_command),
         }
     }
 
-    fn step_forward(&mut self, ui_command: Key) {
+    fn step_to_next_event(&mut self, ui_command: Key) {
         self.pause_playback();
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);

@@ -125,7 +125,7 @@ impl State {
         let sheet = self.saved.layout.sheet;
         for key in run::link::url_payload(link).split('&') {
             let Some((key, text)) = key.split_once('=') else { continue };
-            if self.apply_view_param(key, &percent_decode(text)).is_none() {
+            if self.try_apply_view_param(key, &percent_decode(text)).is_none() {
                 self.toasts.show_message(format!(
                     "Ignored the “{key}” option in this link, because its value is not valid"
                 ));
@@ -134,7 +134,7 @@ impl State {
         self.saved.layout.sheet = sheet;
     }
 
-    fn apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
+    fn try_apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
         match key {
             "view" => self.linkable_view_state.tab_name_to_open = Some(text.to_owned()),
             "charts" => {

@@ -133,7 +133,7 @@ fn axis_max(bars: &BarChart) -> f64 {
     if axis_max.is_finite() && axis_max > 0.0 { axis_max * 1.04 } else { 1.0 }
 }
 
-impl super::Placed for BarChartLayout<'_> {
+impl super::LabViewLayout for BarChartLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
         self.max_scroll_offset
     }

@@ -31,7 +31,7 @@ pub(super) struct LogGridView {
     columns_scrolled_from_newest: f32,
     vertical_scroll: f32,
     /// Maps the lab's IDs to the titles that users see. It provides the grid's title for screen readers.
-    pub(super) lab_names: DisplayNames,
+    pub(super) lab_display_names: DisplayNames,
 }
 
 /// The minimum width of a cell in points, including the gap after it: `[normal, on a narrow screen]`.
@@ -182,7 +182,7 @@ impl LogGridView {
             paint_log_row(&mut paint, &grid, index, row, inputs.selection.contains_actor(row.actor));
         }
         paint.flush_shapes();
-        let title = super::tab_title(self.lab_names, inputs.strip.title);
+        let title = super::tab_title(self.lab_display_names, inputs.strip.title);
         for (index, row) in rows.iter().enumerate() {
             add_row_name_button(ui, &grid, index, row, &title, inputs, actions);
         }

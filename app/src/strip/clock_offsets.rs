@@ -133,7 +133,7 @@ fn axis_range_nanos(chart: &ClockOffsetChart) -> (f64, f64) {
     (low - room, high + room)
 }
 
-impl super::Placed for ClockOffsetChartLayout<'_> {
+impl super::LabViewLayout for ClockOffsetChartLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
         self.max_scroll_offset
     }

@@ -69,7 +69,7 @@ fn gauge_track_positions(gauge: &Gauge) -> (f32, Option<f32>) {
     (part(gauge.value), gauge.expected.map(part))
 }
 
-impl super::Placed for GaugesLayout<'_> {
+impl super::LabViewLayout for GaugesLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
         self.max_scroll_offset
     }

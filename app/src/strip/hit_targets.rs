@@ -34,7 +34,7 @@ pub(crate) enum LabViewElement<'a> {
     /// A node on a hash ring, with its share of the ring and its number of keys.
     RingNode {
         actor: ActorId,
-        ring_fraction: f64,
+        owned_fraction: f64,
         key_count: usize,
         is_up: bool,
     },
@@ -90,7 +90,7 @@ impl LabViewElement<'_> {
                 "" => format!("{}, {column}: {}", row.name, describe_table_entry(entry)),
                 detail => detail.to_owned(),
             },
-            LabViewElement::RingNode { actor, ring_fraction, key_count, is_up } => {
+            LabViewElement::RingNode { actor, owned_fraction: ring_fraction, key_count, is_up } => {
                 let down = if *is_up { "" } else { ", but is down" };
                 let key_count = format_count_with_noun(*key_count as u64, "key");
                 format!(
@@ -173,7 +173,7 @@ pub(super) fn bar_total(bar: &Bar) -> f64 {
 #[derive(Default)]
 pub(super) struct ElementInteractionState {
     pinned_tooltip_element_index: Option<usize>,
-    pub lab_names: DisplayNames,
+    pub lab_display_names: DisplayNames,
 }
 
 impl ElementInteractionState {
@@ -223,7 +223,7 @@ impl ElementInteractionState {
         let id: Id = ui.scope_id().with(("hit", index));
         let sense = if hit.element.is_focusable() { Sense::click() } else { Sense::CLICK };
         let response = ui.interact(rect, id, sense);
-        let strip_title = &*super::tab_title(self.lab_names, inputs.strip.title);
+        let strip_title = &*super::tab_title(self.lab_display_names, inputs.strip.title);
         match hit.actor {
             Some(actor) => {
                 let selected = inputs.selection.contains_actor(actor);

@@ -13,7 +13,7 @@
 //! | `tabs` | the tabs and the legend |
 //! | `formatting` | amounts and times as text |
 //!
-//! The layout (`Placed`) is computed first by pure functions that are tested as text; painting and input handling only read
+//! The layout (`LabViewLayout`) is computed first by pure functions that are tested as text; painting and input handling only read
 //! it. If a lab has several strips, their titles become tabs. Content that overflows scrolls by drag, wheel or arrow key.
 //! Strips show state without judging it, so they never use the verdict colours.
 
@@ -80,7 +80,7 @@ pub struct LabViewPanel {
     scroll_offset: Vec2,
     element_interaction: ElementInteractionState,
     label_cache: LabelCache,
-    lab_names: DisplayNames,
+    lab_display_names: DisplayNames,
 }
 
 /// The height of the header (the title and legend, or the tabs), in points.
@@ -89,7 +89,7 @@ pub const HEADER_HEIGHT: f32 = 30.0;
 const ARROW_KEY_SCROLL_DISTANCE: f32 = 48.0;
 
 /// The preferred height of the panel when it shows the view `view`, in points, including the header.
-pub fn preferred_height(view: &StatePanel) -> f32 {
+pub fn preferred_panel_height(view: &StatePanel) -> f32 {
     HEADER_HEIGHT
         + match &view.body {
             StatePanelBody::Cells(rows) => cells::preferred_height(rows),
@@ -103,7 +103,7 @@ pub fn preferred_height(view: &StatePanel) -> f32 {
 
 /// Paints and hit-tests one kind of lab state view, such as a table or a bar chart. It is implemented by the view's computed
 /// layout, which borrows the data that it shows.
-pub(crate) trait Placed {
+pub(crate) trait LabViewLayout {
     /// The maximum scroll offset to the right and down, in points.
     fn max_scroll(&self) -> Vec2;
     /// The screen area in which elements respond to the pointer. Their hover rectangles are clipped to it.
@@ -129,8 +129,8 @@ pub fn header_height(ui: &Ui, tab_count: usize) -> f32 {
 impl LabViewPanel {
     /// Sets the table that maps the lab's view IDs to the titles shown on the tabs. [`LabViewPanelInputs`] and
     /// [`UiAction::ShowStrip`] refer to views by ID, not by title.
-    pub fn set_lab_names(&mut self, names: DisplayNames) {
-        self.lab_names = names;
+    pub fn set_display_names(&mut self, names: DisplayNames) {
+        self.lab_display_names = names;
     }
 
     /// Resets the log grid's scroll position, so that the newest log entries are visible.
@@ -151,21 +151,24 @@ impl LabViewPanel {
             *self = Self {
                 lab_view_id: inputs.strip.title,
                 label_cache,
-                lab_names: self.lab_names,
+                lab_display_names: self.lab_display_names,
                 ..Self::default()
             };
         }
-        let title = tab_title(self.lab_names, inputs.strip.title);
+        let title = tab_title(self.lab_display_names, inputs.strip.title);
         response.widget_info(|| WidgetInfo::labeled(Role::Table, true, &title));
         self.label_cache.begin_frame(ui.ctx());
         let height = header_height(ui, inputs.tabs.len());
         let header_rect = Rect::from_min_size(rect.min, vec2(rect.width(), height));
         let body = Rect::from_min_max(pos2(rect.left(), header_rect.bottom().min(rect.bottom())), rect.max);
-        let tabs =
-            ViewTabs { lab_names: self.lab_names, view_ids: inputs.tabs, active_view_id: inputs.strip.title };
+        let tabs = ViewTabs {
+            lab_display_names: self.lab_display_names,
+            view_ids: inputs.tabs,
+            active_view_id: inputs.strip.title,
+        };
         tabs.show(ui, &mut self.label_cache, header_rect, inputs.strip.legend, &mut actions);
         if let StatePanelBody::Cells(rows) = &inputs.strip.body {
-            self.log_grid_view.lab_names = self.lab_names;
+            self.log_grid_view.lab_display_names = self.lab_display_names;
             self.log_grid_view.show(ui, &mut self.label_cache, body, &response, rows, &inputs, &mut actions);
         } else {
             self.show_body(ui, body, &response, &inputs, &mut actions);
@@ -191,7 +194,7 @@ impl LabViewPanel {
         actions: &mut Vec<UiAction>,
     ) {
         let is_touch = theme::is_touch_mode(ui);
-        let layout: Box<dyn Placed + '_> = match &inputs.strip.body {
+        let layout: Box<dyn LabViewLayout + '_> = match &inputs.strip.body {
             StatePanelBody::Cells(_) => return,
             StatePanelBody::Table(table) => {
                 Box::new(table::TableLayout::new(rect, table, self.scroll_offset, is_touch))
@@ -209,7 +212,7 @@ impl LabViewPanel {
         let mut paint = ChartPainter::new(ui.painter_at(rect), theme::palette(ui), &mut self.label_cache);
         layout.paint(&mut paint, inputs.selection);
         paint.flush_shapes();
-        self.element_interaction.lab_names = self.lab_names;
+        self.element_interaction.lab_display_names = self.lab_display_names;
         let (area, elements) = (layout.hover_area(), layout.hoverable_elements());
         self.element_interaction.register_hover_targets(ui, area, &elements, inputs, actions);
     }
@@ -259,8 +262,12 @@ pub fn show_header(
     tabs: &[&str],
     actions: &mut Vec<UiAction>,
 ) {
-    ViewTabs { lab_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, view_ids: tabs, active_view_id: title }
-        .show(ui, labels, header_rect, legend, actions);
+    ViewTabs {
+        lab_display_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
+        view_ids: tabs,
+        active_view_id: title,
+    }
+    .show(ui, labels, header_rect, legend, actions);
 }
 
 crate::deprecated::aliases!(strip);

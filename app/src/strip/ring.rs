@@ -54,7 +54,7 @@ pub fn preferred_height(ring: &HashRingView) -> f32 {
 struct NodeRingShare {
     actor: ActorId,
     /// The fraction of the ring that the node owns.
-    ring_fraction: f64,
+    owned_fraction: f64,
     key_count: usize,
     is_up: bool,
 }
@@ -97,11 +97,11 @@ fn node_ring_shares(ring: &HashRingView) -> Vec<NodeRingShare> {
         let owner = owners.entry(point.actor);
         let owner = owner.or_insert(NodeRingShare {
             actor: point.actor,
-            ring_fraction: 0.0,
+            owned_fraction: 0.0,
             key_count: 0,
             is_up: point.up,
         });
-        owner.ring_fraction += arc;
+        owner.owned_fraction += arc;
     }
     for key in &ring.keys {
         for actor in key.owners.iter().chain(key.strays.iter().filter(|stray| !key.owners.contains(stray))) {
@@ -210,7 +210,7 @@ fn node_colour(palette: &Palette, actor: ActorId) -> Color32 {
     palette.series_colour(usize::from(actor.number().saturating_sub(1)))
 }
 
-impl super::Placed for HashRingLayout<'_> {
+impl super::LabViewLayout for HashRingLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
         self.max_scroll_offset
     }
@@ -250,11 +250,11 @@ impl super::Placed for HashRingLayout<'_> {
 
     fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let owner = |(owner, line): (&NodeRingShare, &Rect)| {
-            let NodeRingShare { actor, ring_fraction, key_count, is_up } = *owner;
+            let NodeRingShare { actor, owned_fraction, key_count, is_up } = *owner;
             HoverableElement {
                 rect: *line,
                 actor: Some(actor),
-                element: LabViewElement::RingNode { actor, ring_fraction, key_count, is_up },
+                element: LabViewElement::RingNode { actor, owned_fraction, key_count, is_up },
             }
         };
         let owners = self
@@ -276,7 +276,7 @@ impl super::Placed for HashRingLayout<'_> {
                 continue;
             };
             let at = self.point_for_hash(point.at, self.radius);
-            let element = LabViewElement::RingToken(point, owner.ring_fraction);
+            let element = LabViewElement::RingToken(point, owner.owned_fraction);
             hits.push(HoverableElement {
                 rect: primitives::centred_rect(at, 14.0, 14.0),
                 actor: Some(point.actor),
@@ -426,7 +426,7 @@ fn paint_owner_legend_line(paint: &mut ChartPainter<'_>, line: Rect, owner: &Nod
         &owner.actor.to_string(),
         name,
     );
-    let share = format!("{:.0} %", owner.ring_fraction * 100.0);
+    let share = format!("{:.0} %", owner.owned_fraction * 100.0);
     let values = LabelStyle::monospace(TextSize::Label);
     paint.draw_text(pos2(line.left() + 80.0, middle), Align2::RIGHT_CENTER, values, &share, palette.text);
     let keys = match (owner.is_up, owner.key_count) {
@@ -493,10 +493,10 @@ impl fmt::Display for HashRingLayout<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "circle at {:.0} {:.0} radius {:.0}", self.centre.x, self.centre.y, self.radius)?;
         for (owner, line) in self.owner_legend_entries.iter().zip(&self.legend_line_rects) {
-            let NodeRingShare { actor, ring_fraction, key_count, is_up } = owner;
+            let NodeRingShare { actor, owned_fraction, key_count, is_up } = owner;
             let down = if *is_up { "" } else { " down" };
             let (x, y) = (line.left(), line.top());
-            writeln!(f, "{actor} {:.0} % {key_count} keys{down} at {x:.0} {y:.0}", ring_fraction * 100.0)?;
+            writeln!(f, "{actor} {:.0} % {key_count} keys{down} at {x:.0} {y:.0}", owned_fraction * 100.0)?;
         }
         for (key, line) in
             self.ring.keys.iter().zip(&self.legend_line_rects[self.owner_legend_entries.len()..])
@@ -532,13 +532,13 @@ mod tests {
             points: vec![point(0, 1), point(quarter, 2), point(2 * quarter, 1)],
             keys: vec![],
         };
-        let shares: Vec<f64> = node_ring_shares(&ring).iter().map(|owner| owner.ring_fraction).collect();
+        let shares: Vec<f64> = node_ring_shares(&ring).iter().map(|owner| owner.owned_fraction).collect();
         assert_eq!(shares, [0.75, 0.25], "the arc over the top is the first point's");
         let alone = HashRingView { points: vec![point(77, 1)], keys: vec![] };
-        assert_eq!(node_ring_shares(&alone)[0].ring_fraction, 1.0);
+        assert_eq!(node_ring_shares(&alone)[0].owned_fraction, 1.0);
         let many = strips::ring(6, 8, 12);
         let sum: f64 =
-            node_ring_shares(super::tests::ring(&many)).iter().map(|owner| owner.ring_fraction).sum();
+            node_ring_shares(super::tests::ring(&many)).iter().map(|owner| owner.owned_fraction).sum();
         assert!((sum - 1.0).abs() < 1e-9);
     }
 

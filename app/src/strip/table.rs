@@ -181,7 +181,7 @@ impl<'a> TableLayout<'a> {
     }
 }
 
-impl super::Placed for TableLayout<'_> {
+impl super::LabViewLayout for TableLayout<'_> {
     fn max_scroll(&self) -> Vec2 {
         self.max_scroll_offset
     }
@@ -447,6 +447,6 @@ mod tests {
             rows: vec![TableRow { actor: None, name: "r".into(), entries: vec![TableEntry::new("1")] }],
         };
         let grid = TableLayout::new(Rect::from_min_max(RECT.min, RECT.min), &ragged, Vec2::ZERO, true);
-        assert!(super::super::Placed::hoverable_elements(&grid).len() <= 3);
+        assert!(super::super::LabViewLayout::hoverable_elements(&grid).len() <= 3);
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn tab_title(names: DisplayNames, id: &str) -> Cow<'static, str> {
 
 /// The row of tabs for switching between the views below the cluster diagram.
 pub(crate) struct ViewTabs<'a> {
-    pub lab_names: DisplayNames,
+    pub lab_display_names: DisplayNames,
     /// The IDs of the views, one per tab. With fewer than two, the header shows the active view's title instead of tabs.
     pub view_ids: &'a [&'a str],
     /// The ID of the view that is shown.
@@ -53,7 +53,7 @@ impl ViewTabs<'_> {
         let style = LabelStyle::proportional(TextSize::Body, FontWeight::Semibold);
         let several = self.view_ids.len() > 1;
         let ids = if several { self.view_ids } else { std::slice::from_ref(&self.active_view_id) };
-        let titles: Vec<_> = ids.iter().map(|id| tab_title(self.lab_names, id)).collect();
+        let titles: Vec<_> = ids.iter().map(|id| tab_title(self.lab_display_names, id)).collect();
         let widths: Vec<f32> = titles.iter().map(|title| paint.text_width(style, title)).collect();
         let limit = widgets::max_tab_width_to_fit(
             &widths,
@@ -142,10 +142,13 @@ impl ViewTabs<'_> {
         let mut ui = ui.new_child(
             UiBuilder::new().id_salt("views").max_rect(rect).layout(Layout::left_to_right(Align::Center)),
         );
-        let picker = widgets::dropdown_button(&mut ui, &tab_title(self.lab_names, self.active_view_id), "");
+        let picker =
+            widgets::dropdown_button(&mut ui, &tab_title(self.lab_display_names, self.active_view_id), "");
         Popup::menu(&picker).show(|ui| {
             for id in self.view_ids {
-                if ui.selectable_label(*id == self.active_view_id, &*tab_title(self.lab_names, id)).clicked()
+                if ui
+                    .selectable_label(*id == self.active_view_id, &*tab_title(self.lab_display_names, id))
+                    .clicked()
                 {
                     actions.push(UiAction::ShowStrip((*id).to_owned()));
                     ui.close();

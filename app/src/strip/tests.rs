@@ -4,7 +4,7 @@ use eframe::egui::{Color32, ColorImage, Key, Theme, accesskit, vec2};
 use egui_kittest::{Harness, kittest::NodeT, kittest::Queryable};
 use sim::view::{LogCellState, StatePanel, StatePanelBody};
 
-use super::{LabViewPanel, LabViewPanelInputs, preferred_height};
+use super::{LabViewPanel, LabViewPanelInputs, preferred_panel_height};
 use crate::action::{Selection, UiAction};
 use crate::canvas::sample::{self, n, strips};
 use crate::raster::{ScreenshotOptions, kittest::assert_matches_snapshot, take_screenshot};
@@ -123,7 +123,7 @@ fn a_tab_shows_its_title_and_reports_its_id() {
         sim::names::Name::state_panel("Keys", "Replicas"),
     ];
     let mut h = window(strips::keys(), &["Keys", "Ring"], [703.0, 160.0]);
-    h.state_mut().panel.set_lab_names(sim::names::DisplayNames::new(NAMES));
+    h.state_mut().panel.set_display_names(sim::names::DisplayNames::new(NAMES));
     h.run();
     h.get_by_label("Replicas, row n1");
     h.get_by_role_and_label(accesskit::Role::Tab, "Hash ring").click();
@@ -222,7 +222,7 @@ fn pictures_of_every_kind() {
     for (name, strip) in strips::all() {
         let tabs = [strip.title, "Clocks and more", "Figures"];
         for theme in [Theme::Light, Theme::Dark] {
-            let one = painted([703.0, preferred_height(&strip).ceil()], theme, &strip, &tabs);
+            let one = painted([703.0, preferred_panel_height(&strip).ceil()], theme, &strip, &tabs);
             let palette = Palette::for_theme(theme == Theme::Dark);
             assert!(
                 !one.pixels.contains(&palette.broken) && !one.pixels.contains(&palette.holds),

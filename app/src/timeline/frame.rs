@@ -175,7 +175,7 @@ fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right
     let size = painter.labels.cached_galley(painter.painter, style, &text).size();
     let places = (0..8_u8).map(|step| row.right_center() - vec2(60.0 * f32::from(step), 0.0));
     let mut places = places.map(|at| Align2::RIGHT_CENTER.anchor_size(at, size));
-    if let Some(rect) = places.find(|rect| rect.left() >= row.left() && painter.is_area_free(*rect)) {
+    if let Some(rect) = places.find(|rect| rect.left() >= row.left() && painter.is_clear_of_labels(*rect)) {
         painter.shapes.push(Shape::rect_filled(
             rect.expand2(vec2(3.0, 0.0)),
             3.0,

@@ -27,7 +27,7 @@ const STATE_TRANSITION_HIT_DISTANCE: f32 = 6.0;
 pub(super) enum HoverTarget {
     Message(MessageId),
     Operation(OperationId),
-    CommandFlag(usize),
+    CommandMarker(usize),
     ActorStateAtTime(sim::ActorId, Time),
     /// The point on a lane at which its actor changed role or state. Holds the event that made the change.
     StateTransition(EventId),
@@ -48,7 +48,7 @@ impl TimelineHitAreas {
             .executed_command_flag_rects
             .iter()
             .find(|(rect, _)| rect.contains(pointer))
-            .map(|(_, index)| HoverTarget::CommandFlag(*index));
+            .map(|(_, index)| HoverTarget::CommandMarker(*index));
         let operation =
             || self.operation_rects.iter().rev().find(|(rect, _)| rect.expand(2.0).contains(pointer));
         mark.or_else(|| operation().map(|(_, id)| HoverTarget::Operation(*id)))
@@ -224,7 +224,7 @@ pub(super) fn tooltip_heading_and_body(
             };
             Some((operation.result_label(), format!("{asked} and {then}.")))
         }
-        HoverTarget::CommandFlag(index) => {
+        HoverTarget::CommandMarker(index) => {
             let mark = story.marks.get(index)?;
             Some((describe_executed_command(names, mark), command_tooltip_details(names, mark)))
         }

@@ -34,7 +34,7 @@ impl Timeline {
             let action = match hovered {
                 Some(HoverTarget::Operation(id)) => Some(UiAction::Select(Selection::Operation(id))),
                 Some(HoverTarget::Message(id)) => Some(UiAction::Select(Selection::Message(id))),
-                Some(HoverTarget::CommandFlag(index)) => {
+                Some(HoverTarget::CommandMarker(index)) => {
                     inputs.story.marks.get(index).map(|mark| UiAction::ShowEvent(mark.event))
                 }
                 Some(HoverTarget::StateTransition(event)) => Some(UiAction::ShowEvent(event)),
@@ -42,7 +42,9 @@ impl Timeline {
             };
             // Clicking a single event also opens its explanation, which highlights its causes.
             let asked = match hovered {
-                Some(HoverTarget::CommandFlag(index)) => inputs.story.marks.get(index).map(|mark| mark.event),
+                Some(HoverTarget::CommandMarker(index)) => {
+                    inputs.story.marks.get(index).map(|mark| mark.event)
+                }
                 Some(HoverTarget::StateTransition(event)) => Some(event),
                 _ => None,
             };
@@ -205,10 +207,10 @@ impl Timeline {
                     (
                         "Fit to the key events",
                         !self.has_user_zoomed_or_panned && self.is_range_auto_fitted,
-                        TimelineMenuAction::FitToKeyEvents,
+                        TimelineMenuAction::FitToImportantEvents,
                     ),
                 ] {
-                    if matches!(choice, TimelineMenuAction::FitToKeyEvents)
+                    if matches!(choice, TimelineMenuAction::FitToImportantEvents)
                         && self.auto_fit_target.range.is_none()
                     {
                         continue;
@@ -224,7 +226,7 @@ impl Timeline {
             Some(TimelineMenuAction::SetSpacing(spacing)) => self.set_axis_spacing(spacing),
             Some(TimelineMenuAction::ShowWholeRun) => self.zoom_to_whole_run(inputs),
             Some(TimelineMenuAction::FollowPlayhead) => self.follow_playhead(),
-            Some(TimelineMenuAction::FitToKeyEvents) => {
+            Some(TimelineMenuAction::FitToImportantEvents) => {
                 (self.axis_spacing, self.has_user_zoomed_or_panned, self.last_auto_fit_range) =
                     (AxisSpacing::ByTime, false, None)
             }

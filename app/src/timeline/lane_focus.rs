@@ -36,7 +36,7 @@ impl Timeline {
         focus: TimelineAutoFitTarget,
         is_beginner_view: bool,
     ) {
-        self.set_lab_names(playback.lab().names());
+        self.set_display_names(playback.lab().names());
         self.auto_fit_target = focus;
         self.actor_kind_per_lane.clear();
         if !is_beginner_view {
@@ -62,7 +62,7 @@ impl Timeline {
 
     /// The width of the column of lane headings in a timeline that is `timeline_width` points wide. Returns `None` if the headings show
     /// only the actors' names, in which case the default width applies.
-    pub(super) fn lane_heading_width(&self, timeline_width: f32) -> Option<f32> {
+    pub(super) fn heading_column_width(&self, timeline_width: f32) -> Option<f32> {
         let longest = self.actor_kind_per_lane.iter().map(|part| part.name.len()).max()?;
         let named = HEADING_WIDTH_WITHOUT_ACTOR_KIND + ACTOR_KIND_CHAR_WIDTH * longest as f32;
         Some(if named <= timeline_width * MAX_HEADING_WIDTH_FRACTION {

@@ -141,7 +141,7 @@ impl MilestoneIndex {
         let playhead = painter.sight.axis.time_to_x(painter.sight.shown);
         let mut titled = "";
         for (diamond, _, name, colour) in &titles {
-            let title = painter.lab_names.title(NameKind::Fact, name);
+            let title = painter.lab_display_names.title(NameKind::Fact, name);
             let size = painter.labels.cached_galley(painter.painter, style, &title).size();
             let right = Align2::LEFT_CENTER.anchor_size(diamond.right_center() + vec2(3.0, 0.0), size);
             let left = Align2::RIGHT_CENTER.anchor_size(diamond.left_center() - vec2(3.0, 0.0), size);
@@ -150,7 +150,7 @@ impl MilestoneIndex {
             let is_free = |rect: &Rect| {
                 let covers =
                     rect.x_range().contains(playhead) || titles.iter().any(|other| other.0.intersects(*rect));
-                !covers && painter.room.expand(1.0).contains_rect(*rect) && painter.is_area_free(*rect)
+                !covers && painter.room.expand(1.0).contains_rect(*rect) && painter.is_clear_of_labels(*rect)
             };
             // A title covers a neighbouring lane only if its kind would otherwise have none.
             let places = if titled == *name { 2 } else { 4 };

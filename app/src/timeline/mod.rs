@@ -150,7 +150,7 @@ pub struct Timeline {
     user_placed_playhead_time: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
-    lab_names: DisplayNames,
+    lab_display_names: DisplayNames,
     /// The kind of each lane's actor, such as broker or consumer, in lane order. Empty if the headings show only the actors'
     /// names.
     actor_kind_per_lane: Vec<ActorKind>,
@@ -232,8 +232,8 @@ impl TimelineAreas {
 
 impl Timeline {
     /// Sets the table that maps the lab's IDs for roles, messages and commands to the titles that the timeline shows.
-    pub fn set_lab_names(&mut self, names: DisplayNames) {
-        self.lab_names = names;
+    pub fn set_display_names(&mut self, names: DisplayNames) {
+        self.lab_display_names = names;
     }
 
     /// Discards the current zoom and pan, and returns to the default range, which scrolls to keep the playhead in view.
@@ -309,7 +309,7 @@ impl Timeline {
         if !ui.is_rect_visible(rect) {
             return actions;
         }
-        let mut areas = TimelineAreas::new(rect, self.lane_heading_width(rect.width()));
+        let mut areas = TimelineAreas::new(rect, self.heading_column_width(rect.width()));
         self.update_lane_layout(&inputs, areas.lanes_area.height());
         self.scroll_lanes_into_view(&inputs, areas.lanes_area.height());
         let window = self.update_viewport(ui, &inputs, areas.lanes_area, &response);
@@ -337,7 +337,7 @@ impl Timeline {
             lens: inputs.lens,
         };
         let mut brush = TimelinePainter::new(&painter, &mut self.label_cache, viewport, lanes);
-        brush.lab_names = self.lab_names;
+        brush.lab_display_names = self.lab_display_names;
         let extras = TimelineOverlays {
             causal_chain: &self.causal_chain,
             actor_kind_per_lane: &self.actor_kind_per_lane,
@@ -365,7 +365,7 @@ impl Timeline {
         self.lane_layout = rows;
         self.handle_pointer(ui, &inputs, &response, &axis, hovered, &mut actions);
         self.handle_keys(ui, &inputs, &response, &axis, &mut actions);
-        add_accessible_names(ui, &inputs, self.lab_names, &hits, &mut actions);
+        add_accessible_names(ui, &inputs, self.lab_display_names, &hits, &mut actions);
         if let Some(playback) = playback {
             milestones::add_milestone_buttons(ui, playback, &hits.milestone_rects, &mut actions);
         }
@@ -373,7 +373,8 @@ impl Timeline {
             self.show_scrubber(ui, &inputs, areas, &axis, &mut actions);
         }
         self.show_context_menu(ui, &inputs, &response);
-        let tip = hovered.and_then(|hovered| tooltip_heading_and_body(&inputs, self.lab_names, hovered));
+        let tip =
+            hovered.and_then(|hovered| tooltip_heading_and_body(&inputs, self.lab_display_names, hovered));
         if let Some((head, lines)) = tip
             && self.context_menu_position.is_none()
             && response.hovered()
@@ -414,7 +415,7 @@ impl Timeline {
         response: &Response,
         wheel_zooms: bool,
     ) -> TimeAxis<'a> {
-        let lanes = TimelineAreas::new(rect, self.lane_heading_width(rect.width())).lanes_area;
+        let lanes = TimelineAreas::new(rect, self.heading_column_width(rect.width())).lanes_area;
         let window = self.apply_zoom_and_pan(ui, inputs, lanes, response, wheel_zooms);
         self.time_axis(lanes, inputs, window)
     }
@@ -447,7 +448,7 @@ enum TimelineMenuAction {
     SetSpacing(AxisSpacing),
     ShowWholeRun,
     FollowPlayhead,
-    FitToKeyEvents,
+    FitToImportantEvents,
 }
 
 /// The annotations that are painted on top of the run's history: the selected message's causal chain, each actor's kind (such as

@@ -254,7 +254,7 @@ impl TimelinePainter<'_> {
             ];
             for place in beside.into_iter().filter(|_| in_counterexample || has_few_operations) {
                 let ground = place.1.anchor_size(place.0, size);
-                if self.room.contains_rect(ground) && self.is_area_free(ground) {
+                if self.room.contains_rect(ground) && self.is_clear_of_labels(ground) {
                     self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
                     self.paint_text_unless_overlapping(
                         PaintedElementKind::OperationLabel,
@@ -275,7 +275,7 @@ impl TimelinePainter<'_> {
         let crosses = |middle: f32| (middle - now).abs() < half + 3.0;
         let is_free = |middle: f32| {
             let ground = Align2::CENTER_BOTTOM.anchor_size(pos2(middle, rect.top()), size);
-            !crosses(middle) && self.room.x_range().contains(middle + half) && self.is_area_free(ground)
+            !crosses(middle) && self.room.x_range().contains(middle + half) && self.is_clear_of_labels(ground)
         };
         let over = in_counterexample.then_some([rect.center().x, rect.left() + half, rect.right() - half]);
         let usual = rect.center().x.min(self.room.right() - half);
@@ -286,7 +286,7 @@ impl TimelinePainter<'_> {
         let place = (above, Align2::CENTER_BOTTOM);
         // Paint a background, because arrows run under the label.
         let ground = place.1.anchor_size(place.0, size).shrink2(vec2(-2.0, 1.0));
-        if self.is_area_free(ground) {
+        if self.is_clear_of_labels(ground) {
             self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
         }
         self.paint_text_unless_overlapping(PaintedElementKind::OperationLabel, place, style, &text, colour);

@@ -46,7 +46,7 @@ pub struct TimelinePainter<'a> {
     pub things: Vec<PaintedElement>,
     queued_icons: Vec<(Icon, Pos2, f32, Color32)>,
     /// The lab's display names, used to label command flags and milestones.
-    pub(super) lab_names: DisplayNames,
+    pub(super) lab_display_names: DisplayNames,
 }
 
 impl<'a> TimelinePainter<'a> {
@@ -66,7 +66,7 @@ impl<'a> TimelinePainter<'a> {
             shapes: Vec::with_capacity(512),
             things,
             queued_icons: Vec::new(),
-            lab_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
+            lab_display_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
 
@@ -90,7 +90,7 @@ impl<'a> TimelinePainter<'a> {
         let sight = self.clone_viewport();
         let mut inner = TimelinePainter::new(&painter, self.labels, sight, self.room);
         inner.things = std::mem::take(&mut self.things);
-        inner.lab_names = self.lab_names;
+        inner.lab_display_names = self.lab_display_names;
         paint(&mut inner);
         inner.flush_shapes_and_icons();
         self.things = inner.things;
@@ -111,7 +111,7 @@ impl<'a> TimelinePainter<'a> {
     }
 
     /// Whether `rect` is clear of all labels and markers placed so far.
-    pub fn is_area_free(&self, rect: Rect) -> bool {
+    pub fn is_clear_of_labels(&self, rect: Rect) -> bool {
         !self.things.iter().any(|thing| {
             thing.outline.overlap_depth_with_rect(rect.expand2(vec2(MIN_GAP_BETWEEN_LABELS, 0.0))) > 0.0
         })
@@ -127,7 +127,7 @@ impl<'a> TimelinePainter<'a> {
         colour: Color32,
     ) -> bool {
         let (shape, rect) = self.labels.anchored_text_shape(self.painter, (at, anchor), style, text, colour);
-        let free = self.is_area_free(rect);
+        let free = self.is_clear_of_labels(rect);
         if free {
             self.shapes.push(shape);
             self.things.push(PaintedElement::from_rect(kind, rect.intersect(self.painter.clip_rect())));
@@ -250,7 +250,7 @@ impl<'a> TimelinePainter<'a> {
                     .dim_for_causal_visibility(self.faded_if_future(palette.leader, band.from), highlight);
                 let at = pos2(left + 5.0, y - STATE_BAND_THICKNESS / 2.0 - 6.5);
                 let room = primitives::centred_rect(at, 13.0, 10.0);
-                if self.is_area_free(room) {
+                if self.is_clear_of_labels(room) {
                     self.things.push(PaintedElement::from_rect(PaintedElementKind::Crown(lane.actor), room));
                     self.queued_icons.push((Icon::LeaderCrown, at, 13.0, colour));
                 }
@@ -444,7 +444,7 @@ impl<'a> TimelinePainter<'a> {
             let line = self.faded_if_future(if quiet { palette.faint } else { palette.soft }, mark.at);
             let line = self.dim_for_causal_visibility(line, highlight);
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
-            let word = self.lab_names.command_display_name(&mark.word);
+            let word = self.lab_display_names.command_display_name(&mark.word);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
             let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
@@ -452,7 +452,7 @@ impl<'a> TimelinePainter<'a> {
                 let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
                 Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
             });
-            let free = places.into_iter().find(|rect| self.is_area_free(*rect));
+            let free = places.into_iter().find(|rect| self.is_clear_of_labels(*rect));
             if free.is_none() && x < pole_after {
                 flags.push((primitives::centred_rect(pos2(x, y), 6.0, 12.0), mark));
                 continue;
@@ -504,8 +504,9 @@ impl<'a> TimelinePainter<'a> {
         let size = spacing::SMALL_ICON_SIZE;
         let places =
             [0.0, -half - size / 2.0 - 3.0, half + size / 2.0 + 3.0].map(|by| pos2(x + by, top + 11.0));
-        let at =
-            places.into_iter().find(|at| self.is_area_free(primitives::centred_rect(*at, size, size)))?;
+        let at = places
+            .into_iter()
+            .find(|at| self.is_clear_of_labels(primitives::centred_rect(*at, size, size)))?;
         self.things.push(PaintedElement::from_rect(
             PaintedElementKind::TimeMarker,
             primitives::centred_rect(at, size, size),
@@ -564,7 +565,7 @@ impl<'a> TimelinePainter<'a> {
             let left = (x + 4.0).min(self.room.right() - wide);
             let places = (1..=6).map(|line| pos2(left, bottom - 17.0 * line as f32));
             let mut places = places.map(|corner| Rect::from_min_size(corner, vec2(wide, 16.0)));
-            let Some(rect) = places.find(|rect| self.is_area_free(*rect)) else { continue };
+            let Some(rect) = places.find(|rect| self.is_clear_of_labels(*rect)) else { continue };
             self.things.push(PaintedElement::from_rect(PaintedElementKind::EventLabel, rect));
             self.shapes.push(Shape::rect_filled(rect, CornerRadius::same(4), palette.canvas));
             self.paint_text(rect.center(), Align2::CENTER_CENTER, style, word, palette.text);

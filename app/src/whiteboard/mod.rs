@@ -19,7 +19,7 @@ use sim::RunPosition;
 use crate::action::{OVERVIEW_TAB_ID, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::chart_painter::ChartPainter;
-use crate::strip::{self, Placed as _};
+use crate::strip::{self, LabViewLayout as _};
 use crate::theme;
 use panel_layout::{CachedShapeLayer, LaidOutPanel};
 use pointer::WhiteboardInteraction;
@@ -100,7 +100,7 @@ impl OverviewTab {
         let head = rect.with_max_y(rect.top() + height);
         if !tabs.is_empty() {
             let tabs = strip::ViewTabs {
-                lab_names: playback.lab().names(),
+                lab_display_names: playback.lab().names(),
                 view_ids: tabs,
                 active_view_id: OVERVIEW_TAB_ID,
             };
@@ -145,7 +145,8 @@ impl OverviewTab {
             _ => {
                 let compose =
                     |picture| panel_layout::lay_out_panels(ui, &mut self.label_cache, picture, view_size);
-                (self.panels, self.whiteboard_size) = playback.whiteboard().map(compose).unwrap_or_default();
+                (self.panels, self.whiteboard_size) =
+                    playback.overview_diagrams().map(compose).unwrap_or_default();
                 self.last_layout_stamp = Some((cache_key, shown, now));
             }
         }

@@ -218,7 +218,7 @@ fn diagram_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width:
         Diagram::Grid(grid) => grid::size_hint(pen, grid, width),
         Diagram::Lanes(lanes) => lanes::size_hint(lanes),
         Diagram::Graph(graph) => graph::size_hint(pen, graph, width),
-        Diagram::Meters(meters) => meters::size_hint(meters),
+        Diagram::MeterBars(meters) => meters::size_hint(meters),
         Diagram::Ring(ring) => DiagramSizeHint {
             min_size: vec2(340.0, strip::ring::preferred_height(ring)),
             preferred_width: 420.0,
@@ -233,7 +233,7 @@ fn draw_diagram<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, diagram: &'a D
         Diagram::Lanes(lanes) => lanes::draw_lanes(pen, rect, lanes),
         Diagram::Graph(graph) => graph::draw_graph(pen, rect, graph),
         Diagram::Chart(chart) => chart::draw_chart(pen, rect, chart),
-        Diagram::Meters(meters) => meters::draw_meters(pen, rect, meters),
+        Diagram::MeterBars(meters) => meters::draw_meters(pen, rect, meters),
         _ => {}
     }
 }

@@ -21,7 +21,7 @@ fn overlaps(name: &str, mut state: State) -> Vec<String> {
     for size in SIZES {
         window.set_size(size);
         window.run_steps(3);
-        let texts = window.state().last_painted_overview_tab().text_rects();
+        let texts = window.state().last_painted_overview_diagram().text_rects();
         assert!(texts.len() >= 2, "{name} has no picture at {size}");
         for (index, text) in texts.iter().enumerate() {
             let others = texts[..index].iter().filter(|other| other.shrink(1.5).intersects(text.shrink(1.5)));
@@ -55,10 +55,10 @@ fn every_gallery_failure_is_marked_in_its_picture_without_overlaps() {
         let mut state = lab("raft", 1, &[]);
         state.playback = run::Playback::new(opened.run);
         state.playback.jump_to(opened.shown);
-        while state.playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
+        while state.playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
         let is_marked = state
             .playback
-            .whiteboard()
+            .overview_diagrams()
             .unwrap()
             .items()
             .iter()
@@ -75,7 +75,7 @@ fn every_gallery_failure_is_marked_in_its_picture_without_overlaps() {
 fn a_document_can_be_edited_in_the_picture() {
     let mut state = lab("documents", 30, &["load=off"]);
     state.playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
-    let items = state.playback.whiteboard().unwrap().items();
+    let items = state.playback.overview_diagrams().unwrap().items();
     let prompt = items
         .iter()
         .find(|item| matches!(item.click_action, ClickAction::PromptForCommand(_)))
@@ -92,7 +92,7 @@ fn a_document_can_be_edited_in_the_picture() {
     window.run_steps(3);
     let playback = &mut window.state_mut().state_mut().playback;
     playback.jump_to(RunPosition::end_of(Time::millis(3_000)));
-    let items = playback.whiteboard().unwrap().items();
+    let items = playback.overview_diagrams().unwrap().items();
     assert!(
         items.iter().filter(|item| item.text.contains("quince")).count() >= 2,
         "every device has the edit"

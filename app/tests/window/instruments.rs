@@ -76,7 +76,7 @@ fn changing_the_run_clears_the_highlighted_causes() {
     let (_, event) = election(&state);
     state.apply_action(UiAction::OpenWhy(event));
     let before = state.highlighted_causal_cone().expect("lit").causal_future().len();
-    let moment = state.playback.moment_after_event(event).expect("it happened");
+    let moment = state.playback.position_after_event(event).expect("it happened");
     state.playback.jump_to(moment);
     state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").expect("a command")));
     assert!(
@@ -170,7 +170,7 @@ fn lost_write() -> State {
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);
     state.playback.jump_to(RunPosition::end_of(Time::millis(6_000)));
-    while state.playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
+    while state.playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
     state
 }
 
@@ -193,7 +193,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     }
     window.run(); // fails while anything still asks to be repainted
     let state = window.state().state();
-    let fate = state.failure_forecast().expect("it was asked for").estimator();
+    let fate = state.failure_forecast().expect("it was asked for").forecaster();
     assert!(fate.is_done() && fate.finished_continuation_count() == fate.plan().continuation_count());
     assert!(fate.plan().base_run_violation_time() == broken && fate.plan().fork_points().len() > 10);
     assert!(state.forecast_matches_current_run());

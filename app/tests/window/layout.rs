@@ -37,7 +37,7 @@ fn a_failure_link_shows_the_story_and_the_picture_on_any_screen() {
         let app = window.state();
         assert!(
             app.state().visible_summary().is_some()
-                && !app.last_painted_overview_tab().text_rects().is_empty(),
+                && !app.last_painted_overview_diagram().text_rects().is_empty(),
             "{size} {words}"
         );
     }

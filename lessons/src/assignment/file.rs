@@ -28,7 +28,7 @@
 use super::programs::StarterAndSolutionBlocks;
 use super::{Assignment, AssignmentStartingRun, ReferenceSolution, resolve_id_or_alias};
 use crate::condition::{Condition, validation};
-use crate::file::{LessonFileError, MAX_FILE_BYTES};
+use crate::file::{LessonFileError, MAX_LESSON_FILE_BYTES};
 use crate::header::{ASSIGNMENT_HEADER_KEYS, LabRunSpec, display_file_name};
 use crate::prose::Paragraph;
 use crate::unknown_word_message;
@@ -62,8 +62,8 @@ impl Assignment {
             line,
             reason,
         };
-        if text.len() > MAX_FILE_BYTES {
-            return Err(at(1, format!("the file is larger than the limit of {MAX_FILE_BYTES} bytes")));
+        if text.len() > MAX_LESSON_FILE_BYTES {
+            return Err(at(1, format!("the file is larger than the limit of {MAX_LESSON_FILE_BYTES} bytes")));
         }
         let text = crate::markdown::without_comments(text);
         let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
@@ -188,7 +188,7 @@ impl Assignment {
                 .map_err(|e| (*line, e.to_string()))?;
             run.commands.push(timed);
         }
-        run.resolve_aliases();
+        run.resolve_command_aliases();
         run.sort_commands();
         Ok(AssignmentStartingRun { run, change: Vec::new() })
     }
@@ -323,7 +323,7 @@ fn parse_solution(
             .check_in(&timed.command, &run.parameters, &run.commands)
             .map_err(|e| (*line, e.to_string()))?;
         run.commands.push(timed);
-        run.resolve_aliases();
+        run.resolve_command_aliases();
     }
     if let Some((line, code)) = program {
         let run = &mut solution.run;

@@ -11,7 +11,7 @@ use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
 
 /// Limits the work that the consistency checkers may do after playback has reached the position to be graded. The unit is calls
-/// to `Playback::advance_pending_work`. A guarantee that is still unchecked at the limit counts as undecided.
+/// to `Playback::advance_seek_and_checks`. A guarantee that is still unchecked at the limit counts as undecided.
 const MAX_EXTRA_CHECKER_CALLS: u32 = 200;
 /// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
 /// replaying the run without it.
@@ -268,7 +268,7 @@ impl RequirementCheckingReplay {
         submitted_at: RunPosition,
         event_budget: u64,
     ) -> Option<GradingCheckOutcome> {
-        let working = self.playback.advance_pending_work(event_budget) != PlaybackProgress::Done;
+        let working = self.playback.advance_seek_and_checks(event_budget) != PlaybackProgress::Done;
         self.extra_checker_calls += u32::from(working && self.playback.seek_target().is_none());
         if working && self.extra_checker_calls < MAX_EXTRA_CHECKER_CALLS {
             return None;

@@ -124,7 +124,7 @@ impl Assignment {
     pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
         let mut normalized_run = submitted.clone();
         normalized_run.commands.retain(|timed| !timed.disabled);
-        normalized_run.resolve_aliases();
+        normalized_run.resolve_command_aliases();
         let student_command_indices = (0..normalized_run.commands.len()).collect();
         let mut checked = SubmissionRuleReport {
             student_command_indices,

@@ -36,7 +36,7 @@ enum FunctionReturnType {
     Number,
     EventTime,
     /// Text, such as the result of `role(n1)`. It would always count as true, so it cannot be a condition by itself.
-    BareWord,
+    Text,
     AnyType,
 }
 
@@ -47,7 +47,7 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
     };
     match name {
         "up" | "down" | "paused" | "leads" => (&[Actors], 1, FunctionReturnType::Boolean),
-        "role" => (&[Actors], 1, FunctionReturnType::BareWord),
+        "role" => (&[Actors], 1, FunctionReturnType::Text),
         "version" | "reaches" => (&[Actors], 1, FunctionReturnType::Number),
         "cut" => (&[Actors, Actors], 2, FunctionReturnType::Boolean),
         "field" => (&[Actors, ActorField], 2, FunctionReturnType::AnyType),
@@ -117,7 +117,7 @@ impl<'a> ConditionValidator<'a> {
             Expression::Call(name, _) => {
                 self.validate_expression(node)?;
                 match function_signature(name).2 {
-                    FunctionReturnType::BareWord => Err(format!(
+                    FunctionReturnType::Text => Err(format!(
                         "“{name}(…)” returns a word, not true or false. Compare it, as in {name}(n1) = leader"
                     )),
                     _ if name == "now" => Err(BARE_NOW_KEYWORD_ERROR.to_owned()),

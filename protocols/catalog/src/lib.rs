@@ -45,15 +45,15 @@ static BUILT_IN_LABS: [&dyn Lab; 26] = [
 
 /// The source files of the built-in labs, with one list for each protocol crate, such as `consensus`.
 static LAB_SOURCE_FILES_BY_CRATE: [&&[LabSource]; 9] = [
-    &clocks::SOURCES,
-    &consensus::SOURCES,
-    &membership::SOURCES,
-    &replication::SOURCES,
-    &resilience::SOURCES,
-    &sharding::SOURCES,
-    &training::SOURCES,
-    &transactions::SOURCES,
-    &yours::SOURCES,
+    &clocks::SOURCE_FILES,
+    &consensus::SOURCE_FILES,
+    &membership::SOURCE_FILES,
+    &replication::SOURCE_FILES,
+    &resilience::SOURCE_FILES,
+    &sharding::SOURCE_FILES,
+    &training::SOURCE_FILES,
+    &transactions::SOURCE_FILES,
+    &yours::SOURCE_FILES,
 ];
 
 /// The maximum length of a lab's ID, in bytes. IDs must be short because the command line treats a long argument as a link to a

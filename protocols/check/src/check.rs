@@ -263,7 +263,7 @@ impl CounterexampleOperation {
             label,
             line: origin.map(OperationFileMetadata::invocation_line).filter(|line| *line > 0),
             completed_line: answer.and_then(OperationFileMetadata::completion_line),
-            index: origin.and_then(OperationFileMetadata::index_in_file),
+            index: origin.and_then(OperationFileMetadata::jepsen_index),
             invoked: origin.and_then(OperationFileMetadata::invoked_nanos),
             answered: answer.and_then(OperationFileMetadata::completed_nanos),
             source: false,
@@ -518,7 +518,7 @@ impl HistoryCheck {
 
     /// The status of every model in the hierarchy, given the results so far.
     pub fn consistency_model_statuses(&self) -> ModelStatusMap {
-        let (scope, conventions) = history_kind_and_format_assumptions(&self.imported_history);
+        let (scope, conventions) = history_semantics(&self.imported_history);
         let own = |claim: GuaranteeResult| {
             let model = consistency_model_for_guarantee(claim.guarantee, scope, &conventions)?;
             let (standing, reason) = match claim.holds {
@@ -573,9 +573,7 @@ impl HistoryCheck {
 
 /// Returns whether the history consists of single-object operations or of transactions, and what its file format assumes about
 /// initial values and session order.
-fn history_kind_and_format_assumptions(
-    imported: &ImportedHistory,
-) -> (OperationGranularity, HistoryFormatAssumptions) {
+fn history_semantics(imported: &ImportedHistory) -> (OperationGranularity, HistoryFormatAssumptions) {
     match &imported.subject {
         HistoryContents::Objects(_) => {
             (OperationGranularity::SingleObjectOperations, HistoryFormatAssumptions::jepsen())

@@ -286,7 +286,7 @@ macro_rules! aliases {
             fn number(self) -> u32 => index;
             fn is_of_elle(self) -> bool => is_defined_by_elle;
             fn named(name: &str) -> Option<Model> => from_name;
-            fn scope(self) -> OperationGranularity => history_kind;
+            fn scope(self) -> OperationGranularity => operation_granularity;
             fn implies(self) -> &'static [Model] => directly_implied_models;
             fn forbids(self) -> Vec<Anomaly> => anomalies_forbidden_by_elle;
             fn forbids_also(self) -> Vec<Anomaly> => forbidden_anomalies_elle_omits;
@@ -476,7 +476,7 @@ macro_rules! aliases {
         impl OperationFileMetadata {
             fn line(&self) -> u64 => invocation_line;
             fn completed_line(&self) -> Option<u64> => completion_line;
-            fn index(&self) -> Option<i64> => index_in_file;
+            fn index(&self) -> Option<i64> => jepsen_index;
             fn invoked(&self) -> Option<i64> => invoked_nanos;
             fn completed(&self) -> Option<i64> => completed_nanos;
         }

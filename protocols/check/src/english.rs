@@ -5,7 +5,7 @@ use std::fmt::Display;
 use crate::value::Value;
 
 /// A count with its noun, which must form its plural with "s": "1 step", "3 steps".
-pub(crate) fn count_with_noun(count: u64, noun: &str) -> String {
+pub(crate) fn pluralize(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
@@ -14,8 +14,8 @@ pub(crate) fn describe_part_of_total(part: u64, total: u64, noun: &str) -> Strin
     match (part, total) {
         (1, 1) => format!("the only {noun}"),
         (2, 2) => format!("both {noun}s"),
-        _ if part == total => format!("all {}", count_with_noun(total, noun)),
-        _ => format!("{part} of {}", count_with_noun(total, noun)),
+        _ if part == total => format!("all {}", pluralize(total, noun)),
+        _ => format!("{part} of {}", pluralize(total, noun)),
     }
 }
 

@@ -4,19 +4,19 @@ use thiserror::Error;
 
 /// The error returned when a string is not the name of any known model, guarantee or similar item.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("unknown {what} “{name}”; choose from {known}")]
+#[error("unknown {name_kind} “{name}”; choose from {valid_names}")]
 pub struct UnknownNameError {
     /// The kind of name, such as "model" or "guarantee".
-    what: &'static str,
+    name_kind: &'static str,
     /// The name that was given.
     name: String,
     /// The valid names, separated by commas.
-    known: String,
+    valid_names: String,
 }
 
 impl UnknownNameError {
     pub(crate) fn new(name_kind: &'static str, name: &str, valid_names: String) -> Self {
-        Self { what: name_kind, name: name.chars().take(40).collect(), known: valid_names }
+        Self { name_kind, name: name.chars().take(40).collect(), valid_names }
     }
 }
 

@@ -227,7 +227,7 @@ fn anonymous_events_are_paired() {
     );
     assert_eq!(imported.model, DataModelName::Set);
     assert_eq!(describe_operations(&imported), ["read [] [[2 425]] Ok", "add [425] [] Ok"]);
-    assert_eq!(imported.origins[0].index_in_file(), Some(1));
+    assert_eq!(imported.origins[0].jepsen_index(), Some(1));
 }
 
 #[test]

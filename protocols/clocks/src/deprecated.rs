@@ -129,7 +129,7 @@ macro_rules! aliases {
             fn crystal(&self, actor: ActorId, draw: &mut KeyedRng) -> InherentClockError => random_clock_error;
             fn key(&self, post: &Post) -> SortKey => sort_key;
             fn key_by(order: PostSortOrder, post: &Post) -> SortKey => sort_key_for_order;
-            fn is_patient(&self) -> bool => clients_wait_long_enough;
+            fn is_patient(&self) -> bool => timeouts_allow_progress;
             fn recovery(&self) -> Span => recovery_time_bound;
         }
     } };
@@ -216,7 +216,7 @@ macro_rules! aliases {
             fn believed(&self) -> Span => client_lease_duration;
             fn way(&self) -> Span => max_store_request_delay;
             fn relies_on_time(&self) -> bool => safety_relies_on_timing;
-            fn is_patient(&self) -> bool => clients_wait_long_enough;
+            fn is_patient(&self) -> bool => timeouts_allow_progress;
             fn expires_by_wall(&self) -> bool => leases_use_wall_clock;
             fn closed(&self) -> Span => max_lock_downtime;
             fn recovery(&self) -> Span => recovery_time_bound;
@@ -319,8 +319,8 @@ macro_rules! aliases {
             fn all(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => node_ids;
             fn total(&self) -> u64 => total_money;
             fn late(&self) -> Span => late_markers_bug_delay;
-            fn is_patient(&self) -> bool => clients_wait_long_enough;
-            fn keeps_up(&self) -> bool => can_keep_up_with_load;
+            fn is_patient(&self) -> bool => timeouts_allow_progress;
+            fn keeps_up(&self) -> bool => nodes_can_keep_up;
             fn recovery(&self) -> Span => recovery_time_bound;
         }
     } };

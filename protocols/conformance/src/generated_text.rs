@@ -32,7 +32,7 @@ const MAX_EVENTS_PER_RUN: u64 = 6_000;
 const MAX_EXAMPLES_PER_TEXT_SOURCE: usize = 6;
 /// The maximum number of differently worded examples per source, such as a field or a table column, in `LAB.goals.txt`. That file
 /// lists texts that a lesson may match to detect that its goal was reached.
-const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
+const MAX_GOAL_TEXTS_PER_SOURCE: usize = 12;
 
 /// Checks the user-visible text that the lab generates in sample runs. Asserts that its display names are valid and that its
 /// sentences match the golden file. Also asserts that it still generates every recorded text that a lesson may match to detect
@@ -47,7 +47,7 @@ pub fn check_generated_text(lab: &'static dyn Lab, golden_folder: GoldenFilesFol
         golden_folder.write(&sentences, &current);
     }
     if std::env::var_os("RECORD_GOALS").is_some() {
-        golden_folder.write(&goals, &sample.lesson_goal_text_examples.to_golden_file_text());
+        golden_folder.write(&goals, &sample.sampled_goal_texts.to_golden_file_text());
     }
     let mut problems =
         crate::names::find_display_name_problems(lab, lab.names(), &sample.observed_display_name_ids);
@@ -132,10 +132,10 @@ fn text_template_key(text: &str) -> String {
 #[derive(Default)]
 struct LabTextSample {
     sentence_examples: TextExamplesBySource,
-    lesson_goal_text_examples: TextExamplesBySource,
+    sampled_goal_texts: TextExamplesBySource,
     /// Every text from the sample runs that a lesson may match to detect that its goal was reached. The key says where the text
     /// appeared: `field lock` is the state field named `lock`.
-    lesson_goal_texts_by_source: BTreeMap<String, BTreeSet<String>>,
+    all_goal_texts: BTreeMap<String, BTreeSet<String>>,
     /// The kind and ID of each fact, message, role, field and state panel seen in the sample runs. They are checked against the
     /// lab's display names.
     observed_display_name_ids: BTreeSet<(NameKind, String)>,
@@ -183,14 +183,10 @@ impl LabTextSample {
     }
 
     fn add_lesson_goal_text(&mut self, source: &str, text: &str) {
-        if self
-            .lesson_goal_texts_by_source
-            .entry(source.to_owned())
-            .or_default()
-            .insert(text.replace('\n', " "))
+        if self.all_goal_texts.entry(source.to_owned()).or_default().insert(text.replace('\n', " "))
             && !text_template_key(text).is_empty()
         {
-            self.lesson_goal_text_examples.add(source, text, MAX_LESSON_GOAL_TEXT_EXAMPLES);
+            self.sampled_goal_texts.add(source, text, MAX_GOAL_TEXTS_PER_SOURCE);
         }
     }
 
@@ -304,7 +300,7 @@ impl LabTextSample {
     /// generated if `names` lists it as reworded to one that is.
     fn find_lost_lesson_goal_texts(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
         let is_lost = |(source, old): &(&str, &str)| {
-            let Some(texts) = self.lesson_goal_texts_by_source.get(*source) else { return true };
+            let Some(texts) = self.all_goal_texts.get(*source) else { return true };
             !texts.contains(*old) && !texts.iter().any(|text| names.are_equal_ignoring_rewording(old, text))
         };
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);

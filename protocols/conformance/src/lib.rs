@@ -31,7 +31,7 @@ pub use golden_files::GoldenFilesFolder;
 pub use suite::{
     assert_deterministic, assert_extreme_settings_safe, assert_full_scan_detects_violations,
     assert_guarantees_hold, assert_long_run_safe, assert_monitor_matches_full_scan,
-    assert_potholes_violate_declared_guarantees, assert_random_settings_safe, boundary_value_assignments,
+    assert_planted_bugs_are_detected, assert_random_settings_safe, boundary_value_assignments,
     check_rule_card_and_whiteboard,
 };
 
@@ -81,7 +81,7 @@ macro_rules! tests {
 
         #[test]
         fn each_pothole_violates_only_what_it_declares() {
-            $crate::assert_potholes_violate_declared_guarantees(&$lab, $records);
+            $crate::assert_planted_bugs_are_detected(&$lab, $records);
         }
 
         #[test]

@@ -29,7 +29,7 @@ pub(crate) fn find_display_name_problems(
         }
     }
     let mut listed = BTreeSet::new();
-    for name in names.lab_names() {
+    for name in names.lab_specific_names() {
         let (kind, id) = (name.kind(), name.id());
         let is_fixed_list = matches!(
             kind,
@@ -141,7 +141,8 @@ mod tests {
         seen: &[(NameKind, &str)],
     ) -> Vec<String> {
         let lab = catalog::lab("lock").unwrap();
-        let kept = lab.names().lab_names().iter().filter(|name| Some((name.kind(), name.id())) != removed);
+        let kept =
+            lab.names().lab_specific_names().iter().filter(|name| Some((name.kind(), name.id())) != removed);
         let table = Vec::leak(kept.chain(added).copied().collect());
         let seen = seen.iter().map(|(kind, id)| (*kind, (*id).to_owned())).collect();
         find_display_name_problems(lab, DisplayNames::new(table), &seen)
@@ -162,7 +163,7 @@ mod tests {
     #[test]
     fn an_entry_without_an_id_or_a_second_entry_is_reported() {
         assert_eq!(problems_with(Name::setting("gone", "Gone")), ["Setting “gone” does not exist"]);
-        assert_eq!(problems_with(Name::goal("gone", "Gone")), ["Guarantee “gone” does not exist"]);
+        assert_eq!(problems_with(Name::coverage("gone", "Gone")), ["Guarantee “gone” does not exist"]);
         assert_eq!(
             problems_after(None, &[Name::setting("ttl", "TTL")], &[]),
             ["Setting “ttl” is listed twice"]
@@ -197,7 +198,7 @@ mod tests {
         );
         let too_long = "Two clients held the lock at the same time";
         for name in
-            [Name::goal("a-lease-lasts", "Lease"), Name::guarantee("a-lease-lasts", "Lease", too_long)]
+            [Name::coverage("a-lease-lasts", "Lease"), Name::guarantee("a-lease-lasts", "Lease", too_long)]
         {
             assert_eq!(problems_with(name), ["“a-lease-lasts” needs a violation of at most 36 characters"]);
         }

@@ -69,12 +69,12 @@ fn find_rule_card_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
         }
     }
     for line in card.rules.iter().flat_map(|rule| &rule.pseudocode_lines) {
-        for change in &line.changes {
+        for change in &line.buggy_variants {
             if !lab.potholes().iter().any(|pothole| pothole.id == change.pothole_id) {
                 problems.push(format!("{} is not the ID of a pothole", change.pothole_id));
             }
         }
-        let texts = line.changes.iter().map(|change| &change.buggy_line).chain([&line.text]);
+        let texts = line.buggy_variants.iter().map(|change| &change.buggy_line).chain([&line.text]);
         let long = texts.filter(|text| text.chars().count() > MAX_PSEUDOCODE_LINE_CHARS);
         problems
             .extend(long.map(|text| format!("longer than {MAX_PSEUDOCODE_LINE_CHARS} characters: {text}")));

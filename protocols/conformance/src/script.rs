@@ -39,7 +39,7 @@ pub struct ScriptConfig {
     /// Formats an actor's name, such as `n1` or `n1@3`.
     pub format_actor: fn(ActorId, &ClusterView) -> String,
     /// Runs a lab-specific command. Returns false if there is no such command.
-    pub custom_command_handler: fn(&mut ScriptRunner, &[&str]) -> bool,
+    pub try_custom_command: fn(&mut ScriptRunner, &[&str]) -> bool,
 }
 
 impl ScriptConfig {
@@ -58,7 +58,7 @@ impl ScriptConfig {
             default_setting_overrides: &[],
             hidden_fact_names: &[],
             format_actor: plain_actor_name,
-            custom_command_handler: no_custom_commands,
+            try_custom_command: no_custom_commands,
         }
     }
 }
@@ -220,7 +220,7 @@ impl ScriptRunner {
                 );
                 self.print_line("history", &verdict);
             }
-            words if (self.config.custom_command_handler)(self, words) => {}
+            words if (self.config.try_custom_command)(self, words) => {}
             _ => self.run_simulator_command(line),
         }
         self.print_unreported_violations();

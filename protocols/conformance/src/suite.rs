@@ -124,7 +124,7 @@ fn run_with_injected_bug(
 ///
 /// The recorded seed is tried first. If it no longer works, up to 2,000 seeds are searched. In deep tests, the first
 /// hundred seeds are also checked for unlisted violations.
-pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
+pub fn assert_planted_bugs_are_detected(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let id = lab.about().id;
     let update = is_golden_update_requested();
     let mut found = String::new();

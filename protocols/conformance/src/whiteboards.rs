@@ -67,8 +67,8 @@ fn shows_violation(picture: &Whiteboard) -> bool {
 
 fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard {
     playback.jump_to(RunPosition::end_of(time));
-    while playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
-    let picture = playback.whiteboard().expect("the lab has no whiteboard").clone();
+    while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
+    let picture = playback.overview_diagrams().expect("the lab has no whiteboard").clone();
     let context = || playback.run().to_text(Some(playback.shown_moment()), None);
     assert!((1..=4).contains(&picture.panels.len()), "{} panels\n{}", picture.panels.len(), context());
     assert!(picture.items().len() <= MAX_WHITEBOARD_ITEMS, "{} items\n{}", picture.items().len(), context());
@@ -106,7 +106,7 @@ fn is_well_formed(diagram: &Diagram) -> bool {
         Diagram::Chart(chart) => {
             chart.series.iter().flat_map(|series| &series.points).all(|(x, y)| x.is_finite() && y.is_finite())
         }
-        Diagram::Meters(meters) => meters
+        Diagram::MeterBars(meters) => meters
             .iter()
             .flat_map(|meter| &meter.segments)
             .all(|(amount, _)| amount.is_finite() && *amount >= 0.0),
@@ -130,7 +130,7 @@ mod tests {
             Diagram::Lanes(Swimlanes::default()),
             Diagram::Graph(graph),
             Diagram::Chart(chart),
-            Diagram::Meters(vec![MeterBar {
+            Diagram::MeterBars(vec![MeterBar {
                 segments: vec![(-1.0, DiagramItem::default())],
                 ..MeterBar::default()
             }]),

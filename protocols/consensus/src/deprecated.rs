@@ -502,7 +502,7 @@ macro_rules! aliases {
         impl KeyValueStore {
             fn entries(&self) -> usize => entry_count;
             fn seen(&self, client: ActorId, sequence: u64) -> Option<Response> => cached_response;
-            fn written(&self, key: &str) -> u64 => last_write_number;
+            fn written(&self, key: &str) -> u64 => write_sequence_number;
             fn writes(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> => last_write_sequence_numbers;
             fn note_write(&mut self, key: &Arc<str>, number: u64) => record_write_sequence_number;
         }

@@ -7,8 +7,8 @@ macro_rules! with_store_names {
             $($own,)*
             Name::setting("keys", "Keys"),
             Name::setting("cas_share", "Share of compare-and-sets"),
-            Name::goal("a retry is recognised", "A duplicate request is detected").with_alias("duplicate-detected"),
-            Name::goal("a client gives up", "A client gives up"),
+            Name::coverage("a retry is recognised", "A duplicate request is detected").with_alias("duplicate-detected"),
+            Name::coverage("a client gives up", "A client gives up"),
             Name::measure("availability", "Availability"),
             Name::measure("messages", "Messages per operation"),
             Name::fact("asked", "Request sent").with_alias("request-sent"),

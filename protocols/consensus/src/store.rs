@@ -152,7 +152,7 @@ pub struct KeyValueStore {
     /// For each key, the sequence number of the request that last wrote it. Empty unless the protocol calls
     /// [`KeyValueStore::record_write_sequence_number`].
     #[serde(skip_serializing_if = "SortedMap::is_empty")]
-    last_write_number_by_key: Arc<SortedMap<Arc<str>, u64>>,
+    write_sequence_number_by_key: Arc<SortedMap<Arc<str>, u64>>,
 }
 
 impl KeyValueStore {
@@ -195,19 +195,19 @@ impl KeyValueStore {
 
     /// The sequence number of the last write to `key`, as recorded by [`KeyValueStore::record_write_sequence_number`], or 0 if there is
     /// none.
-    pub fn last_write_number(&self, key: &str) -> u64 {
-        self.last_write_number_by_key.get(key).copied().unwrap_or_default()
+    pub fn write_sequence_number(&self, key: &str) -> u64 {
+        self.write_sequence_number_by_key.get(key).copied().unwrap_or_default()
     }
 
     /// Iterates over the keys, each with the sequence number of its last write, as recorded by
     /// [`KeyValueStore::record_write_sequence_number`].
     pub fn last_write_sequence_numbers(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> {
-        self.last_write_number_by_key.iter()
+        self.write_sequence_number_by_key.iter()
     }
 
     /// Records `number` as the sequence number of the last request that wrote `key`.
     pub fn record_write_sequence_number(&mut self, key: &Arc<str>, number: u64) {
-        Arc::make_mut(&mut self.last_write_number_by_key).insert(Arc::clone(key), number);
+        Arc::make_mut(&mut self.write_sequence_number_by_key).insert(Arc::clone(key), number);
     }
 
     /// Applies a command and saves its response in the client's session. Does not check for duplicates.

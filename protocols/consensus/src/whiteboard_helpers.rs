@@ -31,7 +31,7 @@ pub(crate) fn add_violation_note(panel: &mut Panel, past: &TraceSoFar<'_>) {
     let Some(violation) = past.violation() else { return };
     let proof = past.counterexample_operations();
     let invariant =
-        past.trace().violations.iter().find(|it| it.at == violation.at && it.event < past.event_count());
+        past.trace().violations.iter().find(|it| it.at == violation.at && it.event < past.next_event_id());
     let text = match (&proof[..], invariant) {
         ([], Some(invariant)) => invariant.sentence.to_string(),
         ([], None) => return,

@@ -38,7 +38,7 @@ const RAFT: ScriptConfig = ScriptConfig {
     ],
     hidden_fact_names: &["applied", "asked", "follows", "granted", "denied"],
     format_actor: named,
-    custom_command_handler: raft_command,
+    try_custom_command: raft_command,
 };
 
 const PBFT: ScriptConfig = ScriptConfig {
@@ -55,7 +55,7 @@ const PBFT: ScriptConfig = ScriptConfig {
     ],
     hidden_fact_names: &["asked"],
     format_actor: named,
-    custom_command_handler: pbft_command,
+    try_custom_command: pbft_command,
 };
 
 const PAXOS: ScriptConfig = ScriptConfig {
@@ -64,7 +64,7 @@ const PAXOS: ScriptConfig = ScriptConfig {
     default_setting_overrides: PBFT.default_setting_overrides,
     hidden_fact_names: &["asked", "granted", "proposes", "accepts"],
     format_actor: named,
-    custom_command_handler: |script, words| {
+    try_custom_command: |script, words| {
         let known = *words == ["slots"];
         if known {
             print_slots(script);

@@ -10,4 +10,4 @@ mod deprecated;
 pub mod swim;
 
 /// The source code of this crate's labs, for the app's code viewer.
-pub static SOURCES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
+pub static SOURCE_FILES: &[sim::rules::LabSource] = sim::rules::lab_sources!();

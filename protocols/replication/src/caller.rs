@@ -4,7 +4,7 @@ use sim::ActorId;
 
 /// The sender of a request, and the request ID that the response must echo.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Caller {
+pub(crate) struct ReplyTo {
     pub client: ActorId,
     pub request_id: u64,
 }

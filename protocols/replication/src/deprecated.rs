@@ -95,7 +95,7 @@ macro_rules! aliases {
             fn folded(&self) -> WriteId => last_compacted;
             fn updates(&self) -> impl DoubleEndedIterator<Item = &LogEntry> + ExactSizeIterator => entries;
             fn at(&self, position: u64) -> Option<WriteId> => write_id_at;
-            fn surplus(&self, other: &WriteLog) -> u64 => count_missing_from;
+            fn surplus(&self, other: &WriteLog) -> u64 => count_writes_not_in;
             fn take(&mut self, update: LogEntry) => append;
             fn fold(&mut self, max_position: u64) => compact_through;
             fn is_long(&self, max_position: u64) -> bool => has_enough_entries_to_compact;
@@ -239,10 +239,10 @@ macro_rules! aliases {
             fn of(&self, device: ActorId) -> u64 => sequence_of;
             fn has(&self, id: ChangeId) -> bool => contains;
             fn covers(&self, other: &Self) -> bool => dominates;
-            fn add(&mut self, id: ChangeId) => include;
+            fn add(&mut self, id: ChangeId) => mark_included;
             fn joined(self, other: &Self) -> Self => union;
             fn common(self, other: &Self) -> Self => intersection;
-            fn beyond(&self, other: &Self) -> u64 => count_missing_from;
+            fn beyond(&self, other: &Self) -> u64 => count_changes_not_in;
             fn count(&self) -> u64 => change_count;
         }
         impl Edit { fn told(&self) -> String => to_trace_text; }
@@ -639,7 +639,7 @@ macro_rules! aliases {
             fn brokers(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => broker_ids;
             fn controller(&self) -> ActorId => controller_id;
             fn group(&self) -> impl Iterator<Item = ActorId> + Clone + use<> => consumer_ids;
-            fn logs(&self) -> impl Iterator<Item = u16> + Clone + use<> => stored_partition_numbers;
+            fn logs(&self) -> impl Iterator<Item = u16> + Clone + use<> => all_partition_numbers;
             fn looks(&self) -> Span => lag_check_interval;
             fn counts(&self, acks: Acks) -> bool => uses_sequence_numbers;
             fn is_timely(&self) -> bool => can_guarantee_progress;

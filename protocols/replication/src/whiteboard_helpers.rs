@@ -14,7 +14,7 @@ const MAX_WHITEBOARD_OPERATIONS: usize = 120;
 /// moment being displayed. It starts [`ANOMALY_SEARCH_DURATION`] before the violation that the diagram shows or, if it shows
 /// none, that long before the end.
 pub(crate) fn anomaly_search_period(past: &TraceSoFar<'_>) -> (Time, Time) {
-    (Time(past.focus_time().0.saturating_sub(ANOMALY_SEARCH_DURATION.0)), past.now())
+    (Time(past.time_in_view().0.saturating_sub(ANOMALY_SEARCH_DURATION.0)), past.now())
 }
 
 /// Returns true if the run's first violation is of the guarantee `guarantee_id` and is recent enough for the lab's diagram to
@@ -35,7 +35,7 @@ pub(crate) fn describe_shown_violation(past: &TraceSoFar<'_>) -> Option<String> 
         return Some(format!("A single copy of the data could not have given these results: {results}."));
     }
     let mut reported = past.trace().violations.iter();
-    let reported = reported.find(|it| it.at == violation.at && it.event < past.event_count())?;
+    let reported = reported.find(|it| it.at == violation.at && it.event < past.next_event_id())?;
     Some(capitalized(&format!("{}.", reported.sentence)))
 }
 
@@ -65,7 +65,7 @@ pub(crate) fn draw_leadership_lane(
 /// A timeline diagram of recent client operations on a key-value store, before it is drawn. It also records which operations to
 /// flag as lost writes or stale reads.
 pub(crate) struct RequestTimeline {
-    pub operations: Vec<OperationRecord>,
+    pub recent_ops: Vec<OperationRecord>,
     /// The start and end of the timeline's time axis.
     pub shown_period: (Time, Time),
     /// The operations to highlight as anomalies, each with the label to append: "lost" or "stale".
@@ -84,9 +84,13 @@ impl RequestTimeline {
         let shown_period = past.timeline_window(Span::secs(seconds));
         let mut operations = past.operations((anomaly_search_period(past).0, shown_period.1));
         operations.drain(..operations.len().saturating_sub(MAX_WHITEBOARD_OPERATIONS));
-        let mut requests =
-            Self { operations, shown_period, anomalous_operation_labels: Vec::new(), anomaly_caption: None };
-        if !has_background_load && let Some(first) = requests.operations.iter().rev().take(6).next_back() {
+        let mut requests = Self {
+            recent_ops: operations,
+            shown_period,
+            anomalous_operation_labels: Vec::new(),
+            anomaly_caption: None,
+        };
+        if !has_background_load && let Some(first) = requests.recent_ops.iter().rev().take(6).next_back() {
             requests.extend_period_back_to(first.invoked);
         }
         requests
@@ -101,15 +105,15 @@ impl RequestTimeline {
     /// Marks an acknowledged write as lost, given its client and the time of the acknowledgement.
     pub fn mark_lost_write(&mut self, client: ActorId, acknowledged_at: Time) {
         let write =
-            self.operations.iter().find(|it| it.client == client && it.completed == Some(acknowledged_at));
+            self.recent_ops.iter().find(|it| it.client == client && it.completed == Some(acknowledged_at));
         self.anomalous_operation_labels.extend(write.map(|write| (write.id, "lost")));
         self.extend_period_back_to(acknowledged_at);
     }
 
     /// Marks and returns the latest read that missed a write acknowledged more than `allowed_staleness` before it began.
     pub fn mark_stale_read(&mut self, allowed_staleness: Span) -> Option<OperationRecord> {
-        let mut reads = self.operations.iter().rev().filter(|it| is_read(it) && it.is_ok()).take(12);
-        let missed_by = |read| find_missed_write(&self.operations, read, allowed_staleness);
+        let mut reads = self.recent_ops.iter().rev().filter(|it| is_read(it) && it.is_ok()).take(12);
+        let missed_by = |read| find_missed_write(&self.recent_ops, read, allowed_staleness);
         let (read, write) = reads.find_map(|read| Some((read, missed_by(read)?)))?;
         self.anomaly_caption.get_or_insert(format!(
             "Stale read: {} got {}, although {}'s “{}” had been acknowledged {} before the read began.",
@@ -134,11 +138,11 @@ impl RequestTimeline {
         mut lanes: Vec<Lane>,
         client_heading: &dyn Fn(ActorId) -> String,
     ) -> Panel {
-        let last = self.operations.iter().map(|it| it.client.number()).max().unwrap_or(1);
+        let last = self.recent_ops.iter().map(|it| it.client.number()).max().unwrap_or(1);
         for client in (1..=last).map(ActorId::client) {
             let mut lane =
                 Lane::new(DiagramItem::new(&client_heading(client), ItemStyle::Plain).selecting(client));
-            for operation in self.operations.iter().filter(|it| it.client == client) {
+            for operation in self.recent_ops.iter().filter(|it| it.client == client) {
                 let mark = self.anomalous_operation_labels.iter().find(|(id, _)| *id == operation.id);
                 let text = operation_label(operation);
                 let (text, style) = match (mark, operation.outcome) {
@@ -150,7 +154,7 @@ impl RequestTimeline {
                 let item = DiagramItem::new(&text, style);
                 lane.add_bar(operation.invoked, operation.completed.unwrap_or(past.now()), item);
             }
-            if !lane.bars.is_empty() || self.operations.is_empty() {
+            if !lane.bars.is_empty() || self.recent_ops.is_empty() {
                 lanes.push(lane);
             }
         }

@@ -399,8 +399,8 @@ macro_rules! aliases {
             fn hidden(&self) -> Span => effective_visibility_timeout;
             fn beat(&self) -> Span => heartbeat_interval;
             fn rest(&self, delivery_count: u32) -> Span => redelivery_backoff;
-            fn recovery(&self) -> Span => recovery_time_bound;
-            fn is_timely(&self) -> bool => can_jobs_end_in_time;
+            fn recovery(&self) -> Span => max_client_recovery_time;
+            fn is_timely(&self) -> bool => can_guarantee_completion;
         }
     } };
     (jobs::store) => { sim::renamed! {
@@ -446,7 +446,7 @@ macro_rules! aliases {
             GiveUp => ClientGiveUp;
         }
     } };
-    (scale::fact) => { sim::renamed! { impl NodeRole { Front => FrontEnd; fn role(self) -> Role => display_role; } } };
+    (scale::fact) => { sim::renamed! { impl NodeRole { Front => FrontEnd; fn role(self) -> Role => to_display_role; } } };
     (scale::front_end) => { sim::renamed! {
         struct Front => FrontEnd;
         use Case => OrderRecord;
@@ -559,7 +559,7 @@ macro_rules! aliases {
             const fn service(step: OrderStep) -> ActorId => service_node;
             fn population(&self) -> (u16, u16) => node_and_spare_counts;
             fn order(&self) -> Span => order_processing_time;
-            fn shipping(&self) -> (u64, u64, Span) => replication_params;
+            fn shipping(&self) -> (u64, u64, Span) => batch_window_timeout;
             fn portion(&self, handled_items: u32, total_items: u32) -> u32 => handled_item_target_for_call;
             fn misreads(&self, shape: Architecture, node: ActorId) -> bool => runs_old_code_version;
             fn limit(&self) -> Span => latency_target;
@@ -590,7 +590,7 @@ macro_rules! aliases {
         struct Meter => UtilisationMeter;
         impl CpuTimeTotals { fn percent(&self) -> (u64, u64) => client_vs_coordination_percent; }
         impl UtilisationMeter {
-            fn last(&self) -> CpuTimeTotals => last_second_totals;
+            fn last(&self) -> CpuTimeTotals => last_second_cpu_totals;
             fn own(&mut self, span: Span, context: &mut Context<'_>) => spend_cpu_on_client_work;
             fn messages(&mut self, count: u64, context: &mut Context<'_>) => spend_cpu_on_peer_messages;
             fn order(&mut self) => record_order;

@@ -27,7 +27,7 @@ fn main() {
                     hunted = Some(seconds);
                 }
             }
-            let (attempts, events) = chase.run_and_event_counts();
+            let (attempts, events) = chase.total_runs_and_events();
             let Some((run, broken, made)) = chase.smallest_failure() else {
                 println!(
                     "{} {}: not found in {attempts} attempts, {events} events, {seconds:.1} s",

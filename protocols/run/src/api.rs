@@ -133,7 +133,7 @@ impl RunRequest {
             let checked = lab.check_in(&timed.command, &run.parameters, &run.commands);
             with_error_context("at", at, checked.map_err(ParseRunErrorKind::from))?;
         }
-        run.resolve_aliases();
+        run.resolve_command_aliases();
         run.sort_commands();
         if !run.has_room_for_command(0) {
             with_error_context("at", "", Err(ParseRunErrorKind::TextTooLong))?;

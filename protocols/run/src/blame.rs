@@ -96,14 +96,14 @@ impl ViolationCause {
 pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: EventId) -> ViolationCause {
     let lab = run.lab();
     let after = EventId(event.0 + 1);
-    let terms = offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, after);
+    let terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, after);
     let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == guarantee);
-    if let Some(sentence) = term.and_then(|term| term.not_offered_reason.clone()) {
+    if let Some(sentence) = term.and_then(|term| term.not_guaranteed_reason.clone()) {
         return ViolationCause::NotPromised { sentence };
     }
     if term.is_none() && lab.invariants().iter().all(|invariant| invariant.name != guarantee) {
         return ViolationCause::NotPromised {
-            sentence: offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned(),
+            sentence: offered_guarantees::NEVER_GUARANTEED_MESSAGE.to_owned(),
         };
     }
     let on = injected_bugs_enabled_up_to(run, trace, event);
@@ -155,7 +155,7 @@ pub(crate) fn invariant_guarantee_statuses_at(
     event_count: EventId,
 ) -> Vec<InvariantGuaranteeStatus> {
     let lab = run.lab();
-    let terms = offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
+    let terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, event_count);
     let commands = commands_that_took_effect(trace, event_count);
     let mended = crate::liveness::are_all_faults_healed(trace, event_count);
     let due = |invariant: &Invariant| {
@@ -167,7 +167,7 @@ pub(crate) fn invariant_guarantee_statuses_at(
                     .is_some()
             })
         };
-        match own.is_some_and(|term| term.not_offered_reason.is_some()) || is_outside() {
+        match own.is_some_and(|term| term.not_guaranteed_reason.is_some()) || is_outside() {
             true => InvariantGuaranteeStatus::NotGuaranteed,
             false if !mended && guarantee_applies_only_after_healing(lab, invariant.name) => {
                 InvariantGuaranteeStatus::SuspendedUntilFaultsHeal
@@ -209,7 +209,7 @@ pub(crate) fn find_command_outside_fault_model(
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
     let lab = run.lab();
-    let claimed = checked_guarantees.iter().filter(|term| term.not_offered_reason.is_none());
+    let claimed = checked_guarantees.iter().filter(|term| term.not_guaranteed_reason.is_none());
     let elsewhere =
         claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !claim.stands.contains(class));
     let word = |class: &FaultClass| match class {

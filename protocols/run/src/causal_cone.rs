@@ -154,7 +154,7 @@ fn causal_past_with_frontier_times(trace: &Trace, event: EventId) -> (EventSet, 
     let mut bitmap = vec![0; (event.0 / 64) as usize + 1];
     mark_event_if_in_past(event, true, &mut bitmap);
     // The actors with an event in the past. All their earlier events are in the past too.
-    let mut known_actors = ActorSet::empty_for(trace.story.lanes.iter().map(|lane| lane.actor));
+    let mut known_actors = ActorSet::empty_subset_of(trace.story.lanes.iter().map(|lane| lane.actor));
     // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NOT_FORCED_BY_COMMAND_SENTINEL`, which
     // no event has.
     const NOT_FORCED_BY_COMMAND_SENTINEL: Time = Time(u64::MAX);

@@ -78,7 +78,7 @@ impl CounterfactualTrial {
 
     /// Continues the trial and subtracts the work done from `event_budget`. Returns whether the guarantee held, or `None` if the
     /// budget ran out first. A trial that exceeds its limit on events or checker steps returns `Some(false)`.
-    fn advance_until_verdict_known(&mut self, event_budget: &mut u64) -> Option<bool> {
+    fn poll_guarantee_held(&mut self, event_budget: &mut u64) -> Option<bool> {
         let over = |execution: &RunExecution, until| {
             execution.trace().events.iter().next_back().is_some_and(|last| last.at > until)
         };
@@ -210,11 +210,11 @@ impl CounterfactualSearch {
         run.commands = crate::run::enabled_commands(&run.commands);
         match self.stage {
             CounterfactualStage::FixBugAfterEvents(events) => {
-                self.disable_blamed_bug_from(&mut run, playback.moment_after_events(events))
+                self.disable_blamed_bug_from(&mut run, playback.position_after_events(events))
             }
             CounterfactualStage::FixBugBeforeBisectedEvent => self.disable_blamed_bug_from(
                 &mut run,
-                playback.moment_after_events(self.latest_effective_fix_point),
+                playback.position_after_events(self.latest_effective_fix_point),
             ),
             CounterfactualStage::WithoutCommand(index) => {
                 let (index, _) = *self.commands_to_test_as_causes.get(index)?;
@@ -251,10 +251,8 @@ impl CounterfactualSearch {
                 self.current_trial =
                     Some(CounterfactualTrial::new(run, self.causes.goal, self.simulate_until, max_events));
             }
-            let Some(held) = self
-                .current_trial
-                .as_mut()
-                .and_then(|trial| trial.advance_until_verdict_known(&mut event_budget))
+            let Some(held) =
+                self.current_trial.as_mut().and_then(|trial| trial.poll_guarantee_held(&mut event_budget))
             else {
                 break;
             };
@@ -307,7 +305,7 @@ impl CounterfactualSearch {
                 }
             }
             CounterfactualStage::FixBugBeforeBisectedEvent => {
-                let at = |events| playback.moment_after_events(events);
+                let at = |events| playback.position_after_events(events);
                 self.causes.between =
                     Some((at(self.latest_effective_fix_point), at(self.earliest_ineffective_fix_point)));
                 self.causes.mistake = trial
@@ -333,10 +331,10 @@ impl CounterfactualSearch {
     ) -> Option<ExplanationStep> {
         let trace = playback.trace();
         // A command and the events that it triggers happen atomically.
-        let moment = playback.moment_after_events(self.earliest_ineffective_fix_point);
+        let moment = playback.position_after_events(self.earliest_ineffective_fix_point);
         let atomic = (self.earliest_ineffective_fix_point
             ..self.earliest_ineffective_fix_point + MAX_ATOMIC_COMMAND_SCAN_EVENTS)
-            .take_while(|end| playback.moment_after_events(*end) == moment);
+            .take_while(|end| playback.position_after_events(*end) == moment);
         let end = atomic.last().unwrap_or(self.earliest_ineffective_fix_point).min(trace.events.len() as u64);
         let facts = |trace: &Trace, from: u64, to: u64| -> Vec<(EventId, bool, String)> {
             let range = trace.facts.first_fact_index_from_event(EventId(from))

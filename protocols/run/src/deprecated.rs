@@ -152,7 +152,7 @@ macro_rules! aliases {
         impl ViolationOnsetEstimate {
             Unknown => TooFewSamples;
             Before => LikelyFromTheStart;
-            AtTheEnd => AvoidableUntilViolation;
+            AtTheEnd => StayedAvoidable;
             Slowly => ProbabilityRisesGradually;
         }
         impl ForecastSamplingPlan {
@@ -170,7 +170,7 @@ macro_rules! aliases {
             fn tell(&mut self, future_number: u64, violated: Option<bool>) => record_result;
             fn work(&mut self, max_events: u64) -> bool => advance_and_check_done;
             fn jump(&self) -> Option<FailureProbabilityJump> => largest_probability_jump;
-            fn decided(&self) -> ViolationOnsetEstimate => estimate_when_violation_became_likely;
+            fn decided(&self) -> ViolationOnsetEstimate => estimate_violation_onset;
         }
     } };
     (failure_search) => { sim::renamed! {
@@ -209,7 +209,7 @@ macro_rules! aliases {
             fn tell(&mut self, attempt: SearchAttemptResult) => record_attempt;
             fn stop_hunting(&mut self) -> bool => try_start_shrinking;
             fn work(&mut self, max_events: u64) -> bool => advance_and_check_done;
-            fn tried(&self) -> (u64, u64) => run_and_event_counts;
+            fn tried(&self) -> (u64, u64) => total_runs_and_events;
             fn best(&self) -> Option<(Run, FoundViolation, ShrinkStats)> => smallest_failure;
         }
     } };
@@ -275,7 +275,7 @@ macro_rules! aliases {
     (figure::distribution) => { sim::renamed! {
         struct Spread => EmpiricalDistribution;
         struct Bin => HistogramBin;
-        fn summary(values: &[f64], summary: Statistic) -> Option<f64> => summarize;
+        fn summary(values: &[f64], summary: Statistic) -> Option<f64> => compute_statistic;
         fn round_step(min_step: f64) -> f64 => round_up_to_nice_step;
         impl EmpiricalDistribution {
             fn runs(&self) -> u64 => run_count;
@@ -374,14 +374,14 @@ macro_rules! aliases {
             fn set_most_events(&mut self, events: u64) => set_max_events;
             fn judged(&self) -> (check::names::Guarantee, bool) => first_checked_guarantee_claim_status;
             fn judges_the_history(&self) -> bool => is_checker_verdict_overall_result;
-            fn undecidable(&self) -> Option<String> => uncheckable_reason;
+            fn undecidable(&self) -> Option<String> => uncheckable_history_reason;
             fn verdict(&self) -> &LiveVerdict => first_checked_guarantee_verdict;
             fn promises(&self) -> &[GuaranteeStatus] => guarantee_statuses;
             fn broken_promise(&self) -> Option<(&GuaranteeStatus, &GuaranteeViolation)> => first_violated_guarantee;
             fn idle(&self) -> Vec<IneffectiveCommand> => ineffective_commands;
             fn unserved(&self) -> Option<&Outage> => current_outage;
             fn counts(&self, invariant: &str, event: EventId) -> bool => violation_counts_as_failure;
-            fn due(&self, invariant: &str) -> InvariantGuaranteeStatus => invariant_applicability;
+            fn due(&self, invariant: &str) -> InvariantGuaranteeStatus => invariant_guarantee_status;
             fn evidence(&self) -> Option<&Counterexample> => counterexample;
             fn blame(&self, guarantee: &str) -> ViolationCause => attribute_violation;
             fn decide(&mut self, max_events: u64) -> bool => advance_counterfactual_searches;
@@ -419,10 +419,10 @@ macro_rules! aliases {
     (playback::seek) => { sim::renamed! {
         impl Playback {
             fn seeking(&self) -> Option<RunPosition> => seek_target;
-            fn work(&mut self, max_events: u64) -> PlaybackProgress => advance_pending_work;
+            fn work(&mut self, max_events: u64) -> PlaybackProgress => advance_seek_and_checks;
             fn show(&mut self, to: RunPosition) => jump_to;
-            fn moment_of(&self, event: EventId) -> Option<RunPosition> => moment_after_event;
-            fn just_before(&self, event: EventId) -> RunPosition => moment_before_event;
+            fn moment_of(&self, event: EventId) -> Option<RunPosition> => position_after_event;
+            fn just_before(&self, event: EventId) -> RunPosition => position_before_event;
             fn next_that_matters(&mut self) -> Option<SignificantEventKind> => seek_next_significant_event;
             fn step_to_next_that_matters(&mut self) -> bool => try_seek_next_significant_event;
             fn back_to_previous_that_matters(&mut self) -> bool => try_seek_previous_significant_event;
@@ -487,7 +487,7 @@ macro_rules! aliases {
             fn evidence(&self) -> Option<crate::live_checker::Counterexample> => counterexample;
             fn measures(&self) -> Vec<f64> => measure_values;
             fn blame(&self, guarantee: &str, event: EventId) -> ViolationCause => attribute_violation;
-            fn counts(&self, invariant: &str, event: EventId) -> bool => is_violation_a_failure;
+            fn counts(&self, invariant: &str, event: EventId) -> bool => violation_counts_as_failure;
         }
         impl RunReport { fn broken(&self) -> bool => has_violation; }
         impl OperationCounts {

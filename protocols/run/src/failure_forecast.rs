@@ -116,7 +116,7 @@ pub enum ViolationOnsetEstimate {
     LikelyFromTheStart,
     /// The violation stayed avoidable until it happened: even from the last fork point, at least a quarter of the reseeded runs
     /// avoid it.
-    AvoidableUntilViolation,
+    StayedAvoidable,
     /// The failure probability rises gradually over the run, with no large jump between two fork points.
     ProbabilityRisesGradually,
 }
@@ -239,7 +239,7 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     for index in indices {
         let (event, between) = (events[index], index - next);
         next = index + 1;
-        let (Some(at), Some(record)) = (playback.moment_after_event(event), trace.event(event)) else {
+        let (Some(at), Some(record)) = (playback.position_after_event(event), trace.event(event)) else {
             continue;
         };
         if steps.last().is_some_and(|last| last.at == at) {
@@ -349,7 +349,7 @@ impl FailureForecaster {
     }
 
     /// Estimates at which point of the run the violation became likely, from the continuations (reseeded runs) simulated so far.
-    pub fn estimate_when_violation_became_likely(&self) -> ViolationOnsetEstimate {
+    pub fn estimate_violation_onset(&self) -> ViolationOnsetEstimate {
         if let Some(jump) = self.largest_probability_jump() {
             return ViolationOnsetEstimate::At(jump);
         }
@@ -368,7 +368,7 @@ impl FailureForecaster {
             ViolationOnsetEstimate::LikelyFromTheStart
         } else if last.confidence_interval().1 <= 1.0 - PROBABILITY_JUMP_THRESHOLD {
             // The violation itself acts as a final step, after which every continuation has failed.
-            ViolationOnsetEstimate::AvoidableUntilViolation
+            ViolationOnsetEstimate::StayedAvoidable
         } else {
             ViolationOnsetEstimate::ProbabilityRisesGradually
         }

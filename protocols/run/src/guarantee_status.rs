@@ -85,20 +85,19 @@ pub(crate) fn guarantee_statuses(
     shown: RunPosition,
 ) -> Vec<GuaranteeStatus> {
     let lab = run.lab();
-    let mut terms =
-        offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
+    let mut terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, event_count);
     for guarantee in checker.checked_guarantees() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != guarantee.name()) {
             let claimed_by_lab = offered_guarantees::placeholder_claim(guarantee.name());
             terms.push(GuaranteeToCheck {
                 claimed_by_lab,
-                not_offered_reason: Some(offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned()),
+                not_guaranteed_reason: Some(offered_guarantees::NEVER_GUARANTEED_MESSAGE.to_owned()),
             });
         }
     }
     let commands = blame::commands_that_took_effect(trace, event_count);
     let mended = crate::liveness::are_all_faults_healed(trace, event_count);
-    let status = |GuaranteeToCheck { claimed_by_lab, not_offered_reason }: &GuaranteeToCheck| {
+    let status = |GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: not_offered_reason }: &GuaranteeToCheck| {
         let checked_from_history =
             claimed_by_lab.guarantee.parse().ok().filter(|guarantee| checker.is_checking(*guarantee));
         let mut is_monitored = true;
@@ -168,12 +167,8 @@ pub(crate) fn violation_time_and_event(
     event_count: EventId,
 ) -> Option<(Time, EventId)> {
     if matches!(name, "no-lost-write" | "progress") {
-        let terms = offered_guarantees::offered_guarantees_after_events(
-            run.lab(),
-            &run.parameters,
-            trace,
-            event_count,
-        );
+        let terms =
+            offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, event_count);
         let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == name)?;
         let breach = match name {
             "progress" => crate::liveness::first_liveness_violation(trace, &term.claimed_by_lab, shown.at),
@@ -193,13 +188,11 @@ pub(crate) fn violation_time_and_event(
 /// Whether a violation of `invariant` at `event` makes the run fail. It does, unless `invariant` is one of the lab's guarantees
 /// and the lab does not promise it with the settings in effect at `event`.
 pub fn is_violation_a_failure(run: &Run, trace: &Trace, invariant: &str, event: EventId) -> bool {
-    let terms = offered_guarantees::offered_guarantees_after_events(
-        run.lab(),
-        &run.parameters,
-        trace,
-        EventId(event.0 + 1),
-    );
-    terms.iter().all(|term| term.claimed_by_lab.guarantee != invariant || term.not_offered_reason.is_none())
+    let terms =
+        offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, EventId(event.0 + 1));
+    terms
+        .iter()
+        .all(|term| term.claimed_by_lab.guarantee != invariant || term.not_guaranteed_reason.is_none())
 }
 
 /// Returns whether the lab's invariant `name` holds over the first `event_count` events, and its first violation if not. Both are

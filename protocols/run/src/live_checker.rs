@@ -40,7 +40,7 @@ pub enum LiveVerdict {
         /// The affected key, if the model has keys.
         key: Option<Arc<str>>,
     },
-    /// There is no verdict. Either the checker has not finished, and [`crate::Playback::advance_pending_work`] will continue it,
+    /// There is no verdict. Either the checker has not finished, and [`crate::Playback::advance_seek_and_checks`] will continue it,
     /// or no checker supports the lab's data model.
     NotDecided {
         /// The number of operations that have got a response.
@@ -161,7 +161,7 @@ fn choose_guarantees_to_check(
             && check::live::can_check_incrementally(model, *guarantee)
     };
     let of = |term: &GuaranteeToCheck| {
-        Some((term.claimed_by_lab.guarantee.parse::<Guarantee>().ok()?, term.not_offered_reason.is_none()))
+        Some((term.claimed_by_lab.guarantee.parse::<Guarantee>().ok()?, term.not_guaranteed_reason.is_none()))
     };
     let terms = offered_guarantees::initial_guarantees(lab, parameters);
     let known: Vec<(Guarantee, bool)> =

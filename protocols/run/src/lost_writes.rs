@@ -38,7 +38,7 @@ struct KeyWriteHistory {
     acknowledged_writes: Vec<AcknowledgedWrite>,
     /// For each value written to the key, how many writes of that value were invoked, and the index in [`Trace::history`] of the
     /// latest acknowledgement, if any.
-    write_stats_by_value: BTreeMap<Value, (u32, Option<usize>)>,
+    count_and_ack_by_value: BTreeMap<Value, (u32, Option<usize>)>,
     /// Whether the key has operations, such as deletes or appends, that can legitimately remove a value.
     has_deletes_or_other_updates: bool,
 }
@@ -63,7 +63,7 @@ impl LostWriteDetector {
         let key = self.writes_by_key.entry(operation.key.clone()).or_default();
         if matches!(step, HistoryStep::Invoked(_)) {
             match written_value(operation) {
-                Some(value) => key.write_stats_by_value.entry(value.clone()).or_default().0 += 1,
+                Some(value) => key.count_and_ack_by_value.entry(value.clone()).or_default().0 += 1,
                 None if observed_value(operation).is_none() && !is_read(operation) => {
                     key.has_deletes_or_other_updates = true
                 }
@@ -75,7 +75,7 @@ impl LostWriteDetector {
             && let Some(value) = written_value(operation)
         {
             let invocation_index = history_index_of_invocation(trace, operation);
-            if let Some(writer) = key.write_stats_by_value.get_mut(value) {
+            if let Some(writer) = key.count_and_ack_by_value.get_mut(value) {
                 writer.1 = Some(history_index);
             }
             let last = key.acknowledged_writes.last().copied();
@@ -123,7 +123,7 @@ impl LostWriteDetector {
             return;
         }
         // When the observed value had certainly been written: at the start, or when its only write was acknowledged.
-        let since = match (observed_value, key.write_stats_by_value.get(observed_value)) {
+        let since = match (observed_value, key.count_and_ack_by_value.get(observed_value)) {
             (Value::Nil, None) => None,
             (_, Some((1, Some(answered)))) => Some(*answered),
             _ => return,

@@ -15,26 +15,26 @@ pub(crate) struct GuaranteeToCheck {
     pub claimed_by_lab: GuaranteeClaim,
     /// Why the lab does not promise this guarantee under the run's settings, such as `Not guaranteed with w=1.` It is `None` if
     /// the lab does promise it.
-    pub not_offered_reason: Option<String>,
+    pub not_guaranteed_reason: Option<String>,
 }
 
 /// Returns the guarantees to check at the start of a run: first those that the lab offers under `parameters`, then those that it
 /// offers only under other settings.
 pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<GuaranteeToCheck> {
-    let promised = |claimed_by_lab| GuaranteeToCheck { claimed_by_lab, not_offered_reason: None };
+    let promised = |claimed_by_lab| GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: None };
     let mut terms: Vec<GuaranteeToCheck> = lab.claims(parameters).into_iter().map(promised).collect();
     let default_claims = lab.claims(&Parameters::defaults(lab.parameters()));
     for claimed_by_lab in default_claims {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != claimed_by_lab.guarantee) {
             let not_offered_reason = Some(explain_not_offered(lab, parameters, claimed_by_lab.guarantee));
-            terms.push(GuaranteeToCheck { claimed_by_lab, not_offered_reason });
+            terms.push(GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: not_offered_reason });
         }
     }
     for name in lab.only_claimed() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != *name) {
             terms.push(GuaranteeToCheck {
                 claimed_by_lab: placeholder_claim(name),
-                not_offered_reason: Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned()),
+                not_guaranteed_reason: Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned()),
             });
         }
     }
@@ -44,7 +44,7 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
 /// Returns the guarantees to check after the first `event_count` events, each with whether the lab still promises it. A `set`
 /// command, which changes a setting during the run, can end a promise. Changing the setting back does not restore the promise,
 /// because the effects of the first change persist.
-pub(crate) fn offered_guarantees_after_events(
+pub(crate) fn guarantees_after_events(
     lab: &dyn Lab,
     parameters: &Parameters,
     trace: &Trace,
@@ -59,11 +59,11 @@ pub(crate) fn offered_guarantees_after_events(
             continue;
         }
         let now = lab.claims(&parameters);
-        for term in terms.iter_mut().filter(|term| term.not_offered_reason.is_none()) {
+        for term in terms.iter_mut().filter(|term| term.not_guaranteed_reason.is_none()) {
             match now.iter().find(|claim| claim.guarantee == term.claimed_by_lab.guarantee) {
                 Some(claim) => intersect_tolerated_faults(&mut term.claimed_by_lab, claim),
                 None => {
-                    term.not_offered_reason =
+                    term.not_guaranteed_reason =
                         Some(explain_not_offered(lab, &parameters, term.claimed_by_lab.guarantee))
                 }
             }
@@ -107,7 +107,7 @@ fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) 
     };
     let mut indices: Vec<usize> = (0..specs.len()).filter(changed).collect();
     if !is_claimed_without(&indices) {
-        return GUARANTEE_NEVER_OFFERED_TEXT.to_owned();
+        return NEVER_GUARANTEED_MESSAGE.to_owned();
     }
     for index in indices.clone() {
         let fewer: Vec<usize> = indices.iter().copied().filter(|other| *other != index).collect();
@@ -129,4 +129,4 @@ fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) 
 /// The reason given for a guarantee that the lab offers only under other settings.
 const NEEDS_OTHER_SETTINGS_MESSAGE: &str = "Guaranteed only with other settings.";
 /// The reason given for a guarantee that the lab never offers.
-pub(crate) const GUARANTEE_NEVER_OFFERED_TEXT: &str = "This lab does not offer this guarantee.";
+pub(crate) const NEVER_GUARANTEED_MESSAGE: &str = "This lab does not offer this guarantee.";

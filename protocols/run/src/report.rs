@@ -106,7 +106,7 @@ impl RunExecution {
 
     /// Simulates at most `max_events` events towards `until`, without checking the history. Returns false if it hit that limit
     /// first, and true if it reached `until` or the simulation cannot continue.
-    pub(crate) fn advance_to(&mut self, until: RunPosition, max_events: u64) -> bool {
+    pub(crate) fn poll_reached(&mut self, until: RunPosition, max_events: u64) -> bool {
         self.simulation.advance(until, max_events, &mut TraceRecorder::for_trace(&mut self.trace))
             != StopReason::EventLimitReached
     }
@@ -148,7 +148,7 @@ impl RunExecution {
         &self.run
     }
 
-    pub(crate) fn world(&self) -> &dyn Running {
+    pub(crate) fn simulation(&self) -> &dyn Running {
         self.simulation.as_ref()
     }
 
@@ -244,7 +244,7 @@ impl RunExecution {
 
     /// Whether a violation of the invariant with the ID `invariant` at `event` fails the run. It does, unless that ID also names
     /// a guarantee that the lab does not promise under the settings used up to `event`.
-    pub fn is_violation_a_failure(&self, invariant: &str, event: EventId) -> bool {
+    pub fn violation_counts_as_failure(&self, invariant: &str, event: EventId) -> bool {
         guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
 
@@ -377,7 +377,7 @@ impl RunExecution {
             };
             let sentence = standing.broken.as_ref().map(|(.., sentence)| sentence.to_string());
             let name = invariant.name;
-            let counts = self.is_violation_a_failure(name, self.event_count());
+            let counts = self.violation_counts_as_failure(name, self.event_count());
             // Faults after the violation do not excuse it.
             let promised = match &standing.broken {
                 Some((event, ..)) => {

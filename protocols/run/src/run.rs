@@ -84,7 +84,7 @@ impl Run {
 
     /// Replaces the user-facing names (aliases) in the run's commands with their stable IDs, such as `planned-restart` with
     /// `refresh`. Call this after adding commands that a user typed.
-    pub fn resolve_aliases(&mut self) {
+    pub fn resolve_command_aliases(&mut self) {
         let names = self.lab.names();
         self.commands.iter_mut().for_each(|timed| names.resolve_aliases(&mut timed.command));
     }

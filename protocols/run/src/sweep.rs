@@ -154,7 +154,7 @@ pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
         };
     for violation in &execution.trace().violations {
         let Some(invariant) = run.lab().invariants().get(violation.invariant) else { continue };
-        if !execution.is_violation_a_failure(invariant.name, violation.event) {
+        if !execution.violation_counts_as_failure(invariant.name, violation.event) {
             continue;
         }
         let blame = execution.attribute_violation(invariant.name, violation.event);

@@ -352,7 +352,7 @@ impl RunTextParser {
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
         run.parameters.set_code(self.program_source.as_deref().map(|text| {
             match &self.external_program_recording {
-                Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
+                Some(recording) => ProgramSource::for_external_program(text, Vec::new(), Some(recording)),
                 None => ProgramSource::new(text),
             }
         }));
@@ -363,7 +363,7 @@ impl RunTextParser {
             }
             run.lab().check(&timed.command, &run.parameters).map_err(|error| at_line(error.into()))?;
         }
-        run.resolve_aliases();
+        run.resolve_command_aliases();
         run.sort_commands();
         let shown = self.shown_moment.unwrap_or(RunPosition::START);
         if shown.at > run.end {

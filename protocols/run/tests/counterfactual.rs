@@ -37,7 +37,7 @@ fn explanation_error(run: Run, pothole: &str) -> Option<String> {
     let end = run.end;
     let mut playback = Playback::new(run.clone());
     playback.seek(RunPosition::end_of(end));
-    while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
     let Some((goal, at, event)) = run::failure_forecast::first_violation(&playback) else {
         return Some("nothing broke".to_owned());
     };
@@ -124,7 +124,7 @@ fn figure_8_is_explained_by_the_commit_of_an_old_term_entry() {
     let end = run.end;
     let mut playback = Playback::new(run);
     playback.seek(RunPosition::end_of(end));
-    while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
     while playback.advance_counterfactual_searches(1_000_000) {}
     let moments = &playback.counterexample().unwrap().moments;
     let told = "n1 commits entry 2 of term 1 in term 3 just by counting replicas";

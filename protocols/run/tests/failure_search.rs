@@ -171,7 +171,7 @@ fn every_single_fault_of_a_short_run_is_tried() {
         .is_none_or(|faults| faults.tried_fault_count < faults.total_fault_count)
     {
         assert!(
-            !chase.advance_and_check_done(u64::MAX) && chase.run_and_event_counts().0 < 2_000,
+            !chase.advance_and_check_done(u64::MAX) && chase.total_runs_and_events().0 < 2_000,
             "{:?}",
             chase.smallest_failure()
         );

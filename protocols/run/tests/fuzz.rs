@@ -185,7 +185,7 @@ fn hostile_runs_stop() {
         assert_eq!(Run::from_link(&link, catalog::LABS).map_err(|wrong| wrong.to_string()), Ok(as_linked));
         let mut playback = Playback::open(opened);
         playback.set_max_events(max_events);
-        while playback.advance_pending_work(8_000) != PlaybackProgress::Done {}
+        while playback.advance_seek_and_checks(8_000) != PlaybackProgress::Done {}
         let _ = (
             playback.view(),
             playback.guarantee_statuses(),
@@ -198,7 +198,7 @@ fn hostile_runs_stop() {
         let _ = playback.issue_command(parse_command("crash n1").unwrap());
         playback.try_step_one_event();
         playback.undo();
-        while playback.advance_pending_work(8_000) != PlaybackProgress::Done {}
+        while playback.advance_seek_and_checks(8_000) != PlaybackProgress::Done {}
         assert!(
             playback.shown_event_count() <= before.max(sim::EventId(max_events + 1)),
             "{} events",
@@ -212,7 +212,7 @@ fn hostile_runs_stop() {
 fn a_run_stopped_by_too_many_messages_can_be_rewound() {
     let opened = Run::parse(&busy("for 10h\nat 1ms hold all\nshown 10h\n"), catalog::LABS).unwrap();
     let mut playback = Playback::open(opened);
-    while playback.advance_pending_work(100_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100_000) != PlaybackProgress::Done {}
     let stopped = playback.stop_reason().unwrap().to_owned();
     assert!(stopped.contains("messages are in flight"), "{stopped}");
     playback.jump_to(RunPosition::at(Time::millis(100)));

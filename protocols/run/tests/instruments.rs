@@ -16,7 +16,7 @@ fn played(lab: &str, seed: u64, millis: u64, commands: &[&str]) -> Playback {
     let end = RunPosition::end_of(run.end);
     let mut playback = Playback::new(run);
     playback.jump_to(end);
-    while playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
     playback
 }
 

@@ -16,8 +16,8 @@ fn items(lab: &str, millis: u64, parts: &str) -> Vec<DiagramItem> {
     run.end = Time::millis(millis);
     let mut playback = Playback::new(run);
     playback.jump_to(RunPosition::end_of(Time::millis(millis)));
-    while !matches!(playback.advance_pending_work(u64::MAX), PlaybackProgress::Done) {}
-    playback.whiteboard().unwrap().items().into_iter().cloned().collect()
+    while !matches!(playback.advance_seek_and_checks(u64::MAX), PlaybackProgress::Done) {}
+    playback.overview_diagrams().unwrap().items().into_iter().cloned().collect()
 }
 
 /// Asserts that the diagram marks `expected` as wrong with the pothole, and marks nothing without it.

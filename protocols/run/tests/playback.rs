@@ -23,7 +23,7 @@ fn visible_state(playback: &Playback) -> String {
 
 /// Asserts that the state shown and the computed trace equal those of a fresh playback of the same run.
 fn assert_matches_fresh_run(playback: &mut Playback) {
-    while playback.advance_pending_work(777) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(777) != PlaybackProgress::Done {}
     let mut fresh = Playback::new(playback.run().clone());
     fresh.jump_to(playback.shown_moment());
     let (old, new) = (visible_state(playback), visible_state(&fresh));
@@ -54,7 +54,7 @@ fn assert_matches_fresh_run(playback: &mut Playback) {
     assert_same("all operations", &playback.trace().story.operations, &fresh.trace().story.operations);
     assert_same("all arrows", &listed(&playback.timeline().arrows), &listed(&fresh.timeline().arrows));
     fresh.jump_to(playback.shown_moment());
-    while fresh.advance_pending_work(10_000) != PlaybackProgress::Done {}
+    while fresh.advance_seek_and_checks(10_000) != PlaybackProgress::Done {}
     assert_eq!(fresh.first_checked_guarantee_verdict(), playback.first_checked_guarantee_verdict());
     assert_eq!(fresh.guarantee_statuses(), playback.guarantee_statuses());
 }
@@ -142,7 +142,7 @@ fn perform(playback: &mut Playback, action: &Action) {
         Action::Seek(at, after) => playback.jump_to(RunPosition { at: Time(at), after }),
         Action::Slice(at, events) => {
             playback.seek(RunPosition::end_of(Time(at)));
-            playback.advance_pending_work(events);
+            playback.advance_seek_and_checks(events);
         }
         Action::Play(span) => playback.advance_to(Time(playback.shown_moment().at.0 + span)),
         Action::Step => drop(playback.try_step_one_event()),
@@ -253,7 +253,7 @@ fn acting_in_the_past_makes_a_branch_and_undo_goes_back() {
     assert_eq!((playback.branches().len(), playback.current_branch_index()), (2, 1));
     assert_eq!(playback.next_undo_label().as_deref(), Some("crash n1"));
     assert_eq!(playback.undo().as_deref(), Some("crash n1"));
-    while playback.advance_pending_work(100) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100) != PlaybackProgress::Done {}
     assert_eq!((playback.branches().len(), playback.current_branch_index()), (2, 0), "what it led to stays");
     assert_eq!(playback.run().commands.len(), 1);
     assert!(playback.is_showing_past(), "the old future is back");
@@ -262,7 +262,7 @@ fn acting_in_the_past_makes_a_branch_and_undo_goes_back() {
     assert_eq!(playback.redo().as_deref(), Some("crash n1"));
     assert_eq!((playback.branches().len(), playback.current_branch_index()), (2, 1));
     playback.switch_to_branch(0);
-    while playback.advance_pending_work(100) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100) != PlaybackProgress::Done {}
     assert_eq!(playback.latest_simulated_moment(), RunPosition::end_of(Time::millis(900)));
     assert_eq!(playback.run().commands.len(), 1);
 }
@@ -271,7 +271,7 @@ fn acting_in_the_past_makes_a_branch_and_undo_goes_back() {
 fn undone_edits_stay_as_one_branch_until_redone() {
     let mut playback = Playback::new(short());
     let settle =
-        |playback: &mut Playback| while playback.advance_pending_work(100) != PlaybackProgress::Done {};
+        |playback: &mut Playback| while playback.advance_seek_and_checks(100) != PlaybackProgress::Done {};
     for (ms, command) in [(300, "crash n2"), (500, "crash n1"), (700, "restart n2")] {
         playback.advance_to(Time::millis(ms));
         playback.issue_command(parse_command(command).unwrap()).unwrap();
@@ -323,7 +323,7 @@ fn an_enabled_pothole_is_blamed_before_a_disabled_one() {
         run.commands.sort_by_key(|timed| timed.at);
         let mut playback = Playback::new(run);
         playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
-        while playback.advance_pending_work(10_000) != PlaybackProgress::Done {}
+        while playback.advance_seek_and_checks(10_000) != PlaybackProgress::Done {}
         let blame = playback.attribute_violation("conservation");
         assert!(
             matches!(blame, run::ViolationCause::Pothole { id, .. } if id == blamed),
@@ -342,7 +342,7 @@ fn a_lost_write_is_found_blamed_and_explained() {
     for seed in 1..60 {
         let mut playback = Playback::new(run.with_seed(seed));
         playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
-        while playback.advance_pending_work(10_000) != PlaybackProgress::Done {}
+        while playback.advance_seek_and_checks(10_000) != PlaybackProgress::Done {}
         let run::LiveVerdict::Broken { at, .. } = *playback.first_checked_guarantee_verdict() else {
             continue;
         };
@@ -430,7 +430,7 @@ fn just_before_an_event_it_has_not_happened() {
     assert_eq!(commands.len(), 2);
     for event in commands.into_iter().chain((0..events).step_by(7)).map(EventId) {
         let (before, then) =
-            (playback.moment_before_event(event), playback.moment_after_event(event).unwrap());
+            (playback.position_before_event(event), playback.position_after_event(event).unwrap());
         playback.jump_to(before);
         assert!(playback.shown_event_count() <= event, "{event:?} has happened at {before}");
         assert!(before < then || before == RunPosition::START, "{before} {then}");

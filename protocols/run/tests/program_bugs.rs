@@ -62,14 +62,14 @@ fn scripted<'a>(mut run: Run, length: Span, script: impl Iterator<Item = &'a str
     run.parameters.assign("load=off").unwrap();
     run.end = Time::ZERO + length;
     run.commands = script.map(|line| parse_timed_command(line).unwrap()).collect();
-    run.resolve_aliases();
+    run.resolve_command_aliases();
     run
 }
 
 /// Searches until the first failure, or for this many events.
 fn search(run: &Run, events: u64) -> FailureSearch {
     let mut chase = FailureSearch::new(run, SearchGoal::AnyViolation);
-    while chase.smallest_failure().is_none() && chase.run_and_event_counts().1 < events {
+    while chase.smallest_failure().is_none() && chase.total_runs_and_events().1 < events {
         chase.advance_and_check_done(u64::MAX);
     }
     chase

@@ -16,7 +16,7 @@ fn digest(text: &str) -> (u64, Option<u64>) {
     let (shown, digest) = (opened.shown, opened.digest);
     let mut playback = Playback::open(opened);
     while playback.shown_moment() != shown {
-        playback.advance_pending_work(1_000_000);
+        playback.advance_seek_and_checks(1_000_000);
     }
     (short_digest(playback.trace_digest()), digest)
 }

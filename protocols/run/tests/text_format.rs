@@ -194,7 +194,7 @@ fn another_revision_opens_with_a_warning() {
         )
     );
     let mut playback = run::Playback::open(opened);
-    while playback.advance_pending_work(1_000) != run::PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000) != run::PlaybackProgress::Done {}
     assert_eq!(playback.shown_moment(), RunPosition::at(Time::millis(1_000)));
 }
 
@@ -204,7 +204,7 @@ fn a_digest_mismatch_warns_at_the_saved_moment() {
     first.jump_to(RunPosition::at(Time::millis(1_000)));
     let open = |link: &str| {
         let mut playback = run::Playback::open(Run::from_link(link, &[&support::LAB]).unwrap());
-        while playback.advance_pending_work(1_000) != run::PlaybackProgress::Done {}
+        while playback.advance_seek_and_checks(1_000) != run::PlaybackProgress::Done {}
         playback.replay_mismatch_warning().map(str::to_owned)
     };
     assert_eq!(open(&first.shareable_link()), None);

@@ -18,7 +18,7 @@ fn raft(end: u64, commands: &[&str]) -> Run {
 fn at(run: &Run, millis: u64) -> Playback {
     let mut playback = Playback::new(run.clone());
     playback.seek(RunPosition::end_of(Time::millis(millis)));
-    while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
     playback
 }
 

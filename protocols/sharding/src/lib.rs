@@ -13,6 +13,6 @@ pub mod placement;
 pub mod store;
 
 /// The source code of this crate's labs, for the app's code viewer.
-pub static SOURCES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
+pub static SOURCE_FILES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
 
 crate::deprecated::aliases!(crate);

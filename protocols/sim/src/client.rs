@@ -221,7 +221,7 @@ impl<M: Requests> Client<M> {
                 }
             }
             Event::Timer(timer) if timer == M::TIMERS.retry => self.send_outstanding_request(true, context),
-            Event::Timer(timer) if timer == M::TIMERS.give_up => self.give_up(context),
+            Event::Timer(timer) if timer == M::TIMERS.give_up => self.abandon_request(context),
             Event::Verb { verb, words } => {
                 if let Ok(request) = M::read(&verb, &words) {
                     if self.queued_requests.len() < MAX_QUEUED_REQUESTS {
@@ -304,7 +304,7 @@ impl<M: Requests> Client<M> {
     }
 
     /// Resends the request in progress to `node`, without counting this as a retry.
-    pub fn redirect(&mut self, node: ActorId, context: &mut Context<'_, M::Protocol>) {
+    pub fn redirect_request(&mut self, node: ActorId, context: &mut Context<'_, M::Protocol>) {
         if let Some(open) = &mut self.outstanding_request {
             open.node = node;
         }
@@ -334,7 +334,7 @@ impl<M: Requests> Client<M> {
         self.finish_request(context);
     }
 
-    fn give_up(&mut self, context: &mut Context<'_, M::Protocol>) {
+    fn abandon_request(&mut self, context: &mut Context<'_, M::Protocol>) {
         let Some(open) = self.outstanding_request.take() else { return };
         self.memory.gave_up(&open, context);
         context.complete_operation(open.id, M::GIVEN_UP, None, None);

@@ -56,7 +56,7 @@ impl ProgramSource {
     /// Creates a stand-in for the source code of an external executable, with `text` as its description. `options` are the
     /// command-line options with which the user specified the executable. `recording` is its saved output, which allows a replay
     /// without it.
-    pub fn external(text: &str, options: Vec<String>, recording: Option<&str>) -> Self {
+    pub fn for_external_program(text: &str, options: Vec<String>, recording: Option<&str>) -> Self {
         Self::from_parts(text, None, options, recording.map(Box::from))
     }
 

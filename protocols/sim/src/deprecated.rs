@@ -269,7 +269,7 @@ macro_rules! aliases {
         impl MonitorReport {
             fn at(actor_clock: Time, reference_clock: Option<Time>) -> Self => with_clocks;
             fn clock(&self) -> Time => actor_monotonic_time;
-            fn reference(&self) -> Option<Time> => reference_clock_time;
+            fn reference(&self) -> Option<Time> => reference_actor_time;
             fn in_a_whole(self, is_cluster_fault_free: bool) -> Self => with_cluster_healthy;
             fn whole(&self) -> bool => is_cluster_healthy;
             fn broken(&mut self, invariant: impl Place, sentence: String) => violation;
@@ -285,7 +285,7 @@ macro_rules! aliases {
         }
     } };
     (random) => { derive::renamed! {
-        const fn mix(hash: u64, word: u64) -> u64 => mix_word;
+        const fn mix(hash: u64, word: u64) -> u64 => mix_u64;
         const fn finish(hash: u64) -> u64 => finalize_hash;
         use Purpose => RandomPurpose;
         struct Draw => KeyedRng;
@@ -366,7 +366,7 @@ macro_rules! aliases {
             fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => internally_caused_event_mask;
         }
         impl ActorSet {
-            fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_for;
+            fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_subset_of;
             fn has(&self, actor: Option<ActorId>) -> bool => is_member;
             fn add(&mut self, actor: ActorId) => insert;
         }
@@ -414,7 +414,7 @@ macro_rules! aliases {
         impl StatePanel { fn entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> => table_entry; }
         impl Emphasis { Leading => Leader; Changing => InTransition; Odd => Divergent; }
         impl TableEntry {
-            fn tone(self, tone: Emphasis) -> Self => emphasised;
+            fn tone(self, tone: Emphasis) -> Self => with_emphasis;
             fn version(self, version: u64) -> Self => with_version;
             fn detail(self, detail: impl Into<Arc<str>>) -> Self => with_tooltip;
         }

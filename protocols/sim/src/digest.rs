@@ -5,7 +5,7 @@
 //! enums by variant index, and sequences and maps with their length. Names, addresses and the standard library's hashers are
 //! never used.
 
-use crate::random::{finalize_hash, mix_word};
+use crate::random::{finalize_hash, mix_u64};
 use serde::ser::{self, Serialize, Serializer};
 use std::fmt;
 
@@ -29,7 +29,7 @@ pub fn hash_of<T: Serialize + ?Sized>(value: &T) -> u64 {
 pub fn mix_into_hash<T: Serialize + ?Sized>(hash: &mut u64, value: &T) {
     let mut hasher = HashingSerializer { hash: *hash };
     let outcome = value.serialize(&mut hasher);
-    *hash = if outcome.is_ok() { hasher.hash } else { mix_word(hasher.hash, SEQUENCE_END_MARKER) };
+    *hash = if outcome.is_ok() { hasher.hash } else { mix_u64(hasher.hash, SEQUENCE_END_MARKER) };
 }
 
 /// A serialiser that hashes its input.
@@ -41,7 +41,7 @@ pub struct HashingSerializer {
 impl HashingSerializer {
     #[inline]
     fn mix_word(&mut self, word: u64) {
-        self.hash = mix_word(self.hash, word);
+        self.hash = mix_u64(self.hash, word);
     }
 
     #[inline]

@@ -4,11 +4,11 @@ use std::fmt::Display;
 
 /// A count with its noun: "1 key", "3 keys", "2 entries", "4 batches". The noun must have a regular plural.
 pub fn pluralize(count: u64, noun: &str) -> String {
-    if count == 1 { format!("1 {noun}") } else { format!("{count} {}", plural(noun)) }
+    if count == 1 { format!("1 {noun}") } else { format!("{count} {}", plural_form(noun)) }
 }
 
 /// The regular plural of a noun.
-pub fn plural(noun: &str) -> String {
+pub fn plural_form(noun: &str) -> String {
     match noun.strip_suffix('y') {
         Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{stem}ies"),
         _ if noun.ends_with(['s', 'x'])

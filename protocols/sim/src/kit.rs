@@ -32,7 +32,8 @@ mod showing;
 mod slots;
 
 pub use crate::english::{
-    capitalized, join_as_prose_list, ordinal, plural, pluralize, quote_client_result, with_indefinite_article,
+    capitalized, join_as_prose_list, ordinal, plural_form, pluralize, quote_client_result,
+    with_indefinite_article,
 };
 pub use charts::points_with_index_as_x;
 pub use defaults::{LabSettings, NoFacts, NoMonitor, TickTimer};

@@ -267,7 +267,7 @@ pub struct Parameters {
     specs: &'static [Parameter],
     values: Arc<[ParameterValue]>,
     /// The program that the user wrote for the nodes to run, or `None` if the run has none.
-    program: Option<ProgramSource>,
+    learner_program: Option<ProgramSource>,
     /// The user-facing aliases for parameters and their options, which parsing accepts as well as their IDs.
     names: DisplayNames,
 }
@@ -278,7 +278,7 @@ impl Parameters {
         Self {
             specs,
             values: specs.iter().map(|p| p.default).collect(),
-            program: None,
+            learner_program: None,
             names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
@@ -288,7 +288,7 @@ impl Parameters {
         Self {
             specs,
             values: specs.iter().map(|p| p.default_at_revision(revision)).collect(),
-            program: None,
+            learner_program: None,
             names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
@@ -373,12 +373,12 @@ impl Parameters {
 
     /// The program that the user wrote for the nodes to run, or `None` if the run has none.
     pub fn code(&self) -> Option<&ProgramSource> {
-        self.program.as_ref()
+        self.learner_program.as_ref()
     }
 
     /// Sets a user-written program for the nodes to run. With `None`, they run the lab's default program.
     pub fn set_code(&mut self, code: Option<ProgramSource>) {
-        self.program = code;
+        self.learner_program = code;
     }
 
     /// Returns the value of the parameter at index `index`.
@@ -434,7 +434,7 @@ impl PartialEq for Parameters {
         // The compiler may duplicate a constant, so different addresses do not imply different lists.
         let same = || self.specs.iter().map(|spec| spec.id).eq(other.specs.iter().map(|spec| spec.id));
         self.values == other.values
-            && self.program == other.program
+            && self.learner_program == other.learner_program
             && (std::ptr::eq(self.specs, other.specs) || same())
     }
 }

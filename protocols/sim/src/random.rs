@@ -11,7 +11,7 @@ use std::convert::Infallible;
 /// Returns `hash` with the 64-bit value `word` mixed in. The main step multiplies to 128 bits and XORs the two halves of the
 /// product.
 #[inline]
-pub const fn mix_word(hash: u64, word: u64) -> u64 {
+pub const fn mix_u64(hash: u64, word: u64) -> u64 {
     let product = (hash ^ word ^ 0x9e37_79b9_7f4a_7c15) as u128 * 0xd6e8_feb8_6659_fd93_u128;
     let folded = (product as u64) ^ ((product >> 64) as u64);
     folded ^ (hash.rotate_left(23).wrapping_add(word))
@@ -74,7 +74,7 @@ impl SeedHashByPurpose {
     pub fn new(seed: u64) -> Self {
         let mut keys = [0; RandomPurpose::COUNT];
         for (key, purpose) in keys.iter_mut().zip(1..) {
-            *key = mix_word(mix_word(0, seed), purpose);
+            *key = mix_u64(mix_u64(0, seed), purpose);
         }
         Self(keys)
     }
@@ -83,7 +83,7 @@ impl SeedHashByPurpose {
     /// command uses this to try an alternative future.
     pub fn reseeded_with(mut self, extra_seed: u32) -> Self {
         for key in &mut self.0 {
-            *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), extra_seed.into());
+            *key = mix_u64(mix_u64(*key, RESEED_DOMAIN_SEPARATOR), extra_seed.into());
         }
         self
     }
@@ -93,7 +93,7 @@ impl SeedHashByPurpose {
     #[inline]
     pub fn rng_for(&self, purpose: RandomPurpose, actor_or_link: u64, time: u64, ordinal: u64) -> KeyedRng {
         let key = self.0[purpose as usize - 1];
-        KeyedRng { key: mix_word(mix_word(mix_word(key, actor_or_link), time), ordinal), output_count: 0 }
+        KeyedRng { key: mix_u64(mix_u64(mix_u64(key, actor_or_link), time), ordinal), output_count: 0 }
     }
 }
 
@@ -110,8 +110,8 @@ impl KeyedRng {
     /// the numbers, `time` is the virtual time in nanoseconds, and `ordinal` distinguishes generators that are otherwise the
     /// same.
     pub fn new(seed: u64, purpose: RandomPurpose, actor_or_link: u64, time: u64, ordinal: u64) -> Self {
-        let key = mix_word(
-            mix_word(mix_word(mix_word(mix_word(0, seed), purpose as u64), actor_or_link), time),
+        let key = mix_u64(
+            mix_u64(mix_u64(mix_u64(mix_u64(0, seed), purpose as u64), actor_or_link), time),
             ordinal,
         );
         Self { key, output_count: 0 }
@@ -121,7 +121,7 @@ impl KeyedRng {
     #[inline]
     pub fn random_u64(&mut self) -> u64 {
         self.output_count += 1;
-        finalize_hash(mix_word(self.key, self.output_count))
+        finalize_hash(mix_u64(self.key, self.output_count))
     }
 
     /// Returns a number in `0..bound`, or 0 if `bound` is 0. It advances the generator in either case.

@@ -135,7 +135,7 @@ pub struct ActorSet {
 
 impl ActorSet {
     /// Creates an empty set. `all_actors` must list every actor of the run.
-    pub fn empty_for(all_actors: impl IntoIterator<Item = ActorId>) -> Self {
+    pub fn empty_subset_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self {
         let mut non_member_count_by_bucket = [0; 256];
         all_actors
             .into_iter()
@@ -509,7 +509,7 @@ mod tests {
         push(2, Some(n(2)), EventKind::Deliver(MessageId(1)), 0);
         push(3, Some(n(1)), EventKind::Timer(5), 0);
         let three = push(3, Some(n(2)), EventKind::DiskSynced, 1);
-        let mut actors = ActorSet::empty_for([1, 2, 256].map(n));
+        let mut actors = ActorSet::empty_subset_of([1, 2, 256].map(n));
         assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), Some(0));
         actors.insert(n(2));
         assert_eq!(three.causal_links_block(0).internally_caused_event_mask(&actors), None, "n2 heard of n1");
@@ -523,7 +523,7 @@ mod tests {
             None,
             "a command may be behind it"
         );
-        let mut others = ActorSet::empty_for([1, 2, 256].map(n));
+        let mut others = ActorSet::empty_subset_of([1, 2, 256].map(n));
         others.insert(n(2));
         assert!(others.is_member(Some(n(2))) && !others.is_member(Some(n(1))) && !others.is_member(None));
     }

@@ -244,7 +244,7 @@ macro_rules! aliases {
         impl LogRecord { fn order(&self) -> OrderId => order_id; }
         impl SagaLog {
             fn seats(&self, show: TheatreShow, initial_seats: u64) -> u64 => free_seats;
-            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => written_balances;
+            fn moved(&self) -> impl Iterator<Item = (Account, Coins)> => changed_balances;
             fn times(&self, order: OrderId, step: SagaStep, is_compensation: bool) -> u32 => times_step_applied;
         }
     } };
@@ -256,7 +256,7 @@ macro_rules! aliases {
         use Show => TheatreShow;
         const MOST_SHOWS: u8 => MAX_THEATRE_SHOWS;
         struct Item => Purchase;
-        use Wanted => ShopRequest;
+        use Wanted => TicketShopRequest;
         use Step => SagaStep;
         const STEPS: [SagaStep; 3] => SAGA_STEPS;
         struct Key => IdempotencyKey;
@@ -264,7 +264,7 @@ macro_rules! aliases {
             fn read(text: &str) -> Result<Self, String> => parse;
             fn shard(self, branches: &AccountPlacement) -> ActorId => selling_shard;
         }
-        impl ShopRequest { Audit => AuditBalances; }
+        impl TicketShopRequest { Audit => AuditBalances; }
         impl SagaStep {
             Charge => ChargeBuyer;
             Book => BookSeat;
@@ -423,7 +423,7 @@ macro_rules! aliases {
     } };
     (two_phase) => { sim::renamed! {
         use TwoPhase => TwoPhaseCommit;
-        impl Actor { fn log(&self) -> Option<(&TransactionLog, u64)> => log_and_durable_count; }
+        impl Actor { fn log(&self) -> Option<(&TransactionLog, u64)> => log_with_durable_len; }
         impl Timer {
             Decide => DecisionTimeout;
             Resend => ResendCommit;
@@ -508,7 +508,7 @@ macro_rules! aliases {
         impl Settings {
             fn branches(&self) -> AccountPlacement => account_placement;
             fn exchange(&self) -> Span => max_message_exchange_time;
-            fn keeps_up(&self) -> bool => keeps_up_with_resends;
+            fn keeps_up(&self) -> bool => nodes_can_keep_up;
             fn doubt(&self) -> Span => max_time_in_doubt;
         }
     } };

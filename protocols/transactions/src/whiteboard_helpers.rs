@@ -15,7 +15,7 @@ const MAX_REPEATED_ARROWS: usize = 4;
 /// The `(start, end)` of the part of the trace that a whiteboard diagram is drawn from. It ends shortly after a recent violation,
 /// or at the present if there is none.
 pub fn diagram_time_range(past: &TraceSoFar<'_>) -> (Time, Time) {
-    let focus = past.focus_time();
+    let focus = past.time_in_view();
     (Time(focus.0.saturating_sub(MAX_DIAGRAM_LOOKBACK.0)), past.now().min(focus + Span::secs(2)))
 }
 

@@ -166,8 +166,7 @@ impl WorkloadClient {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
             return self.next_request(rng);
         }
-        let key =
-            self.first_key_in_active_window() + rng.random_range(0..2 * u64::from(self.options.keys.max(1)));
+        let key = self.lowest_active_key() + rng.random_range(0..2 * u64::from(self.options.keys.max(1)));
         WorkloadRequest::cas(key.into(), 0.into(), self.next_unique_value().into())
     }
 
@@ -307,7 +306,7 @@ impl WorkloadClient {
 
     /// Returns the lowest key that requests currently use. Requests choose from `options.keys` consecutive keys, and move on to
     /// the next such range after a fixed number of writes. All clients move at about the same rate.
-    fn first_key_in_active_window(&self) -> u64 {
+    fn lowest_active_key(&self) -> u64 {
         let WorkloadOptions { keys, writes, .. } = self.options;
         let keys = u64::from(keys.max(1));
         // The number of writes by one client before the window moves.
@@ -316,11 +315,11 @@ impl WorkloadClient {
     }
 
     fn random_key(&self, rng: &mut impl Rng) -> u64 {
-        self.first_key_in_active_window() + rng.random_range(0..u64::from(self.options.keys.max(1)))
+        self.lowest_active_key() + rng.random_range(0..u64::from(self.options.keys.max(1)))
     }
 
     fn next_register_request(&mut self, rng: &mut impl Rng) -> WorkloadRequest {
-        let (first, key) = (self.first_key_in_active_window(), self.random_key(rng));
+        let (first, key) = (self.lowest_active_key(), self.random_key(rng));
         // Forget the keys that have left the window.
         self.last_seen_value_by_key.retain(|known, _| known.parse::<u64>().is_ok_and(|known| known >= first));
         let seen = self.last_seen_value_by_key.get(&key.to_string()).copied();

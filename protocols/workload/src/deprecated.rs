@@ -26,7 +26,7 @@ macro_rules! aliases {
         use Client => WorkloadClient;
         use Request => WorkloadRequest;
         impl Workload {
-            fn model(self) -> &'static str => model_name;
+            fn model(self) -> &'static str => checker_model_name;
             fn has_last_reads(self) -> bool => has_final_reads;
             fn counts_last_reads_alone(self) -> bool => checks_only_final_reads;
             fn guarantees(self) -> &'static [&'static str] => guarantee_ids_to_check;

@@ -23,7 +23,7 @@ pub enum LogAnomaly {
     /// A poll returns an offset below the requested one.
     PolledBelowRequestedOffset,
     /// A poll returns offsets that do not increase.
-    OutOfOrder,
+    NonMonotonicPoll,
     /// A poll leaves out an acknowledged message and returns a later one.
     SkippedMessage,
     /// A poll returns nothing, although an acknowledged message should be visible by now.
@@ -247,7 +247,7 @@ impl KafkaLogChecker {
             let sentence = format!(
                 "{node} returned offset {later} of log {log} after offset {earlier} in response to {client}'s poll"
             );
-            return violations.push((LogAnomaly::OutOfOrder, sentence));
+            return violations.push((LogAnomaly::NonMonotonicPoll, sentence));
         }
         // A poll may stop early, so only gaps before its last message count, unless it is empty.
         let (last, rule) = offsets
@@ -335,7 +335,7 @@ mod tests {
             ("list_committed_offsets a", json!({"offsets": {"a": 7}}), LogAnomaly::FabricatedCommittedOffset),
             ("poll a 2", polled(json!([[2, 12]])), LogAnomaly::AbortedRead),
             ("poll a 1", polled(json!([[0, 10], [1, 11]])), LogAnomaly::PolledBelowRequestedOffset),
-            ("poll a 0", polled(json!([[1, 11], [0, 10]])), LogAnomaly::OutOfOrder),
+            ("poll a 0", polled(json!([[1, 11], [0, 10]])), LogAnomaly::NonMonotonicPoll),
             ("poll a 0", polled(json!([[1, 11]])), LogAnomaly::SkippedMessage),
             ("poll a 1", polled(json!([])), LogAnomaly::LostMessage),
             ("send a 13", json!({"offset": 1}), LogAnomaly::InconsistentOffset),

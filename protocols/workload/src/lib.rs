@@ -32,7 +32,7 @@
 //! | `txn-list-append`, `txn-rw-register` | `txn{txn}` → `{txn}` | strict serializability |
 //!
 //! Requests and results have the form that the models of `check` expect (`protocols/check/src/models/mod.rs`).
-//! [`Workload::model_name`] names the model, and [`Workload::guarantee_ids_to_check`] lists what to check. In that form, each generated ID is
+//! [`Workload::checker_model_name`] names the model, and [`Workload::guarantee_ids_to_check`] lists what to check. In that form, each generated ID is
 //! a separate object, keyed by itself. The protocol is Maelstrom's (`doc/protocol.md` and `doc/workloads.md` in
 //! github.com/jepsen-io/maelstrom).
 
@@ -133,7 +133,7 @@ impl Workload {
 
     /// The name of the model in the `check` crate that verifies this workload's history, such as `kv`. Empty for `echo` and
     /// `election`, which are checked as responses arrive.
-    pub fn model_name(self) -> &'static str {
+    pub fn checker_model_name(self) -> &'static str {
         match self {
             Workload::Echo => "",
             Workload::UniqueIds => "unique-ids",
@@ -164,7 +164,7 @@ impl Workload {
     /// Whether clients read the final state once writes have stopped and the cluster has had time to converge. See
     /// [`WorkloadClient::next_final_read`].
     pub fn has_final_reads(self) -> bool {
-        matches!(self.model_name(), "set" | "counter" | "kafka")
+        matches!(self.checker_model_name(), "set" | "counter" | "kafka")
     }
 
     /// Whether the checker ignores all reads except the final ones ([`WorkloadClient::next_final_read`]). This holds for the

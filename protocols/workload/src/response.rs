@@ -90,15 +90,17 @@ pub(crate) fn interpret_response(
             ));
         }
         // Some languages serialise an empty list as null, and Maelstrom accepts that.
-        "read" if workload.model_name() == "set" && value.is_null() => serde_json::json!([]),
-        "read" if workload.model_name() == "set" => {
+        "read" if workload.checker_model_name() == "set" && value.is_null() => serde_json::json!([]),
+        "read" if workload.checker_model_name() == "set" => {
             match value.as_array().map(Vec::as_slice).map(find_duplicate_integer) {
                 None => return wrong("a list"),
                 Some(Some(twice)) => return Err(format!("“{field}” in {kind} has {twice} more than once")),
                 Some(None) => value.clone(),
             }
         }
-        "read" if workload.model_name() == "counter" && !value.is_i64() => return wrong("a whole number"),
+        "read" if workload.checker_model_name() == "counter" && !value.is_i64() => {
+            return wrong("a whole number");
+        }
         "send" => {
             let Some(offset) = value.as_i64() else { return wrong("a whole number") };
             let (log, message) = (&request.body["key"], &request.body["msg"]);

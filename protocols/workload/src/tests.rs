@@ -148,7 +148,7 @@ fn clients_send_valid_requests_with_unique_values() {
             let client = &mut clients[turn % 3];
             let request = client.next_request(&mut draws);
             functions.insert(request.function);
-            let values: Vec<String> = match (workload.model_name(), request.function) {
+            let values: Vec<String> = match (workload.checker_model_name(), request.function) {
                 ("set", "add") | ("kv", "write") => vec![request.input[0].to_string()],
                 ("kv", "cas") => vec![request.input[1].to_string()],
                 ("kafka", "send") => vec![request.input[0][0][2].to_string()],
@@ -176,7 +176,7 @@ fn clients_send_valid_requests_with_unique_values() {
                 "{workload}: {request:?} {answer:?}"
             );
         }
-        let expected: &[&str] = match workload.model_name() {
+        let expected: &[&str] = match workload.checker_model_name() {
             "" if workload == Workload::Election => &["leader"],
             "" => &["echo"],
             "mutex" => &["acquire", "release"],

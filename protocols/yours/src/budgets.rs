@@ -74,7 +74,7 @@ impl RunBudgets {
     ///
     /// # Errors
     /// Fails with a message for the user if the run's step budget is exhausted.
-    pub fn event_limits(&self, context: &mut Context<'_>) -> Result<PerEventLimits, String> {
+    pub fn per_event_limits(&self, context: &mut Context<'_>) -> Result<PerEventLimits, String> {
         let balance = context.spend_shared_resource_budget(&self.step_budget, 0);
         if balance.available == 0 {
             return Err(OUT_OF_STEPS_ERROR.to_owned());

@@ -5,7 +5,7 @@ use super::lang::{Map, Value};
 use sim::ActorId;
 use sim::compare::FieldComparison;
 use sim::digest::hash_of;
-use sim::random::mix_word;
+use sim::random::mix_u64;
 
 /// The maximum number of fields compared per map.
 const MAX_COMPARED_FIELDS: usize = 24;
@@ -29,7 +29,7 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
             (Value::Str(ours), Value::Str(theirs)) if ours.parse::<ActorId>().is_err() => {
                 // A word such as "leader" is a state, so it matters which one the nodes have.
                 let words = hash_of(ours.as_str()).wrapping_add(hash_of(theirs.as_str()));
-                relations.push((mix_word(field, words), ours.cmp(theirs).into()));
+                relations.push((mix_u64(field, words), ours.cmp(theirs).into()));
             }
             _ => relations
                 .push((field, compare_value_progress(ours, theirs, &mut { MAX_VALUES_COMPARED_PER_FIELD }))),
@@ -38,7 +38,7 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
         if let (Some(ours), Some(theirs)) = (last_array_item_as_map(ours), last_array_item_as_map(theirs)) {
             let number = |(name, value): (&rhai::ImmutableString, &Value)| {
                 let relation = value.as_int()?.cmp(&theirs.get(name)?.as_int()?).into();
-                Some((mix_word(field, hash_of(name.as_str())), relation))
+                Some((mix_u64(field, hash_of(name.as_str())), relation))
             };
             relations.extend(ours.iter().take(MAX_COMPARED_FIELDS).filter_map(number).take(2));
         }

@@ -5,7 +5,7 @@ use super::lang::{
     EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded_error, throw_text,
 };
 use super::storage::{WriteKind, WriteRecord};
-use super::value_conversion::{ProgramValue, describe_value, to_json, truncate_chars};
+use super::value_conversion::{SerializableValue, describe_value, to_json, truncate_chars};
 use rhai::Position;
 use serde_json::Value as Json;
 use sim::prelude::*;
@@ -46,7 +46,7 @@ pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
 
 /// A side effect of a program. Effects are recorded, and applied in order when the handler returns.
 pub(crate) enum HostEffect {
-    Send { to: ActorId, body: MessageBody, size_bytes: u64, cached_value: Option<Value> },
+    Send { to: ActorId, body: MessageBody, size_bytes: u64, cached_body_value: Option<Value> },
     CallService { name: &'static str, body: MessageBody, size_bytes: u64 },
     SetTimer { name: Arc<str>, delay: Span },
     CancelTimer { name: Arc<str> },
@@ -219,7 +219,7 @@ impl<'a> NodeHost<'a> {
         };
         let cached_value = to.is_node().then(|| message.clone());
         let body = self.serialize_body_requiring_type(message, meter)?;
-        Ok(HostEffect::Send { to, body, size_bytes, cached_value })
+        Ok(HostEffect::Send { to, body, size_bytes, cached_body_value: cached_value })
     }
 
     fn serialize_body_requiring_type(
@@ -254,7 +254,7 @@ impl<'a> NodeHost<'a> {
             body.insert("type".to_owned(), self.serialize_metered(&kind.as_str().into(), meter)?);
         }
         body.insert("in_reply_to".to_owned(), self.serialize_metered(id, meter)?);
-        Ok(HostEffect::Send { to, body, size_bytes: self.bytes_sent - before, cached_value: None })
+        Ok(HostEffect::Send { to, body, size_bytes: self.bytes_sent - before, cached_body_value: None })
     }
 }
 
@@ -288,6 +288,6 @@ fn build_write_effect(
     meter.charge_copy(value)?;
     meter.charge_steps(value.size().bytes / 256)?;
     let key = copy_name_metered(key, meter)?;
-    let value = ProgramValue(value.with_chars_as_strings(meter)?);
+    let value = SerializableValue(value.with_chars_as_strings(meter)?);
     Ok(HostEffect::Write(WriteRecord { key, value, kind }))
 }

@@ -125,7 +125,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn model(parameters: &Parameters) -> &'static str {
-        Settings::read(parameters).workload.workload().model_name()
+        Settings::read(parameters).workload.workload().checker_model_name()
     }
 
     fn code(parameters: &Parameters) -> Option<&'static str> {
@@ -197,6 +197,6 @@ impl Protocol for UserProgramProtocol {
 }
 
 /// The source code of this crate's labs, for the app's code viewer.
-pub static SOURCES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
+pub static SOURCE_FILES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
 
 crate::deprecated::aliases!(crate);

@@ -49,12 +49,12 @@ impl Message {
     pub fn from_body(body: Map<String, Json>, program: &Program) -> Self {
         let named =
             body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned_source_word(kind));
-        Self::with_kind(named, body)
+        Self::new(named, body)
     }
 
     /// Creates a message with the given `body`. `kind` is the name of the message's type on the timeline and in commands. It
     /// defaults to `answer` for a body with `in_reply_to`, and to `message` otherwise.
-    pub(crate) fn with_kind(kind: Option<&'static str>, body: Map<String, Json>) -> Self {
+    pub(crate) fn new(kind: Option<&'static str>, body: Map<String, Json>) -> Self {
         let usual = if body.contains_key("in_reply_to") { "answer" } else { "message" };
         Self {
             message_kind: kind.unwrap_or(usual),
@@ -89,7 +89,7 @@ impl Message {
     pub fn client_request(function: &'static str, body: &Json, msg_id: u64) -> Self {
         let mut body = body.as_object().cloned().unwrap_or_default();
         body.insert("msg_id".to_owned(), msg_id.into());
-        Self::with_kind(Some(function), body)
+        Self::new(Some(function), body)
     }
 
     /// Returns the `in_reply_to` field, if this is a response.

@@ -338,7 +338,7 @@ impl Monitor {
                 DuplicateMessage | AbortedRead if healed_at != Some(Time::ZERO) => continue,
                 FabricatedMessage | FabricatedCommittedOffset | AbortedRead => Invariant::NoFabricatedValues,
                 InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
-                OutOfOrder | SkippedMessage => Invariant::NoSkippedMessages,
+                NonMonotonicPoll | SkippedMessage => Invariant::NoSkippedMessages,
                 LostMessage => Invariant::NoLostWrites,
                 _ => Invariant::ValidResponses,
             };

@@ -75,8 +75,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("requests are served", "Availability", "Requests keep failing")
         .with_alias("availability"),
     // Coverage goals
-    Name::goal("a node starts again", "A node restarts").with_alias("node-restarts"),
-    Name::goal("a client gives up", "A client times out").with_alias("client-times-out"),
+    Name::coverage("a node starts again", "A node restarts").with_alias("node-restarts"),
+    Name::coverage("a client gives up", "A client times out").with_alias("client-times-out"),
     // Measures
     Name::measure("available", "Availability").with_alias("availability").higher_is_better(),
     Name::measure("latency", "Median latency"),

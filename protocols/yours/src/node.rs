@@ -10,7 +10,7 @@ use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
 use super::storage::{Storage, WriteRecord};
-use super::value_conversion::{ProgramValue, truncate_chars};
+use super::value_conversion::{SerializableValue, truncate_chars};
 use super::{Context, Event, Timer};
 use sim::code::ProgramError;
 use sim::prelude::*;
@@ -28,7 +28,7 @@ const INTERPRETER_STEPS_PER_COST_UNIT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
-    pub state: ProgramValue,
+    pub state: SerializableValue,
     /// The timer names that the program has used. A timer is an index into this list.
     timer_names: Vec<Arc<str>>,
     /// The latest sync in progress. Messages sent after it started wait until it completes.
@@ -61,7 +61,7 @@ struct EffectEnvironment<'a> {
 impl Node {
     pub fn start(disk: &Storage, incarnation: u32, context: &mut Context<'_>) -> Self {
         let mut node = Self {
-            state: ProgramValue(Map::default().into()),
+            state: SerializableValue(Map::default().into()),
             timer_names: Vec::new(),
             latest_pending_sync: None,
             role: fact::DEFAULT_NODE_ROLE,
@@ -145,7 +145,7 @@ impl Node {
     ) -> Result<(), ProgramError> {
         let in_handler = |text| ProgramError { line: program.line_of_handler(handler), column: 0, text };
         let budgets = RunBudgets::new(context.settings());
-        let limits = budgets.event_limits(context).map_err(in_handler)?;
+        let limits = budgets.per_event_limits(context).map_err(in_handler)?;
         let mut turn = HandlerContext {
             me: context.me(),
             nodes: context.node_count(),
@@ -180,7 +180,7 @@ impl Node {
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
-            HostEffect::Send { to, body, size_bytes, cached_value } => {
+            HostEffect::Send { to, body, size_bytes, cached_body_value: cached_value } => {
                 let message = Message::from_body(body, env.program).with_cached_body_value(cached_value);
                 env.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
@@ -197,7 +197,7 @@ impl Node {
                 let to = context.settings().service_actor(name).ok_or_else(|| {
                     format!("{name} is not running. A service starts only if the program contains its name as a string: \"{name}\"")
                 })?;
-                let send = HostEffect::Send { to, body, size_bytes, cached_value: None };
+                let send = HostEffect::Send { to, body, size_bytes, cached_body_value: None };
                 self.apply_effect(send, line, env, context)?;
             }
             HostEffect::SetTimer { name, delay } => {

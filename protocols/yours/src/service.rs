@@ -44,7 +44,7 @@ impl ServiceActor {
         let ready = context.settings().program.clone();
         let response = match ready.get() {
             Ok(program) => Message::from_body(body, program),
-            Err(_) if ready.external.is_some() => Message::with_kind(None, body),
+            Err(_) if ready.external.is_some() => Message::new(None, body),
             Err(_) => return,
         };
         let bytes = u64::from(response.heap_bytes());

@@ -1,14 +1,14 @@
 //! A node's disk. It holds the program's values themselves, so writing a long log shares it instead of copying it.
 
 use super::lang::{Map, Value};
-use super::value_conversion::{ProgramValue, to_json, truncate_chars};
+use super::value_conversion::{SerializableValue, to_json, truncate_chars};
 use sim::prelude::*;
 
 /// One node's simulated disk: the values that the learner's program has written, by key.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(transparent)]
 pub struct Storage {
-    entries: SortedMap<Arc<str>, ProgramValue>,
+    entries: SortedMap<Arc<str>, SerializableValue>,
     #[serde(skip)]
     used_bytes: u64,
 }
@@ -17,7 +17,7 @@ pub struct Storage {
 #[derive(Clone, Debug, Serialize)]
 pub struct WriteRecord {
     pub(crate) key: Arc<str>,
-    pub(crate) value: ProgramValue,
+    pub(crate) value: SerializableValue,
     #[serde(skip)]
     pub(crate) kind: WriteKind,
 }
@@ -34,13 +34,17 @@ pub(crate) enum WriteKind {
 
 impl WriteRecord {
     pub(crate) fn replace_with_text(key: &str, text: &str) -> Self {
-        Self { key: key.into(), value: ProgramValue(text.into()), kind: WriteKind::Replace }
+        Self { key: key.into(), value: SerializableValue(text.into()), kind: WriteKind::Replace }
     }
 }
 
 impl From<super::JsonDiskWrite> for WriteRecord {
     fn from(write: super::JsonDiskWrite) -> Self {
-        Self { key: write.key, value: ProgramValue(Value::from_json(&write.value)), kind: WriteKind::Replace }
+        Self {
+            key: write.key,
+            value: SerializableValue(Value::from_json(&write.value)),
+            kind: WriteKind::Replace,
+        }
     }
 }
 
@@ -52,9 +56,9 @@ impl Storage {
         if !self.contains(&record.key) {
             let empty = Value::from(Vec::new());
             self.used_bytes += ENTRY_OVERHEAD_BYTES + record.key.len() as u64 + empty.size().bytes;
-            self.entries.insert(Arc::clone(&record.key), ProgramValue(empty));
+            self.entries.insert(Arc::clone(&record.key), SerializableValue(empty));
         }
-        let Some(ProgramValue(stored)) = self.entries.get_mut(&record.key) else { return };
+        let Some(SerializableValue(stored)) = self.entries.get_mut(&record.key) else { return };
         self.used_bytes -= stored.size().bytes;
         match (record.kind, &mut *stored) {
             (WriteKind::Replace, stored) => *stored = record.value.0.clone(),
@@ -133,7 +137,7 @@ impl Storage {
 
     /// Returns every key on the disk with its value converted to JSON.
     pub fn to_json(&self) -> super::JsonDisk {
-        let json = |value: &ProgramValue| Arc::new(to_json(&value.0).unwrap_or_default());
+        let json = |value: &SerializableValue| Arc::new(to_json(&value.0).unwrap_or_default());
         self.entries.iter().map(|(key, value)| (Arc::clone(key), json(value))).collect()
     }
 }

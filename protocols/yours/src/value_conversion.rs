@@ -10,11 +10,11 @@ const MAX_DESCRIPTION_CHARS: usize = 120;
 
 /// A value that the learner's program created, such as a node's in-memory state or an entry on its disk.
 #[derive(Clone, Debug)]
-pub struct ProgramValue(pub(crate) Value);
+pub struct SerializableValue(pub(crate) Value);
 
-impl Serialize for ProgramValue {
+impl Serialize for SerializableValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let state = |value: &Value| ProgramValue(value.clone());
+        let state = |value: &Value| SerializableValue(value.clone());
         match &self.0 {
             Value::Int(number) => serializer.serialize_i64(*number),
             Value::Bool(flag) => serializer.serialize_bool(*flag),

@@ -106,7 +106,7 @@ fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<
     let mut panel = Panel::new(&title, Diagram::Lanes(lanes));
     if let Some(violation) = violation {
         let mut recorded = past.trace().violations.iter();
-        let text = match recorded.find(|it| it.at == violation.at && it.event < past.event_count()) {
+        let text = match recorded.find(|it| it.at == violation.at && it.event < past.next_event_id()) {
             Some(invariant) => truncate_chars(&invariant.sentence, 300),
             None if violation.id == "progress" => "a client had waited too long for a response".to_owned(),
             None => "the results of the marked requests contradicted each other".to_owned(),

@@ -86,7 +86,7 @@ impl Process for FakeProcess {
                 }
                 let number = if behaviour == Behaviour::Nondeterministic { self.launch_number } else { 0 };
                 ProcessOutput {
-                    log: vec![format!("started {number}")],
+                    stderr: vec![format!("started {number}")],
                     ..prints(self.line(&disk, json!({"type": "load", "msg_id": 1})))
                 }
             }
@@ -191,7 +191,7 @@ fn a_recording_replays_without_the_program_and_stops_at_a_branch() {
     assert!(stop.contains("left the path") && stop.contains("--bin"), "{stop}");
     assert_eq!(launches.load(Ordering::Relaxed), 4);
 
-    let damaged = ProgramSource::external(source.text(), Vec::new(), Some("AAAA"));
+    let damaged = ProgramSource::for_external_program(source.text(), Vec::new(), Some("AAAA"));
     assert!(external::replay_incarnations(&setup(&damaged, &[])).unwrap_err().contains("damaged"));
 }
 

@@ -45,7 +45,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_ur
     texts.extend(sources::collect_lab_sources(&workspace.root)?);
     let files = dist::assemble_dist_files(wasm, script, texts, base_url);
     let small = |file: &DistFile| {
-        with_disk_cache(workspace, "br", dist::BROTLI_SETTINGS_CACHE_KEY, &file.bytes, || {
+        load_or_compute_bytes(workspace, "br", dist::BROTLI_SETTINGS_CACHE_KEY, &file.bytes, || {
             Ok(dist::compress_brotli(&file.bytes))
         })
     };
@@ -148,7 +148,7 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
         }
     };
     println!("{}", optimiser.version_line_for_build_log());
-    let result = with_disk_cache(
+    let result = load_or_compute_bytes(
         workspace,
         "wasm",
         &format!("{}, {}", optimiser.cache_key(), function_order::FUNCTION_ORDERING_VERSION),
@@ -176,7 +176,7 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
 /// Returns the result of `compute`, cached on disk so that an unchanged build takes seconds. `input` is the data that `compute`
 /// processes, and `settings_key` identifies the options that it uses. The cache file is named after a hash of both and ends in
 /// `extension`.
-fn with_disk_cache(
+fn load_or_compute_bytes(
     workspace: &Workspace,
     extension: &str,
     settings_key: &str,
@@ -214,10 +214,12 @@ mod tests {
         let target = env::temp_dir().join(format!("potholes-kept-{}", std::process::id()));
         let workspace =
             Workspace { root: target.clone(), target_dir: target.clone(), dist_dir: target.clone() };
-        let first = with_disk_cache(&workspace, "br", "twice", b"ab", || Ok(b"abab".to_vec())).unwrap();
-        let again = with_disk_cache(&workspace, "br", "twice", b"ab", || panic!("worked again")).unwrap();
+        let first = load_or_compute_bytes(&workspace, "br", "twice", b"ab", || Ok(b"abab".to_vec())).unwrap();
+        let again =
+            load_or_compute_bytes(&workspace, "br", "twice", b"ab", || panic!("worked again")).unwrap();
         assert_eq!(first, again);
-        let other = with_disk_cache(&workspace, "br", "thrice", b"ab", || Ok(b"ababab".to_vec())).unwrap();
+        let other =
+            load_or_compute_bytes(&workspace, "br", "thrice", b"ab", || Ok(b"ababab".to_vec())).unwrap();
         assert_ne!(first, other);
         fs::remove_dir_all(&target).unwrap();
     }

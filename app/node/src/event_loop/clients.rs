@@ -153,7 +153,7 @@ impl EventLoop<'_> {
             return;
         }
         let request = match self.config.workload {
-            Workload::Kafka => self.next_final_poll(client_index),
+            Workload::Kafka => self.next_catch_up_poll(client_index),
             _ => self.clients[client_index].workload_client.next_final_read(),
         };
         if let Some(request) = request {
@@ -350,7 +350,10 @@ impl EventLoop<'_> {
             RunPhase::FinalReads => {
                 // A final poll without a commit returned nothing, so give the node time to catch up.
                 if pending.is_final_read && pending.request.function == "poll" {
-                    self.schedule(FINAL_READ_RETRY_DELAY, ScheduledAction::RetryFinalRead(client_index));
+                    self.schedule(
+                        FINAL_READ_RETRY_DELAY,
+                        ScheduledAction::RetryFinalReadOfClient(client_index),
+                    );
                 } else {
                     self.send_final_read(client_index);
                 }

@@ -35,7 +35,7 @@ impl EventLoop<'_> {
 
     /// Returns the next poll with which a Kafka client reads every log at the end of the run, or `None` once it has caught up.
     /// The first call restarts the client at offset 0 of every log.
-    pub(super) fn next_final_poll(&mut self, client_index: usize) -> Option<WorkloadRequest> {
+    pub(super) fn next_catch_up_poll(&mut self, client_index: usize) -> Option<WorkloadRequest> {
         if !self.clients[client_index].has_started_final_kafka_polls {
             self.restart_client(client_index);
             let client = &mut self.clients[client_index];

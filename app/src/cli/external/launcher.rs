@@ -88,7 +88,7 @@ impl Process for SupervisedProcess {
         }
         ProcessOutput {
             stdout_lines: step.stdout_lines,
-            log: kept_log,
+            stderr: kept_log,
             alarm_after_ns: alarm_ns.map(|at| at.saturating_sub(input.monotonic_ns)),
             failure: step.exit.map(|exit| describe_exit(exit, &log)),
         }

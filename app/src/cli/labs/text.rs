@@ -88,7 +88,7 @@ fn rules_table(lab: &dyn Lab, card: &RuleCard) -> Table {
             if !line.text.is_empty() {
                 table.add_row([&*format!("    {}", line.text)]);
             }
-            for change in &line.changes {
+            for change in &line.buggy_variants {
                 let buggy = if change.buggy_line.is_empty() {
                     "(the line above is skipped)"
                 } else {

@@ -4,7 +4,7 @@ use ::run::report::{
     FinalClusterState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution,
 };
 use ::run::{Run, RunReport, guarantees, sweep};
-use sim::kit::{join_as_prose_list, plural, pluralize};
+use sim::kit::{join_as_prose_list, plural_form, pluralize};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
@@ -84,11 +84,11 @@ impl<'a> GuaranteeOutcome<'a> {
     }
 
     /// Returns a better name for the anomaly if the usual name for this guarantee's violation would be misleading, as when a read
-    /// returns a value that nobody wrote. See [`stale_read::more_accurate_anomaly_name`].
-    fn more_accurate_anomaly_name(&self, execution: &RunExecution) -> Option<&'static str> {
+    /// returns a value that nobody wrote. See [`stale_read::anomaly_name_override`].
+    fn anomaly_name_override(&self, execution: &RunExecution) -> Option<&'static str> {
         let proof: Vec<_> =
             self.checker_report?.evidence.as_ref()?.operations.iter().map(|step| step.operation).collect();
-        stale_read::more_accurate_anomaly_name(self.id, &execution.trace().story.operations, &proof)
+        stale_read::anomaly_name_override(self.id, &execution.trace().story.operations, &proof)
     }
 
     fn is_failure(&self) -> bool {
@@ -205,7 +205,7 @@ fn format_verdict(
     outcomes: &[GuaranteeOutcome<'_>],
 ) -> String {
     let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation {
-        Some((at, how)) => match outcome.more_accurate_anomaly_name(execution) {
+        Some((at, how)) => match outcome.anomaly_name_override(execution) {
             Some(anomaly) => format!(" at {at}: {anomaly}"),
             None => format!(" at {at}: {}", guarantees::violation_headline(lab, outcome.id, how)),
         },
@@ -320,12 +320,12 @@ fn describe_role_holders(role: &str, current: &[&str], stale: &[&str]) -> String
     let holders = match current {
         [] => None,
         [node] => Some(format!("{node} is the {role}")),
-        nodes => Some(format!("{} are {}", join_as_prose_list(nodes), plural(role))),
+        nodes => Some(format!("{} are {}", join_as_prose_list(nodes), plural_form(role))),
     };
     let believers = match stale {
         [] => None,
         [node] => Some(format!("{node} is a stale {role} (it still believes it is the {role})")),
-        nodes => Some(format!("{} are stale {}", join_as_prose_list(nodes), plural(role))),
+        nodes => Some(format!("{} are stale {}", join_as_prose_list(nodes), plural_form(role))),
     };
     format!("At the end, {}.", holders.into_iter().chain(believers).collect::<Vec<_>>().join("; "))
 }

@@ -124,7 +124,7 @@ impl<'a> WeightedPhrases<'a> {
     fn add_lab_phrases(&mut self, entry: &'a SearchEntry) {
         self.add_with_synonyms(entry.label.split(['(', ')']), NAME_PHRASE_WEIGHT);
         self.0.push((entry.also, CONTEXT_PHRASE_WEIGHT));
-        let [UiAction::OpenLab(id)] = entry.actions() else { return };
+        let [UiAction::OpenLab(id)] = entry.actions_when_chosen() else { return };
         let Some(about) = catalog::lab(id).map(|lab| lab.about()) else { return };
         self.0.extend([
             (about.id, NAME_PHRASE_WEIGHT),
@@ -146,7 +146,7 @@ impl<'a> WeightedPhrases<'a> {
 
     fn add_lesson_phrases(&mut self, entry: &'a SearchEntry) {
         self.add_with_synonyms(entry.also.split(", "), TOPIC_PHRASE_WEIGHT);
-        let [UiAction::Lesson(LessonAction::Begin(id))] = entry.actions() else { return };
+        let [UiAction::Lesson(LessonAction::Begin(id))] = entry.actions_when_chosen() else { return };
         let Some(lesson) = lessons::find(id) else { return };
         self.0.extend([
             (entry.told.as_str(), GLOSSARY_TERM_WEIGHT),
@@ -185,7 +185,7 @@ impl<'a> WeightedPhrases<'a> {
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
             NAME_PHRASE_WEIGHT,
         );
-        let values = lab.names().lab_names().iter().filter(|name| {
+        let values = lab.names().lab_specific_names().iter().filter(|name| {
             name.kind() == NameKind::Choice
                 && name.id().split_once('=').is_some_and(|(setting, _)| setting == id)
         });

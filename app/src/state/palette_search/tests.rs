@@ -34,7 +34,7 @@ fn choose(entry: &SearchEntry) -> State {
 
 /// Whether an entry is the result that `searches.txt` describes.
 fn is(entry: &SearchEntry, result: &str) -> bool {
-    match (result.split_once(' ').expect("a kind and a name"), entry.kind, entry.actions()) {
+    match (result.split_once(' ').expect("a kind and a name"), entry.kind, entry.actions_when_chosen()) {
         (("lab", id), SearchEntryKind::Lab, [UiAction::OpenLab(lab)]) => *lab == id,
         (("lesson", id), _, [UiAction::Lesson(LessonAction::Begin(lesson))]) => lesson == id,
         (("failure", part), SearchEntryKind::FailureGalleryEntry, _) => entry.label.contains(part),
@@ -210,7 +210,7 @@ fn every_kind_of_hit_opens() {
         "a term of the open lab keeps the run"
     );
     assert_eq!(hit("sweep", "Glossary").page, Some(AppPage::Glossary));
-    assert!(all_entries(&state()).iter().all(|entry| !entry.actions().is_empty()));
+    assert!(all_entries(&state()).iter().all(|entry| !entry.actions_when_chosen().is_empty()));
 }
 
 #[test]

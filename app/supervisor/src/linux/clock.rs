@@ -8,10 +8,10 @@ use crate::ClockReadings;
 
 pub(super) const NANOS_PER_MICROSECOND: u64 = 1_000;
 pub(super) const NANOS_PER_MILLISECOND: u64 = 1_000_000;
-pub(super) const SECOND: u64 = 1_000_000_000;
+pub(super) const NANOS_PER_SECOND: u64 = 1_000_000_000;
 /// The monotonic clock's reading at virtual time zero. It is large so that a program can subtract a duration from an early
 /// reading without underflow.
-const INITIAL_UPTIME_NS: u64 = 100_000 * SECOND;
+const INITIAL_UPTIME_NS: u64 = 100_000 * NANOS_PER_SECOND;
 
 /// The number of clock readings that the tracer reserves for the vDSO at a time. The program can make that many without a system
 /// call.
@@ -40,8 +40,8 @@ impl ClockKind {
 }
 
 pub(super) struct VirtualClock {
-    now: u64,
-    /// The wall clock reading minus the virtual monotonic time `now`, in nanoseconds.
+    now_ns: u64,
+    /// The wall clock reading minus the virtual monotonic time `now_ns`, in nanoseconds.
     wall_offset_ns: i128,
     cpu_time_ns: u64,
     tick_length_rng: Random,
@@ -50,15 +50,15 @@ pub(super) struct VirtualClock {
 impl VirtualClock {
     pub fn new(seed: u64) -> Self {
         Self {
-            now: 0,
+            now_ns: 0,
             wall_offset_ns: 0,
             cpu_time_ns: 0,
             tick_length_rng: Random::new(seed, RngPurpose::ClockTickJitter),
         }
     }
 
-    pub fn now(&self) -> u64 {
-        self.now
+    pub fn now_ns(&self) -> u64 {
+        self.now_ns
     }
 
     pub fn sync_to(&mut self, clocks: ClockReadings) {
@@ -67,12 +67,12 @@ impl VirtualClock {
     }
 
     pub fn advance_to(&mut self, time_ns: u64) {
-        self.now = self.now.max(time_ns);
+        self.now_ns = self.now_ns.max(time_ns);
     }
 
     /// Returns a clock's reading in nanoseconds, after advancing virtual time by a random fraction of a microsecond. Two readings
     /// therefore always differ, and nodes that start together and seed a generator from the time get different sequences.
-    pub fn read(&mut self, kind: ClockKind) -> u64 {
+    pub fn advance_and_read_ns(&mut self, kind: ClockKind) -> u64 {
         self.advance_by_random_ticks(1);
         self.read_without_advancing(kind)
     }
@@ -92,19 +92,19 @@ impl VirtualClock {
 
     /// Picks a random tick length of 50 to 299 ns, advances the clock by `count` such ticks, and returns the tick length.
     fn advance_by_random_ticks(&mut self, count: u64) -> u64 {
-        let tick = 50 + self.tick_length_rng.below(250);
-        self.now = self.now.saturating_add(count * tick);
+        let tick = 50 + self.tick_length_rng.next_below(250);
+        self.now_ns = self.now_ns.saturating_add(count * tick);
         self.cpu_time_ns += count * tick;
         tick
     }
 
     fn read_without_advancing(&self, kind: ClockKind) -> u64 {
-        saturate_to_u64(i128::from(self.now) + self.offset_from_virtual_time(kind))
+        saturate_to_u64(i128::from(self.now_ns) + self.offset_from_virtual_time(kind))
     }
 
     /// Returns the virtual time that is `duration` nanoseconds from now.
     pub fn deadline_after(&self, duration: u64) -> u64 {
-        self.now.saturating_add(duration)
+        self.now_ns.saturating_add(duration)
     }
 
     /// Returns the virtual time at which the clock `kind` will show `reading`, assuming that the wall clock does not jump first.
@@ -121,7 +121,7 @@ impl VirtualClock {
         match kind {
             ClockKind::Wall => self.wall_offset_ns,
             ClockKind::Monotonic => i128::from(INITIAL_UPTIME_NS),
-            ClockKind::CpuTime => i128::from(self.cpu_time_ns) - i128::from(self.now),
+            ClockKind::CpuTime => i128::from(self.cpu_time_ns) - i128::from(self.now_ns),
         }
     }
 }
@@ -137,11 +137,14 @@ mod tests {
     #[test]
     fn the_wall_clock_can_jump_back_but_the_monotonic_clock_cannot() {
         let mut clock = VirtualClock::new(1);
-        clock.sync_to(ClockReadings { monotonic_ns: 5 * SECOND, wall_ns: 900 * SECOND });
-        let before = clock.read(ClockKind::Monotonic);
-        clock.sync_to(ClockReadings { monotonic_ns: 5 * SECOND, wall_ns: 800 * SECOND });
-        assert!(clock.read(ClockKind::Monotonic) > before);
-        assert_eq!(clock.read(ClockKind::Wall) / SECOND, 800);
-        assert_eq!(clock.deadline_for_clock_reading(ClockKind::Wall, 802 * SECOND), 7 * SECOND);
+        clock.sync_to(ClockReadings { monotonic_ns: 5 * NANOS_PER_SECOND, wall_ns: 900 * NANOS_PER_SECOND });
+        let before = clock.advance_and_read_ns(ClockKind::Monotonic);
+        clock.sync_to(ClockReadings { monotonic_ns: 5 * NANOS_PER_SECOND, wall_ns: 800 * NANOS_PER_SECOND });
+        assert!(clock.advance_and_read_ns(ClockKind::Monotonic) > before);
+        assert_eq!(clock.advance_and_read_ns(ClockKind::Wall) / NANOS_PER_SECOND, 800);
+        assert_eq!(
+            clock.deadline_for_clock_reading(ClockKind::Wall, 802 * NANOS_PER_SECOND),
+            7 * NANOS_PER_SECOND
+        );
     }
 }

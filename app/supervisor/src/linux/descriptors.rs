@@ -62,7 +62,7 @@ impl DescriptorTable {
     }
 
     /// Removes a descriptor from the cache, and returns its kind if it was cached.
-    pub fn forget(&mut self, process: Pid, fd: i32) -> Option<DescriptorKind> {
+    pub fn remove_cached(&mut self, process: Pid, fd: i32) -> Option<DescriptorKind> {
         self.0.remove(&(process, fd))
     }
 

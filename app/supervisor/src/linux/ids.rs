@@ -22,7 +22,7 @@ impl VirtualPidMap {
     /// nodes with different seeds should get different process IDs.
     pub fn new(seed: u64) -> Self {
         let pid_for_unsupervised_processes =
-            MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;
+            MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).next_below(4_000_000) as i32;
         Self {
             pid_for_unsupervised_processes,
             last_assigned: pid_for_unsupervised_processes,

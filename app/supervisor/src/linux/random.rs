@@ -24,7 +24,7 @@ impl Random {
     }
 
     /// A number in `0..bound`. The bound must be positive.
-    pub fn below(&mut self, bound: u64) -> u64 {
+    pub fn next_below(&mut self, bound: u64) -> u64 {
         self.next() % bound
     }
 

@@ -1,6 +1,6 @@
 //! Runs one thread at a time, in an order that the seed determines, and expires deadlines.
 
-use super::clock::{NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, SECOND};
+use super::clock::{NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, NANOS_PER_SECOND};
 use super::thread::{ThreadState, WakeCondition};
 use super::tracee::{Result, Tracee, TraceeError, TraceeEvent};
 use super::tracer::Tracer;
@@ -28,7 +28,7 @@ const MAX_THROTTLE_NS: u64 = 20 * NANOS_PER_MILLISECOND;
 /// error is raised only if the program has also written no line within `BUSY_WAIT_OUTPUT_TIMEOUT_NS` of receiving input.
 const BUSY_WAIT_ERROR_POLL_THRESHOLD: u64 = 4_000;
 /// How long a busy-waiting program may go without writing a line after it receives input, in virtual time.
-const BUSY_WAIT_OUTPUT_TIMEOUT_NS: u64 = 5 * SECOND;
+const BUSY_WAIT_OUTPUT_TIMEOUT_NS: u64 = 5 * NANOS_PER_SECOND;
 
 /// What the scheduler does after it has handled a stop of the running thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -82,7 +82,7 @@ impl Tracer {
         match candidates.len() {
             0 => yielded,
             1 => Some(candidates[0]),
-            count => Some(candidates[self.scheduler_rng.below(count as u64) as usize]),
+            count => Some(candidates[self.scheduler_rng.next_below(count as u64) as usize]),
         }
     }
 
@@ -95,9 +95,9 @@ impl Tracer {
         }
         let mut signal = 0;
         loop {
-            if self.last_vdso_clock_lease != Some((process, self.clock.now())) {
+            if self.last_vdso_clock_lease != Some((process, self.clock.now_ns())) {
                 tracee.write_words(lease_address, &self.clock.lease_readings_to_vdso())?;
-                self.last_vdso_clock_lease = Some((process, self.clock.now()));
+                self.last_vdso_clock_lease = Some((process, self.clock.now_ns()));
             }
             tracee.resume(std::mem::take(&mut signal))?;
             let event = self.wait_for_stop(tracee)?;
@@ -126,14 +126,18 @@ impl Tracer {
     /// Returns `Reschedule` one time in four, and `Continue` otherwise. It is called where a real kernel is likely to switch
     /// threads, such as after one thread wakes another.
     pub fn maybe_preempt(&mut self) -> SchedulerAction {
-        if self.scheduler_rng.below(4) == 0 { SchedulerAction::Reschedule } else { SchedulerAction::Continue }
+        if self.scheduler_rng.next_below(4) == 0 {
+            SchedulerAction::Reschedule
+        } else {
+            SchedulerAction::Continue
+        }
     }
 
     /// Counts one poll by the thread, and throttles the thread if it keeps polling. A poll is an operation that returns without
     /// waiting, such as a clock read. Returns `Continue`, or `Reschedule` after putting the thread to sleep; the sleeps get
     /// longer, so that virtual time advances.
     pub fn record_poll_and_back_off(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
-        let now = self.clock.now();
+        let now = self.clock.now_ns();
         let is_unresponsive =
             self.awaiting_output_since.is_some_and(|since| now - since > BUSY_WAIT_OUTPUT_TIMEOUT_NS);
         let thread = self.thread_mut(tracee)?;
@@ -166,7 +170,7 @@ impl Tracer {
     }
 
     fn fire_timers_and_thread_timeouts(&mut self) -> Result<()> {
-        let now = self.clock.now();
+        let now = self.clock.now_ns();
         self.fire_timers(now)?;
         for thread in &mut self.threads {
             match (thread.wake_deadline, thread.state) {

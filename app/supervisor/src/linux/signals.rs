@@ -73,7 +73,7 @@ impl Tracer {
         }
         // A signalfd or `sigtimedwait` can be waiting for a blocked signal.
         self.retry_blocked_io();
-        let now = self.clock.now();
+        let now = self.clock.now_ns();
         for thread in &mut self.threads {
             if matches!(
                 thread.state,
@@ -166,7 +166,7 @@ impl Tracer {
             Ok([0x0f, 0x01, 0xf9]) => (registers.rip, registers.rcx) = (registers.rip + 3, 0),
             _ => return Ok(false),
         }
-        let cycles = self.clock.read(ClockKind::Monotonic);
+        let cycles = self.clock.advance_and_read_ns(ClockKind::Monotonic);
         (registers.rax, registers.rdx) = (cycles & 0xffff_ffff, cycles >> 32);
         tracee.set_registers(registers)?;
         Ok(true)

@@ -10,13 +10,13 @@ use std::os::unix::fs::MetadataExt;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 
-use super::clock::SECOND;
+use super::clock::NANOS_PER_SECOND;
 use crate::{Error, ProcessLimits};
 
 const MAX_INPUT_BACKLOG_BYTES: usize = 64 << 20;
 /// How long a line of standard output may stay without its newline, in virtual time. After that, the program fails with
 /// [`Error::OutputMissingNewline`].
-const UNFINISHED_LINE_TIMEOUT_NS: u64 = SECOND;
+const UNFINISHED_LINE_TIMEOUT_NS: u64 = NANOS_PER_SECOND;
 const MAX_UNFINISHED_LINE_EXCERPT_CHARS: usize = 80;
 
 pub(super) struct Pipe {

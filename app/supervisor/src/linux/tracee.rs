@@ -8,7 +8,7 @@ use nix::sys::ptrace;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 
-use super::clock::SECOND;
+use super::clock::NANOS_PER_SECOND;
 use crate::{Error, ProcessExit};
 
 pub(super) type Registers = libc::user_regs_struct;
@@ -215,7 +215,9 @@ impl Tracee {
         if (seconds as i64) < 0 || (fraction as i64) < 0 {
             return Err(Errno::EINVAL.into());
         }
-        Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(subsecond_unit_ns)))
+        Ok(seconds
+            .saturating_mul(NANOS_PER_SECOND)
+            .saturating_add(fraction.saturating_mul(subsecond_unit_ns)))
     }
 
     /// Writes `nanoseconds` to `address` as a `timespec` (if `subsecond_unit_ns` is 1) or a `timeval` (if it is 1,000). Does nothing if the
@@ -229,8 +231,8 @@ impl Tracee {
         if address == 0 {
             return Ok(());
         }
-        let both =
-            u128::from(nanoseconds / SECOND) | u128::from(nanoseconds % SECOND / subsecond_unit_ns) << 64;
+        let both = u128::from(nanoseconds / NANOS_PER_SECOND)
+            | u128::from(nanoseconds % NANOS_PER_SECOND / subsecond_unit_ns) << 64;
         self.write(address, &both.to_le_bytes())
     }
 

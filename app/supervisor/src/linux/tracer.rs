@@ -96,14 +96,14 @@ impl Tracer {
         self.ptrace_stops_in_step = 0;
         if let Some(line) = input {
             self.streams.queue_input(line)?;
-            self.awaiting_output_since.get_or_insert(self.clock.now());
+            self.awaiting_output_since.get_or_insert(self.clock.now_ns());
         }
         let alarm = self.run_until_blocked()?;
         let (stdout_lines, stderr) = self.streams.take_output(self.root_exit.is_some());
         if !stdout_lines.is_empty() {
             self.awaiting_output_since = None;
         }
-        let next_wakeup_ns = self.streams.next_wakeup_or_line_timeout(self.clock.now(), alarm)?;
+        let next_wakeup_ns = self.streams.next_wakeup_or_line_timeout(self.clock.now_ns(), alarm)?;
         Ok(StepOutput { stdout_lines, stderr, next_wakeup_ns, exit: self.root_exit })
     }
 

@@ -291,7 +291,7 @@ impl ModelStatusInference {
         if let Some(known) = self.checked_result_by_model.get(&model) {
             return known.reason.clone();
         }
-        let reason = match (self.history_kind, model.history_kind()) {
+        let reason = match (self.history_kind, model.operation_granularity()) {
             (OperationGranularity::SingleObjectOperations, OperationGranularity::Transactions) => {
                 "This model applies to multi-step transactions, but each operation in this history touches a \
                  single object."

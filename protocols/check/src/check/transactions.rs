@@ -162,8 +162,9 @@ impl CheckJob for IsolationJob {
         // Models that are violated by the same finding share its evidence.
         let mut proofs: Vec<(AnomalyFinding, Arc<Counterexample>)> = Vec::new();
         let mut known = Vec::new();
-        for model in
-            Model::ALL.into_iter().filter(|model| model.history_kind() == OperationGranularity::Transactions)
+        for model in Model::ALL
+            .into_iter()
+            .filter(|model| model.operation_granularity() == OperationGranularity::Transactions)
         {
             let (standing, reason, evidence) = match report.verdict_for(model) {
                 ModelVerdict::Holds(_) => match report.witness_for(model) {

@@ -20,7 +20,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::sequential::{self, Decider, OrderSearchStatus};
+use super::sequential::{self, OrderSearchStatus, ResumableOrderSearch};
 use super::{ConsistencyOptions, CounterexampleCandidates, OpIndexes};
 use crate::append_rewrite::AppendFragmentInterner;
 use crate::history::{History, Operation, Outcome};
@@ -48,7 +48,7 @@ pub(super) struct PramOrderSearch {
     history: History,
     /// The process IDs of the sessions that contain a read and have yet to be searched.
     unsearched_sessions: Vec<u64>,
-    current_search: Option<Box<dyn Decider>>,
+    current_search: Option<Box<dyn ResumableOrderSearch>>,
     options: ConsistencyOptions,
     search_steps_spent: u64,
     status: OrderSearchStatus,
@@ -96,7 +96,7 @@ fn is_update(operation: &Operation) -> bool {
     )
 }
 
-impl Decider for PramOrderSearch {
+impl ResumableOrderSearch for PramOrderSearch {
     fn answer(&self) -> &OrderSearchStatus {
         &self.status
     }

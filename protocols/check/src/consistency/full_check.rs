@@ -14,7 +14,7 @@ use super::incremental::{
 use super::normalize::{NormalizedHistory, normalize_history};
 use super::proof::CounterexampleSearch;
 use super::reorder::{ReorderedHistory, reorder_by_reads_from};
-use super::sequential::{self, Decider, OrderSearchStatus};
+use super::sequential::{self, OrderSearchStatus, ResumableOrderSearch};
 use super::{ConsistencyOptions, CounterexampleCandidates, ViolationProof};
 use crate::explanation;
 use crate::history::History;
@@ -80,7 +80,7 @@ pub struct ConsistencyCheck {
     /// The reordered history and the check that runs on it, for the guarantees that ignore real time. It is `None` if no such
     /// guarantee needs checking, or if [`reorder_by_reads_from`] had nothing to report.
     reordered_history_replay: Option<(ReorderedHistory, GuaranteeCheckByReplay)>,
-    sequential_search: Option<Box<dyn Decider>>,
+    sequential_search: Option<Box<dyn ResumableOrderSearch>>,
     /// The extra checks for what the incremental checkers cannot decide, such as a history with appends or a causal cycle.
     non_incremental_checks: NonIncrementalChecks,
     /// Violated guarantees that do not have a counterexample yet.
@@ -263,12 +263,10 @@ impl ConsistencyCheck {
         let Self { normalized_history, real_time_order_replay, reordered_history_replay, .. } = self;
         let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
         if let Some(watched) = real_time_order_replay {
-            watched.replayer.replay_events(effective, steps_left);
+            watched.replayer.advance(effective, steps_left);
         }
         if let Some((reordering, watched)) = reordered_history_replay {
-            watched
-                .replayer
-                .replay_events(reordering.history_if_changed.as_ref().unwrap_or(effective), steps_left);
+            watched.replayer.advance(reordering.history_if_changed.as_ref().unwrap_or(effective), steps_left);
         }
     }
 

@@ -476,7 +476,7 @@ impl HistoryReplayer {
     }
 
     /// Replays events until `steps_left` steps are used up. Returns true once all have been replayed.
-    pub(super) fn replay_events(&mut self, history: &History, steps_left: &mut u64) -> bool {
+    pub(super) fn advance(&mut self, history: &History, steps_left: &mut u64) -> bool {
         while *steps_left > 0
             && let Some((_, op_index, completes)) =
                 self.events_to_replay.get(self.replayed_event_count).copied()

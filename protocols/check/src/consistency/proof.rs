@@ -10,7 +10,7 @@ use super::appends::PramOrderSearch;
 use super::causal::is_causal_consistency_variant;
 use super::incremental::{HistoryReplayer, IncrementalConsistencyChecker};
 use super::reorder::reorder_by_reads_from;
-use super::sequential::{self, Decider, OrderSearchStatus};
+use super::sequential::{self, OrderSearchStatus, ResumableOrderSearch};
 use super::{ConsistencyOptions, CounterexampleCandidates, GuaranteeStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{Any, SingleValueModel};
@@ -25,7 +25,7 @@ const MAX_STEPS_PER_SHRINK_TRIAL: u64 = 100_000;
 /// A running check of whether a subset of the operations still violates the guarantee.
 enum ShrinkTrial {
     IncrementalCheck(Box<(HistoryReplayer, History)>),
-    OrderSearch(Box<dyn Decider>, u64),
+    OrderSearch(Box<dyn ResumableOrderSearch>, u64),
 }
 
 /// A resumable search for a minimal counterexample.
@@ -261,7 +261,7 @@ fn advance_shrink_trial(
             let is_violated = |replay: &HistoryReplayer| {
                 matches!(replay.checker.status_at(guarantee, u64::MAX), GuaranteeStatus::Broken { .. })
             };
-            replay.replay_events(history, steps_left).then(|| Some(is_violated(replay)))
+            replay.advance(history, steps_left).then(|| Some(is_violated(replay)))
         }
         ShrinkTrial::OrderSearch(decider, spent) => {
             let before = *steps_left;

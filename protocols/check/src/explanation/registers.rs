@@ -253,7 +253,7 @@ impl ViolationExplainer<'_> {
         let because = if *old == Value::Nil {
             format!("No client deleted {new_value}, so either the write was lost or the read was stale.")
         } else {
-            match self.explain_why_value_is_older(necessary_ops, old, earlier)? {
+            match self.explain_value_order(necessary_ops, old, earlier)? {
                 Some(order_of_values) => format!("{order_of_values}, and no client wrote {old_value} again."),
                 None if new == Value::Nil => {
                     format!("The value {old_value} had been deleted and was not written again.")
@@ -308,7 +308,7 @@ impl ViolationExplainer<'_> {
     /// Explains how the proof shows that `value` is older than the value that `newer` wrote or read. Returns
     /// `Some(Some(sentence))` with the reason, or `None` if the proof does not show it. Returns `Some(None)` if no sentence is
     /// needed: `newer` is a write that began after the write of `value` completed, or a compare-and-set that replaced `value`.
-    fn explain_why_value_is_older(
+    fn explain_value_order(
         &self,
         necessary_ops: ProofOpsWithCalls<'_>,
         value: &Value,

@@ -1,7 +1,7 @@
 //! Explains violations of the guarantees that are weaker than linearizability.
 
 use super::{GENERAL_REGISTER_MODEL, MAX_LISTED_REASONS, ViolationExplainer, has_definite_outcome};
-use crate::english::{capitalized, count_with_noun};
+use crate::english::{capitalized, pluralize};
 use crate::history::{Operation, Outcome};
 use crate::isolation::lattice::{Model, guarantee_name_in_prose};
 use crate::models::{BankModel, SetCall, SetModel, to_call_ignoring_outcome, to_call_unless_failed};
@@ -11,7 +11,7 @@ use crate::value::Value;
 /// Formats a duration, which is in nanoseconds if `is_nanos` and otherwise a number of events.
 pub(crate) fn format_duration(duration: u64, is_nanos: bool) -> String {
     match duration {
-        events if !is_nanos => count_with_noun(events, "event"),
+        events if !is_nanos => pluralize(events, "event"),
         nanos if nanos >= 10_000_000_000 => format!("{} s", nanos / 1_000_000_000),
         nanos if nanos >= 10_000_000 => format!("{} ms", nanos / 1_000_000),
         nanos => format!("{} µs", nanos / 1000),
@@ -25,7 +25,7 @@ pub(crate) fn describe_staleness(max_versions_behind: u64, max_lag: u64, is_nano
         0 => "No read was stale.".to_string(),
         _ => format!(
             "Reads were stale by at most {versions} and {duration}.",
-            versions = count_with_noun(max_versions_behind, "version"),
+            versions = pluralize(max_versions_behind, "version"),
             duration = format_duration(max_lag, is_nanos)
         ),
     }

@@ -36,7 +36,7 @@ pub(crate) struct CycleSearch {
     /// kept to avoid reallocating it.
     subgraph_index_scratch: Vec<u32>,
     are_components_computed: bool,
-    next_cycle_query_index: u32,
+    next_query_index: u32,
     inconclusive_anomalies: AnomaliesLeftUndecided,
     /// The maximum number of steps to spend looking for one kind of cycle in one strongly connected component.
     step_limit_per_cycle_query: u64,
@@ -57,7 +57,7 @@ impl CycleSearch {
             components: StronglyConnectedComponents::new(graph, EdgeKindSet::ALL),
             subgraph_index_scratch: vec![u32::MAX; graph.node_count() as usize],
             are_components_computed: false,
-            next_cycle_query_index: 0,
+            next_query_index: 0,
             inconclusive_anomalies: Vec::new(),
             step_limit_per_cycle_query: steps_per_query,
         }
@@ -86,15 +86,15 @@ impl CycleSearch {
         while self.are_components_computed && *budget > 0 {
             // Run each query on all SCCs before the next, so that the simplest anomalies are found first.
             let nontrivial = self.components.multi_node_components().len() as u32;
-            let query = self.next_cycle_query_index.checked_div(nontrivial).unwrap_or(query_count);
+            let query = self.next_query_index.checked_div(nontrivial).unwrap_or(query_count);
             if query >= query_count {
                 return true;
             }
             let order = ExtraOrderingEdges::ALL[query as usize / SEARCHED_CYCLE_SHAPES.len()];
             let shape = SEARCHED_CYCLE_SHAPES[query as usize % SEARCHED_CYCLE_SHAPES.len()];
             let full_graph_node_ids =
-                &self.components.multi_node_components()[(self.next_cycle_query_index % nontrivial) as usize];
-            self.next_cycle_query_index += 1;
+                &self.components.multi_node_components()[(self.next_query_index % nontrivial) as usize];
+            self.next_query_index += 1;
             if can_skip_cycle_search(findings, shape, order) {
                 continue;
             }

@@ -93,13 +93,13 @@ impl DependencyGraphBuilder {
 
     /// Returns the finished graph and the ID of the first auxiliary (non-transaction) node that encodes real-time order.
     /// Auxiliary nodes with smaller IDs encode anti-dependencies.
-    pub(crate) fn into_graph_and_real_time_boundary(self) -> (Graph, u32) {
+    pub(crate) fn into_graph_and_first_time_node(self) -> (Graph, u32) {
         (Graph::new(self.node_count, self.edges), self.first_real_time_auxiliary_node)
     }
 
     /// Continues building the graph for about `steps_left` steps and subtracts the steps used. Returns true once the graph is
     /// complete.
-    pub(crate) fn advance_build(
+    pub(crate) fn advance(
         &mut self,
         history: &TransactionHistory,
         index: &ReadWriteIndex,

@@ -98,7 +98,7 @@ pub struct IsolationReport {
     /// The anomalies found, with one example of each kind.
     pub findings: Vec<AnomalyFinding>,
     /// For each finding, the models that it rules out.
-    ruled_out_models_per_finding: Vec<ModelSet>,
+    ruled_out_models_by_finding: Vec<ModelSet>,
     /// Which models hold and which are violated.
     pub statuses: ModelStatuses,
     /// The reason for each model that was checked but left undecided.
@@ -127,7 +127,7 @@ impl IsolationReport {
     pub fn verdict_for(&self, model: Model) -> ModelVerdict {
         match self.statuses.get(model) {
             ModelStatus::Violated => {
-                let shows = self.findings.iter().zip(&self.ruled_out_models_per_finding);
+                let shows = self.findings.iter().zip(&self.ruled_out_models_by_finding);
                 // Prefer the shortest proof, and then the anomaly that rules out the fewest models.
                 let best = shows.filter(|(_, ruled_out)| ruled_out.contains(model)).min_by_key(
                     |(finding, ruled_out)| {
@@ -222,8 +222,8 @@ impl ModelCheckTask {
 
     fn checked_model(self) -> Model {
         match self {
-            ModelCheckTask::WeakLevelCheck(level, order) => level.to_lattice_model(order),
-            ModelCheckTask::VersionOrderSearch(target, order) => target.to_lattice_model(order),
+            ModelCheckTask::WeakLevelCheck(level, order) => level.to_consistency_model(order),
+            ModelCheckTask::VersionOrderSearch(target, order) => target.to_consistency_model(order),
         }
     }
 
@@ -349,7 +349,7 @@ impl IsolationCheck {
     pub(crate) fn report_so_far(&self) -> IsolationReport {
         let findings: Vec<AnomalyFinding> = self.findings.iter().cloned().collect();
         IsolationReport {
-            ruled_out_models_per_finding: findings
+            ruled_out_models_by_finding: findings
                 .iter()
                 .map(|finding| finding.anomaly.ruled_out_models())
                 .collect(),
@@ -421,12 +421,12 @@ impl IsolationCheck {
             }
             IsolationCheckStage::BuildingGraph(depend) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
-                if depend.advance_build(&history, read_write_index, steps_left)
+                if depend.advance(&history, read_write_index, steps_left)
                     && let IsolationCheckStage::BuildingGraph(depend) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
                     (self.graph, self.first_real_time_auxiliary_node) =
-                        depend.into_graph_and_real_time_boundary();
+                        depend.into_graph_and_first_time_node();
                     self.stage = IsolationCheckStage::SearchingCycles(Box::new(CycleSearch::new(
                         &self.graph,
                         self.total_steps_left / 8,
@@ -705,7 +705,7 @@ impl IsolationCheck {
         }
         let findings: Vec<AnomalyFinding> = self.findings.iter().cloned().collect();
         IsolationReport {
-            ruled_out_models_per_finding: findings
+            ruled_out_models_by_finding: findings
                 .iter()
                 .map(|finding| finding.anomaly.ruled_out_models())
                 .collect(),

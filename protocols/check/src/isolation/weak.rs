@@ -39,7 +39,7 @@ pub(crate) enum WeakIsolationLevel {
 impl WeakIsolationLevel {
     /// Returns the [`Model`] for this level. It is the plain variant if `order` is `DataDependenciesOnly`, and otherwise the
     /// strong session variant, which also respects session order.
-    pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
+    pub(crate) fn to_consistency_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (WeakIsolationLevel::MonotonicAtomicView, ExtraOrderingEdges::DataDependenciesOnly) => {
                 Model::MonotonicAtomicView

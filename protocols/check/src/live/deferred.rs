@@ -22,7 +22,7 @@ const ISOLATION_STEP_BUDGET: u64 = 200_000_000;
 /// An unfinished check of one guarantee on a prefix of the history, together with a copy of that prefix.
 enum RunningPrefixCheck {
     /// Checks sequential consistency.
-    Sequential(Box<consistency::ConsistencyCheck>, History),
+    SequentialConsistency(Box<consistency::ConsistencyCheck>, History),
     Isolation(Box<isolation::IsolationCheck>, Level, History),
 }
 
@@ -163,7 +163,7 @@ impl DeferredGuaranteeCheck {
         let asked = [Guarantee::Sequential];
         let examination =
             consistency::ConsistencyCheck::new(&then, self.model, &asked, &ConsistencyOptions::default());
-        Ok(RunningPrefixCheck::Sequential(Box::new(examination), then))
+        Ok(RunningPrefixCheck::SequentialConsistency(Box::new(examination), then))
     }
 
     /// Returns the verdict on the history up to and including the event at `position`. `event_positions` lists the positions of
@@ -197,7 +197,7 @@ impl RunningPrefixCheck {
     /// Runs for about `steps` steps, and returns the result once there is one.
     fn advance(&mut self, steps: u64) -> Option<PrefixCheckResult> {
         match self {
-            RunningPrefixCheck::Sequential(examination, history) => {
+            RunningPrefixCheck::SequentialConsistency(examination, history) => {
                 let done = examination.advance(history, steps);
                 done.then(|| match examination.result_for(Guarantee::Sequential) {
                     ConsistencyResult::Holds(_) => PrefixCheckResult::Holds,

@@ -92,7 +92,7 @@ pub use queue::{QueueCall, QueueModel, QueueState};
 pub use set::{SetCall, SetModel};
 pub use single_value::{RegisterCall, SingleValueModel};
 
-use crate::english::count_with_noun;
+use crate::english::pluralize;
 use crate::history::{Operation, Outcome};
 use crate::names::DataModelName;
 use crate::value::{Value, Values};
@@ -105,7 +105,7 @@ pub enum ModelError {
     #[error("operation {id}: a {model} does not support `{function}`; it supports {known}")]
     NoSuchFunction { id: u64, model: &'static str, function: String, known: &'static str },
     /// Operation `id` passed `given` arguments to `function`, which takes `expected`.
-    #[error("operation {id}: `{function}` takes {}, but got {given}", count_with_noun(u64::from(*.expected), "argument"))]
+    #[error("operation {id}: `{function}` takes {}, but got {given}", pluralize(u64::from(*.expected), "argument"))]
     Arguments { id: u64, function: String, expected: u32, given: u32 },
     /// An argument or result of operation `id` has the wrong type. `value` is its text, and `expected` describes the type that
     /// `function` needs.

@@ -141,7 +141,7 @@ pub(super) fn read_bincode_history(
                 return Err(ReadError::for_whole_file(ReadErrorCause::TooMany(MAX_OPERATIONS)));
             }
             if !draft.steps.is_empty() {
-                drafts.push((draft, OperationFileMetadata::on_line(0)));
+                drafts.push((draft, OperationFileMetadata::for_single_line(0)));
             }
         }
     }

@@ -111,7 +111,7 @@ impl DbcopJsonParser {
                 None => return Err(self.unexpected_value_error("an event such as {\"Read\": {..}}", event)),
             }
         }
-        self.transaction_drafts.push((draft, OperationFileMetadata::on_line(self.location.line)));
+        self.transaction_drafts.push((draft, OperationFileMetadata::for_single_line(self.location.line)));
         Ok(())
     }
 

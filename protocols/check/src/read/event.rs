@@ -64,19 +64,19 @@ pub(crate) struct RawEvent<'t> {
     pub key: Option<ParsedValueRef<'t>>,
     pub value: Option<ParsedValueRef<'t>>,
     /// The event's `input` field: the operation's full argument list, for when `value` cannot express it (a Potholes extension).
-    pub explicit_arguments: Option<ParsedValueRef<'t>>,
+    pub input_field: Option<ParsedValueRef<'t>>,
     /// The event's `output` field: the operation's full list of results, which takes precedence over `value` (a Potholes
     /// extension).
-    pub explicit_results: Option<ParsedValueRef<'t>>,
+    pub output_field: Option<ParsedValueRef<'t>>,
     /// The `:rebalance-log` or `:seek-to-beginning?` field, one of which a Kafka consumer's event may have in addition to
     /// `:value`.
-    pub kafka_rebalance_or_seek: Option<ParsedValueRef<'t>>,
+    pub kafka_consumer_field: Option<ParsedValueRef<'t>>,
     /// Whether Jepsen marked the operation as final: it ran after the faults had healed and the cluster had settled.
     pub ran_after_faults_healed: bool,
     /// The event's `potholes-asked` field, which lists the consistency guarantees that the history should satisfy. Potholes
     /// writes it in formats that have no header line.
     pub expected_guarantees: Option<ParsedValueRef<'t>>,
-    pub index_in_file: Option<i64>,
+    pub jepsen_index: Option<i64>,
     pub timestamp_nanos: Option<i64>,
 }
 
@@ -121,19 +121,19 @@ impl<'t> RawEvent<'t> {
                 Some("client") => event.client = Some(item),
                 Some("key") => event.key = Some(item),
                 Some("value") => event.value = Some(item),
-                Some("input") => event.explicit_arguments = Some(item),
-                Some("output") => event.explicit_results = Some(item),
+                Some("input") => event.input_field = Some(item),
+                Some("output") => event.output_field = Some(item),
                 Some(name @ ("rebalance-log" | "seek-to-beginning?"))
-                    if event.kafka_rebalance_or_seek.is_some() =>
+                    if event.kafka_consumer_field.is_some() =>
                 {
                     return wrong(ReadErrorCause::SaidTwice(name.to_owned()));
                 }
-                Some("rebalance-log" | "seek-to-beginning?") => event.kafka_rebalance_or_seek = Some(item),
+                Some("rebalance-log" | "seek-to-beginning?") => event.kafka_consumer_field = Some(item),
                 Some("final?" | "final") => {
                     event.ran_after_faults_healed = item.as_keyword_name() == Some("true")
                 }
                 Some("potholes-asked") => event.expected_guarantees = Some(item),
-                Some("index") => event.index_in_file = item.as_int(),
+                Some("index") => event.jepsen_index = item.as_int(),
                 Some("time") => event.timestamp_nanos = item.as_int(),
                 _ => {}
             }

@@ -326,13 +326,12 @@ impl<'o> EventListReader<'o> {
         });
         let client =
             event.client.and_then(ParsedValueRef::as_keyword_name).map(|name| interner.intern_text(name));
-        let exact =
-            if event.kind == EventType::Invoke { event.explicit_arguments } else { event.explicit_results };
+        let exact = if event.kind == EventType::Invoke { event.input_field } else { event.output_field };
         let payload = match (exact, event.value) {
             (Some(exact), _) => EventPayload::InputOrOutputField(
                 exact.children().map(|item| interner.intern_value(item)).collect::<Values>(),
             ),
-            (None, Some(value)) => match event.kafka_rebalance_or_seek.filter(|beside| !beside.is_nil()) {
+            (None, Some(value)) => match event.kafka_consumer_field.filter(|beside| !beside.is_nil()) {
                 Some(beside) => EventPayload::InputOrOutputField(Values::from_iter([
                     interner.intern_value(value),
                     interner.intern_value(beside),
@@ -385,7 +384,7 @@ impl<'o> EventListReader<'o> {
         };
         objects.check_every_operation_has_function()?;
         objects.insert_missing_invocations(&mut self.nemesis_events);
-        let OperationCollector { mut operations, source_locations, .. } = objects;
+        let OperationCollector { mut operations, operation_origins: source_locations, .. } = objects;
         let nameless = self.has_events_without_process;
         let mut notes = import_warnings(self.first_decreasing_timestamp_line, nameless);
         let independent = match self.options.independent {

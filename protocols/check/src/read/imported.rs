@@ -102,7 +102,7 @@ impl HistoryContents {
 impl ImportedHistory {
     /// Creates an imported history with no notes, nemesis events, network messages or expected guarantees. `requested_model` is
     /// the model that the user or the file specified; if it is `None`, `model` is marked as inferred.
-    fn without_metadata(
+    fn from_required_parts(
         format: Format,
         requested_model: Option<DataModelName>,
         model: DataModelName,
@@ -147,7 +147,7 @@ impl ImportedHistory {
             .or_else(|| model_inference::infer_model(history.operations()).ok())
             .unwrap_or(DataModelName::Kv);
         let origins = history.operations().iter().map(origin).collect();
-        Self::without_metadata(
+        Self::from_required_parts(
             Format::JsonLines,
             model,
             known,
@@ -186,7 +186,7 @@ impl ImportedHistory {
         let wrong =
             |wrong: HistoryError| ReadError::for_whole_file(ReadErrorCause::BadDocument(wrong.to_string()));
         let history = History::from_operations(operations).map_err(wrong)?;
-        Ok(Self::without_metadata(
+        Ok(Self::from_required_parts(
             format,
             requested_model,
             model,
@@ -234,7 +234,7 @@ impl ImportedHistory {
         let notes = note.into_iter().collect();
         Ok(Self {
             notes,
-            ..Self::without_metadata(format, requested_model, is, subject, origins, lane_names)
+            ..Self::from_required_parts(format, requested_model, is, subject, origins, lane_names)
         })
     }
 }

@@ -23,7 +23,7 @@ use super::origin::OperationFileMetadata;
 ///
 /// # Errors
 /// If the model cannot take an initial value.
-pub(super) fn apply_initial_value(
+pub(super) fn apply_or_suggest_initial(
     mut imported: ImportedHistory,
     initial: Option<&Value>,
 ) -> Result<ImportedHistory, ReadError> {

@@ -155,7 +155,7 @@ pub fn read_history(
         Format::DbcopText => transaction_text::read_dbcop_text(&mut source, options),
         Format::DbcopBincode => bincode::read_bincode_history(&mut source, options),
     };
-    initial_value::apply_initial_value(imported?, options.initial.as_ref())
+    initial_value::apply_or_suggest_initial(imported?, options.initial.as_ref())
 }
 
 /// Like [`read_history`], but reads from bytes in memory.

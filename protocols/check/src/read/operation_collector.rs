@@ -67,7 +67,7 @@ impl InternedEvent<'_> {
 #[derive(Debug, Default)]
 pub(crate) struct OperationCollector {
     pub operations: Vec<Operation>,
-    pub source_locations: Vec<OperationFileMetadata>,
+    pub operation_origins: Vec<OperationFileMetadata>,
     /// The operations for which the file has a completion but no invocation. Each entry holds the operation's index and the
     /// position of its process's previous completion, if any.
     completions_without_invocation: Vec<(u32, Option<u64>)>,
@@ -96,7 +96,7 @@ impl OperationCollector {
             self.push_pending_operation(indices, &entry);
             (
                 self.operations[op_index as usize].input,
-                self.source_locations[op_index as usize].has_input_field,
+                self.operation_origins[op_index as usize].has_input_field,
             ) = entry.payload.into_values_and_explicit_flag();
             return Ok(());
         }
@@ -131,10 +131,10 @@ impl OperationCollector {
         });
         let origin = OperationFileMetadata::new(
             entry.event.line,
-            entry.event.index_in_file,
+            entry.event.jepsen_index,
             entry.event.timestamp_nanos,
         );
-        self.source_locations.push(OperationFileMetadata {
+        self.operation_origins.push(OperationFileMetadata {
             ran_after_faults_healed: entry.event.ran_after_faults_healed,
             ..origin
         });
@@ -143,7 +143,7 @@ impl OperationCollector {
 
     fn complete_operation(&mut self, op_index: u32, entry: InternedEvent<'_>) -> Result<(), ReadError> {
         let operation = &mut self.operations[op_index as usize];
-        let origin = &mut self.source_locations[op_index as usize];
+        let origin = &mut self.operation_origins[op_index as usize];
         match entry.event.function {
             Some(found) if operation.function.is_empty() => operation.function = intern_function_name(found),
             Some(found) if *operation.function != *found => {
@@ -185,7 +185,7 @@ impl OperationCollector {
         let unsaid = self.operations.iter().position(|operation| operation.function.is_empty());
         unsaid.map_or(Ok(()), |at| {
             Err(ReadError::on_line(
-                self.source_locations[at].invocation_line(),
+                self.operation_origins[at].invocation_line(),
                 ReadErrorCause::MissingFunction,
             ))
         })
@@ -232,8 +232,8 @@ impl OperationCollector {
         }
         let mut order: Vec<u32> = (0..self.operations.len() as u32).collect();
         order.sort_unstable_by_key(|op_index| self.operations[*op_index as usize].invoked);
-        self.source_locations =
-            order.iter().map(|op_index| self.source_locations[*op_index as usize]).collect();
+        self.operation_origins =
+            order.iter().map(|op_index| self.operation_origins[*op_index as usize]).collect();
         self.operations.sort_unstable_by_key(|operation| operation.invoked);
     }
 }

@@ -5,7 +5,7 @@
 pub struct OperationFileMetadata {
     pub(crate) invocation_line: u32,
     pub(crate) completion_line: u32,
-    pub(crate) index_in_file: i64,
+    pub(crate) jepsen_index: i64,
     pub(crate) invoked_nanos: i64,
     pub(crate) completed_nanos: i64,
     pub(crate) has_input_field: bool,
@@ -18,7 +18,7 @@ impl OperationFileMetadata {
         Self {
             invocation_line: u32::try_from(line).unwrap_or(u32::MAX),
             completion_line: 0,
-            index_in_file: index.unwrap_or(-1),
+            jepsen_index: index.unwrap_or(-1),
             invoked_nanos: time.unwrap_or(i64::MIN),
             completed_nanos: i64::MIN,
             has_input_field: false,
@@ -28,7 +28,7 @@ impl OperationFileMetadata {
     }
 
     /// Creates the metadata of an operation whose invocation and completion are both on `line` and have no timestamps.
-    pub(crate) fn on_line(line: u64) -> Self {
+    pub(crate) fn for_single_line(line: u64) -> Self {
         let mut origin = Self::new(line, None, None);
         origin.record_completion(line, None);
         origin
@@ -55,8 +55,8 @@ impl OperationFileMetadata {
     }
 
     /// The `:index` field of the operation's invocation, if the file has one.
-    pub fn index_in_file(&self) -> Option<i64> {
-        (self.index_in_file >= 0).then_some(self.index_in_file)
+    pub fn jepsen_index(&self) -> Option<i64> {
+        (self.jepsen_index >= 0).then_some(self.jepsen_index)
     }
 
     /// When the operation was invoked, in nanoseconds by the file's clock.

@@ -52,7 +52,7 @@ pub(super) fn read_porcupine_operations(
         if timed_operations.len() as u64 >= MAX_OPERATIONS {
             return Err(ReadError::on_line(location.line, ReadErrorCause::TooMany(MAX_OPERATIONS)));
         }
-        let (client, operation) = parse_operation(root, location, &mut interner)?;
+        let (client, operation) = parse_client_and_operation(root, location, &mut interner)?;
         let lane = *clients.entry(client).or_insert_with(|| {
             lanes.push(Arc::from(format!("client {client}")));
             lanes.len() as u32 - 1
@@ -118,7 +118,7 @@ fn assign_event_positions(
 
 /// Parses one Porcupine operation, and returns its client ID and the operation. The operation's `invoked` and `completed` fields
 /// hold timestamps until `assign_event_positions` replaces them.
-fn parse_operation(
+fn parse_client_and_operation(
     root: ParsedValueRef<'_>,
     location: LineColumn,
     interner: &mut ValueInterner,

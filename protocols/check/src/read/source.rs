@@ -67,7 +67,7 @@ impl<'a> ByteSource<'a> {
         source.fill_buffer();
         source.has_bare_cr_line_endings =
             source.unread_bytes().contains(&b'\r') && !source.unread_bytes().contains(&b'\n');
-        source.convert_cr_to_lf(0);
+        source.convert_bare_cr_from(0);
         source
     }
 
@@ -195,7 +195,7 @@ impl<'a> ByteSource<'a> {
         self.cursor = 0;
         let held = self.filled_len;
         self.fill_buffer();
-        self.convert_cr_to_lf(held);
+        self.convert_bare_cr_from(held);
     }
 
     /// Skips to the start of the next line.
@@ -272,12 +272,12 @@ impl<'a> ByteSource<'a> {
         self.cursor = 0;
         self.filled_len = 0;
         self.fill_buffer();
-        self.convert_cr_to_lf(0);
+        self.convert_bare_cr_from(0);
         self.filled_len > 0
     }
 
     /// If the file's lines end in a bare `\r`, replaces each `\r` with `\n` in the buffer, starting at `start_index`.
-    fn convert_cr_to_lf(&mut self, start_index: usize) {
+    fn convert_bare_cr_from(&mut self, start_index: usize) {
         if self.has_bare_cr_line_endings {
             let ends = self.buffer[start_index..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');
             ends.for_each(|byte| *byte = b'\n');

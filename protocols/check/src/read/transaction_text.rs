@@ -110,7 +110,7 @@ fn end_transaction(
     draft.process = session;
     draft.label = line;
     draft.outcome = Outcome::Ok;
-    transactions.add_transaction(std::mem::take(draft), OperationFileMetadata::on_line(line))
+    transactions.add_transaction(std::mem::take(draft), OperationFileMetadata::for_single_line(line))
 }
 
 /// Parses a token as an integer if possible, and otherwise returns it as a string.
@@ -201,7 +201,7 @@ pub(super) fn read_plume(
     let mut transactions =
         TransactionCollector::new(Some(KeyDataType::Registers), override_initial_value(conventions, options));
     for (draft, line) in aborted.into_iter().chain(drafts) {
-        transactions.add_transaction(draft, OperationFileMetadata::on_line(line))?;
+        transactions.add_transaction(draft, OperationFileMetadata::for_single_line(line))?;
     }
     build_history_without_timestamps(Format::Plume, options, transactions, sessions.min(1 << 20))
 }
@@ -248,7 +248,7 @@ pub(super) fn read_dbcop_text(
                 steps,
                 ..TransactionInput::default()
             };
-            drafts.push((draft, OperationFileMetadata::on_line(line)));
+            drafts.push((draft, OperationFileMetadata::for_single_line(line)));
         }
         Ok(())
     })?;

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::english::count_with_noun;
+use crate::english::pluralize;
 use crate::history::Outcome;
 use crate::isolation::history::FIRST_ID_FOR_UNNUMBERED_PROCESSES;
 use crate::isolation::{
@@ -34,12 +34,12 @@ pub(crate) struct TransactionCollector {
     pending_transaction_slots: Vec<(TransactionInput, OperationFileMetadata)>,
     /// The indices in `pending_transaction_slots` that can be reused, because their transactions have completed.
     free_pending_slot_indices: Vec<u32>,
-    source_locations: Vec<OperationFileMetadata>,
+    transaction_origins: Vec<OperationFileMetadata>,
     /// Whether transactions use `:read` and `:write` instead of `:r` and `:w`, as in Knossos's multi-register tests. Keys in
     /// those tests start with a value that no transaction wrote. All transactions are therefore buffered until the end of the
     /// file, when that value can be inferred.
     uses_knossos_micro_op_names: bool,
-    /// The display names of the processes that have no usable number in the file, by the ID that [`assign_process_id`] gave them.
+    /// The display names of the processes that have no usable number in the file, by the ID that [`history_process_id`] gave them.
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
@@ -55,7 +55,7 @@ impl TransactionCollector {
             transactions_awaiting_data_type: Vec::new(),
             pending_transaction_slots: Vec::new(),
             free_pending_slot_indices: Vec::new(),
-            source_locations: Vec::new(),
+            transaction_origins: Vec::new(),
             uses_knossos_micro_op_names: false,
             process_names: BTreeMap::new(),
         }
@@ -89,9 +89,9 @@ impl TransactionCollector {
                 self.pending_transaction_slots.len() as u32 - 1
             });
             let (draft, origin) = &mut self.pending_transaction_slots[slot_index as usize];
-            *origin = OperationFileMetadata::new(line, event.index_in_file, event.timestamp_nanos);
-            draft.label = event.index_in_file.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
-            draft.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
+            *origin = OperationFileMetadata::new(line, event.jepsen_index, event.timestamp_nanos);
+            draft.label = event.jepsen_index.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
+            draft.process = history_process_id(&mut self.process_names, process_id, indices.process_index);
             (draft.began, draft.ended, draft.outcome) = (moment, None, Outcome::Pending);
             parse_micro_ops(event, interner, &mut draft.steps)?;
             return matcher.record_invocation(process_id, indices, line, slot_index, || {
@@ -113,11 +113,11 @@ impl TransactionCollector {
             }
             None => {
                 lone.label =
-                    event.index_in_file.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
-                lone.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
+                    event.jepsen_index.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
+                lone.process = history_process_id(&mut self.process_names, process_id, indices.process_index);
                 (
                     std::mem::take(&mut lone),
-                    OperationFileMetadata::new(line, event.index_in_file, event.timestamp_nanos),
+                    OperationFileMetadata::new(line, event.jepsen_index, event.timestamp_nanos),
                 )
             }
         };
@@ -148,7 +148,7 @@ impl TransactionCollector {
         draft: TransactionInput,
         origin: OperationFileMetadata,
     ) -> Result<(), ReadError> {
-        if self.source_locations.len() as u64 >= MAX_OPERATIONS {
+        if self.transaction_origins.len() as u64 >= MAX_OPERATIONS {
             return Err(ReadError::on_line(
                 origin.invocation_line(),
                 ReadErrorCause::TooMany(MAX_OPERATIONS),
@@ -186,7 +186,7 @@ impl TransactionCollector {
     ) -> Result<(), ReadError> {
         let Some(builder) = &mut self.builder else { return Ok(()) };
         builder.add(draft).map_err(|error| bad_transaction_error(error, origin))?;
-        self.source_locations.push(origin);
+        self.transaction_origins.push(origin);
         Ok(())
     }
 
@@ -216,7 +216,7 @@ impl TransactionCollector {
         });
         let mut history = builder.finish();
         history.set_process_names(self.process_names);
-        Ok((history, self.source_locations))
+        Ok((history, self.transaction_origins))
     }
 }
 
@@ -259,7 +259,7 @@ fn bad_transaction_error(error: TransactionHistoryError, origin: OperationFileMe
 /// Returns the numeric ID that a process has in the transaction history. A process keeps its number from the file if that is in
 /// `0..FIRST_ID_FOR_UNNUMBERED_PROCESSES`. Any other process gets an ID above that range, and its display name, if it has one, is
 /// added to `names`.
-fn assign_process_id(
+fn history_process_id(
     names: &mut BTreeMap<u64, Arc<str>>,
     id_in_file: &ProcessIdInFile,
     process_index: u32,
@@ -288,7 +288,7 @@ fn check_response_matches_request(
     if requested.len() != returned.len() {
         return Err(format!(
             "the request has {requested_steps}, but the response has {returned_steps}",
-            requested_steps = count_with_noun(requested.len() as u64, "step"),
+            requested_steps = pluralize(requested.len() as u64, "step"),
             returned_steps = returned.len()
         ));
     }

@@ -44,8 +44,8 @@ pub(super) struct OutputEvent<'a> {
     /// that are not transactions.
     pub emits_key_even_if_null: bool,
     pub value: Option<Value>,
-    pub explicit_arguments: Option<Values>,
-    pub explicit_results: Option<Values>,
+    pub input_field: Option<Values>,
+    pub output_field: Option<Values>,
     pub ran_after_faults_healed: bool,
     /// The consistency guarantees that the history should satisfy, written as the `potholes-asked` field. Only the first event
     /// has them, and only in formats without a header line.
@@ -194,8 +194,8 @@ fn operation_event<'a>(
         key: operation.key.as_deref(),
         emits_key_even_if_null: true,
         value,
-        explicit_arguments: exact_input,
-        explicit_results: exact_output,
+        input_field: exact_input,
+        output_field: exact_output,
         ran_after_faults_healed: origin.is_some_and(OperationFileMetadata::ran_after_faults_healed),
         ..OutputEvent::default()
     }

@@ -166,7 +166,7 @@ impl EventPrinter<'_> {
     }
 
     fn write_input_and_output_fields(&mut self, event: &OutputEvent<'_>) {
-        for (name, values) in [("input", &event.explicit_arguments), ("output", &event.explicit_results)] {
+        for (name, values) in [("input", &event.input_field), ("output", &event.output_field)] {
             if let Some(values) = values {
                 self.begin_map_field(name);
                 self.write_list(values, Self::write_value);

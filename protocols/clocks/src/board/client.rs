@@ -17,13 +17,13 @@ const MAX_POST_CHARS: usize = 40;
 
 /// An operation and the server to send it to. If `target_server` is `None`, the client chooses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct TargetedRequest {
+pub struct RequestAndServer {
     pub request: ClientRequest,
     pub target_server: Option<ActorId>,
 }
 
 /// A request that awaits its response.
-type OutstandingBoardRequest = OutstandingRequest<TargetedRequest>;
+type OutstandingBoardRequest = OutstandingRequest<RequestAndServer>;
 
 /// What a message board client remembers between requests: the last known leaseholder and the highest timestamps that it has
 /// seen.
@@ -51,12 +51,12 @@ impl BoardClient {
 
 impl Requests for BoardClient {
     type Protocol = MessageBoard;
-    type Request = TargetedRequest;
+    type Request = RequestAndServer;
 
     sim::default_pacing!(Timer, Settings);
 
     /// Parses `milk to n2` for a post or pin, or `from n3` for a read.
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<RequestAndServer, String> {
         const READ_USAGE: &str = "read takes only a client and an optional server, as in “read c1 from n3”";
         let (args, target_server) = match args {
             [rest @ .., way, node] if matches!(&**way, "to" | "from") => (rest, Some(parse_server(node)?)),
@@ -73,10 +73,10 @@ impl Requests for BoardClient {
             ("pin", false) => ClientRequest::Pin(text.into()),
             (_, false) => ClientRequest::Post(text.into()),
         };
-        Ok(TargetedRequest { request, target_server })
+        Ok(RequestAndServer { request, target_server })
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<TargetedRequest> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<RequestAndServer> {
         let (reads, pins) = (context.settings().reads, context.settings().pins);
         let mut draw = context.new_rng();
         let (kind, word) = (draw.random_range(0..100), draw.random_below(SAMPLE_POST_WORDS.len() as u64));
@@ -87,10 +87,10 @@ impl Requests for BoardClient {
             _ if kind < reads + pins => ClientRequest::Pin(text()),
             _ => ClientRequest::Post(text()),
         };
-        Some(TargetedRequest { request, target_server: None })
+        Some(RequestAndServer { request, target_server: None })
     }
 
-    fn begin(&mut self, request: &TargetedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &RequestAndServer, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let ask = &request.request;
         let input = match ask {
             ClientRequest::Post(text) | ClientRequest::Pin(text) => Some(Value::Text(Arc::clone(text))),
@@ -216,7 +216,7 @@ crate::deprecated::aliases!(board::client);
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<TargetedRequest, String> {
+    fn request(verb: &str, words: &str) -> Result<RequestAndServer, String> {
         BoardClient::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -225,19 +225,19 @@ mod tests {
         let n2 = Some(ActorId::node(2));
         assert_eq!(
             request("post", "milk to n2"),
-            Ok(TargetedRequest { request: ClientRequest::Post("milk".into()), target_server: n2 })
+            Ok(RequestAndServer { request: ClientRequest::Post("milk".into()), target_server: n2 })
         );
         assert_eq!(
             request("post", "more milk"),
-            Ok(TargetedRequest { request: ClientRequest::Post("more milk".into()), target_server: None })
+            Ok(RequestAndServer { request: ClientRequest::Post("more milk".into()), target_server: None })
         );
         assert_eq!(
             request("read", "from n2"),
-            Ok(TargetedRequest { request: ClientRequest::Read, target_server: n2 })
+            Ok(RequestAndServer { request: ClientRequest::Read, target_server: n2 })
         );
         assert_eq!(
             request("pin", "milk"),
-            Ok(TargetedRequest { request: ClientRequest::Pin("milk".into()), target_server: None })
+            Ok(RequestAndServer { request: ClientRequest::Pin("milk".into()), target_server: None })
         );
     }
 

@@ -47,7 +47,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = [CausalOrderRespected, ExternalConsistency, AtMostOneLeaseholder].map(always).to_vec();
     claims.extend([HybridClockLeadIsBounded, WallClockMonotonic].map(always));
-    if settings.clients_wait_long_enough() {
+    if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }
     claims

@@ -282,7 +282,7 @@ impl Monitor {
     /// timestamped, and is used only in the violation message.
     fn check_truetime_interval(at: Time, post: &Post, report: &mut MonitorReport) {
         let (id, interval) = (post.id, post.stamps.interval);
-        let Some(time) = report.reference_clock_time() else { return };
+        let Some(time) = report.reference_actor_time() else { return };
         let is_outside = interval.earliest > time || interval.latest < time;
         report.violation_if(is_outside, TrueTimeBoundsRealTime, || {
             format!(

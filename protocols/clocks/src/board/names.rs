@@ -71,38 +71,39 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("external-consistency"),
     Name::guarantee("one-holder", "Lease exclusivity", "Two leaseholders").with_alias("lease-exclusivity"),
     // Coverage goals
-    Name::goal("wall clocks invert cause and effect", "Wall clocks invert cause and effect"),
-    Name::goal("Lamport orders what neither knew of", "Lamport clocks order concurrent posts")
+    Name::coverage("wall clocks invert cause and effect", "Wall clocks invert cause and effect"),
+    Name::coverage("Lamport orders what neither knew of", "Lamport clocks order concurrent posts")
         .with_alias("lamport-clocks-order-concurrent-posts"),
-    Name::goal("neither was before the other", "Two posts are concurrent").with_alias("two-posts-concurrent"),
-    Name::goal("a hybrid clock counts", "A hybrid clock uses its counter")
+    Name::coverage("neither was before the other", "Two posts are concurrent")
+        .with_alias("two-posts-concurrent"),
+    Name::coverage("a hybrid clock counts", "A hybrid clock uses its counter")
         .with_alias("hybrid-clock-uses-counter"),
-    Name::goal("a hybrid clock misses what nobody told it", "Hybrid clocks miss real-time order")
+    Name::coverage("a hybrid clock misses what nobody told it", "Hybrid clocks miss real-time order")
         .with_alias("hybrid-clocks-miss-real-time-order"),
-    Name::goal("intervals order what no message did", "TrueTime orders concurrent posts")
+    Name::coverage("intervals order what no message did", "TrueTime orders concurrent posts")
         .with_alias("truetime-orders-concurrent-posts"),
-    Name::goal("two intervals overlap", "Two uncertainty intervals overlap"),
-    Name::goal("a stamp is not followed", "A remote timestamp is rejected")
+    Name::coverage("two intervals overlap", "Two uncertainty intervals overlap"),
+    Name::coverage("a stamp is not followed", "A remote timestamp is rejected")
         .with_alias("remote-timestamp-rejected"),
-    Name::goal("a client's post is not taken", "A client's post is rejected")
+    Name::coverage("a client's post is not taken", "A client's post is rejected")
         .with_alias("client-post-rejected"),
-    Name::goal(
+    Name::coverage(
         "a client tells a node what it did not know of",
         "A client carries newer timestamps to a server",
     )
     .with_alias("client-carries-new-timestamps"),
-    Name::goal("a clock is slewed", "A clock is slewed"),
-    Name::goal("a clock is stepped", "A clock is stepped"),
-    Name::goal("a clock stands still", "A clock waits instead of stepping back").with_alias("clock-held"),
-    Name::goal("the lease changes hands", "The lease changes hands"),
-    Name::goal("a lease runs out", "A lease expires").with_alias("lease-expires"),
-    Name::goal("a post survives a crash before it is told", "An unpublished post survives a crash")
+    Name::coverage("a clock is slewed", "A clock is slewed"),
+    Name::coverage("a clock is stepped", "A clock is stepped"),
+    Name::coverage("a clock stands still", "A clock waits instead of stepping back").with_alias("clock-held"),
+    Name::coverage("the lease changes hands", "The lease changes hands"),
+    Name::coverage("a lease runs out", "A lease expires").with_alias("lease-expires"),
+    Name::coverage("a post survives a crash before it is told", "An unpublished post survives a crash")
         .with_alias("unpublished-post-survives-crash"),
-    Name::goal("a post is lost before it is durable", "An unsynced post is lost")
+    Name::coverage("a post is lost before it is durable", "An unsynced post is lost")
         .with_alias("unsynced-post-lost"),
-    Name::goal("a request is known by its number", "A duplicate request is detected")
+    Name::coverage("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request-detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability"),
     Name::measure("wait", "Time to publish").with_alias("publish_delay"),

@@ -200,7 +200,7 @@ impl Settings {
     /// Whether the clients' `give_up` timeout is long enough for a post to complete: a round trip, a disk sync, and a commit wait
     /// of twice the clock uncertainty. The uncertainty comes from one exchange with the time server plus the drift until the
     /// next.
-    pub fn clients_wait_long_enough(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         let drift = Span(scale_by_ppb(self.poll.0, self.apart).unsigned_abs());
         self.give_up > self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.work * 12
     }

@@ -23,7 +23,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, log: &DurableSta
 }
 
 fn describe_time_server(time_server: &TimeServer, view: &mut ActorView) {
-    view.introduce(fact::TIME_SERVER_ROLE, "Time server");
+    view.set_heading(fact::TIME_SERVER_ROLE, "Time server");
     view.subline = "provides the reference time and grants leases".to_owned();
     if let Some(grant) = time_server.latest_lease_grant() {
         view.add_field("granted", "latest lease", format!("{} to {}", grant.epoch, grant.holder), "granted");
@@ -35,8 +35,10 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
     let (lamport, vector, hybrid) = server.logical_clocks();
     let held = server.lease_state().held_lease();
     match held.map(|held| held.epoch) {
-        Some(epoch) => view.introduce(fact::leaseholder_role(epoch), &format!("Leaseholder (lease {epoch})")),
-        None => view.introduce(fact::SERVER_ROLE, "Message board server"),
+        Some(epoch) => {
+            view.set_heading(fact::leaseholder_role(epoch), &format!("Leaseholder (lease {epoch})"))
+        }
+        None => view.set_heading(fact::SERVER_ROLE, "Message board server"),
     }
     view.badge = format!("L {lamport}");
     let waiting: Vec<&str> = server.unpublished_posts().map(|pending| &*pending.post.text).collect();
@@ -122,7 +124,7 @@ pub(super) fn describe_offset(nanos: i64) -> String {
 fn clock_readings_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let rows = clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
-        let doubt = time.map_or(TableEntry::new("not synced").emphasised(Emphasis::Faint), |time| {
+        let doubt = time.map_or(TableEntry::new("not synced").with_emphasis(Emphasis::Faint), |time| {
             let doubt = format_nanos(fact::to_signed_nanos(time.uncertainty()));
             TableEntry::new(format!("± {doubt}")).with_tooltip(time.to_string())
         });
@@ -167,7 +169,7 @@ fn timestamp_entries(post: &Post, others: &[Arc<Post>]) -> Vec<TableEntry> {
     let earlier = || others.iter().filter(|other| other.stamps.vector < mine.vector);
     let before = || earlier().map(|other| &other.stamps);
     let entry = |text: String, inverted: bool| {
-        TableEntry::new(text).emphasised(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
+        TableEntry::new(text).with_emphasis(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
     };
     let knew = match earlier().next() {
         None => "none of the posts shown happened before this post".to_owned(),

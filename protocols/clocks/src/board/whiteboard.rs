@@ -82,7 +82,7 @@ fn space_time_panel(
     posts: &[TimedPost<'_>],
     culprit: Option<&Post>,
 ) -> Panel {
-    let time_of = |posted: Option<&TimedPost<'_>>| posted.map_or(past.focus_time(), |(at, _)| *at);
+    let time_of = |posted: Option<&TimedPost<'_>>| posted.map_or(past.time_in_view(), |(at, _)| *at);
     let (first, last) = (time_of(posts.first()), time_of(posts.last()));
     let margin = Span(last.since(first).0 / 5).max(Span::millis(100));
     let period = (Time(first.0.saturating_sub(margin.0)), last + margin);

@@ -90,7 +90,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if is_signed {
         claims.push(always(Invariant::TokenPermissionsEnforced, TOLERATED_FAULTS));
     }
-    if settings.clients_wait_long_enough() {
+    if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, tolerated));
     }
     claims

@@ -44,17 +44,18 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("nothing-beyond-its-token", "Authorisation", "Unauthorised access")
         .with_alias("authorisation"),
     // Coverage goals
-    Name::goal("two believe that they have it", "Two clients claim the lock")
+    Name::coverage("two believe that they have it", "Two clients claim the lock")
         .with_alias("two-clients-claim-lock"),
-    Name::goal("an old holder is turned away", "A stale holder is fenced off")
+    Name::coverage("an old holder is turned away", "A stale holder is fenced off")
         .with_alias("stale-holder-fenced-off"),
-    Name::goal("the lock runs out", "A lease expires").with_alias("lease-expires"),
-    Name::goal("a client waits for its turn", "A client waits for the lock")
+    Name::coverage("the lock runs out", "A lease expires").with_alias("lease-expires"),
+    Name::coverage("a client waits for its turn", "A client waits for the lock")
         .with_alias("client-waits-for-lock"),
-    Name::goal("who waited is forgotten", "A queued request expires").with_alias("queued-request-expires"),
-    Name::goal("a write is known by its number", "A duplicate write is detected")
+    Name::coverage("who waited is forgotten", "A queued request expires")
+        .with_alias("queued-request-expires"),
+    Name::coverage("a write is known by its number", "A duplicate write is detected")
         .with_alias("duplicate-write-detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("expired", "Expired leases"),
     Name::measure("refused", "Rejected requests").with_alias("rejected"),

@@ -112,7 +112,7 @@ impl LockService {
         self.current_grant = grant;
         if context.settings().durable_leases {
             let holder = grant.map(|grant| (grant.client, grant.requested_at));
-            self.unsynced_writes.write_and_sync(DiskRecord::Holder(holder), context);
+            self.unsynced_writes.write_and_sync(DiskRecord::LockHolder(holder), context);
         }
     }
 

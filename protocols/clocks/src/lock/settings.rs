@@ -186,7 +186,7 @@ impl Settings {
     /// Whether the timeouts guarantee that every client makes progress. A lease must outlast an operation, and the `give_up`
     /// timeout must outlast the whole queue for the lock. Always false for Redlock, which has no queue, so an unlucky client can
     /// starve.
-    pub fn clients_wait_long_enough(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         let turn = self.max_lock_hold_time();
         let max_wait = turn * (u64::from(self.clients) + 1) + self.max_lock_downtime() + self.timeout * 2;
         let fits_lease = self.client_lease_duration() > turn + self.timeout;

@@ -35,7 +35,7 @@ pub enum DiskRecord {
     Served { client: ActorId, number: u64, newest: u64, list: Option<ShoppingList> },
     /// The lock's new holder and the time of its request, or `None` if the lock is now free. Written only with the
     /// `durable_leases` setting.
-    Holder(Option<(ActorId, Time)>),
+    LockHolder(Option<(ActorId, Time)>),
 }
 
 impl Durable {
@@ -43,7 +43,7 @@ impl Durable {
     pub fn apply(&mut self, write: &DiskRecord) {
         match write {
             DiskRecord::Given(token) => self.given = *token,
-            DiskRecord::Holder(holder) => self.holder = *holder,
+            DiskRecord::LockHolder(holder) => self.holder = *holder,
             DiskRecord::Served { client, number, newest, list } => {
                 self.book.newest = *newest;
                 self.book.last_served_request_by_client.insert(*client, (*number, list.is_some()));

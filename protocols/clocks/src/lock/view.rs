@@ -16,7 +16,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
         Some(Actor::Store(store)) => describe_store(store.state(), view),
         Some(Actor::Service(service)) => describe_lock_service(service, view),
         Some(Actor::Voter(voter)) => {
-            view.introduce(Role::new(RoleCategory::Follower, "lock node", 0), "One of five Redlock nodes");
+            view.set_heading(Role::new(RoleCategory::Follower, "lock node", 0), "One of five Redlock nodes");
             let holder = voter.held_lock().map_or_else(|| "free".to_owned(), |key| key.client.to_string());
             view.badge.clone_from(&holder);
             view.add_field("holder", "lock holder", holder, "votes");
@@ -27,7 +27,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
 }
 
 fn describe_store(store: &StoreState, view: &mut ActorView) {
-    view.introduce(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
+    view.set_heading(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
     view.subline = store.list.format_entries();
     view.add_field("list", "shopping list", store.list.format_entries(), "took");
     // A store that checks no tokens has none to show.
@@ -41,14 +41,14 @@ fn describe_lock_service(service: &LockService, view: &mut ActorView) {
     let role = Role::new(RoleCategory::Follower, "lock service", 0);
     match service.current_grant() {
         Some(given) => {
-            view.introduce(role, &format!("Granted the lock to {1} (token {0})", given.lock, given.client));
+            view.set_heading(role, &format!("Granted the lock to {1} (token {0})", given.lock, given.client));
             view.badge = format!("{}: token {}", given.client, given.lock);
             view.add_field("holder", "lock holder", given.client, "gives");
             view.add_field("lock", "fencing token", given.lock, "gives");
         }
         // The lock may still be blocked, to let the last holder's requests drain.
         None => {
-            view.introduce(role, "No client holds the lock");
+            view.set_heading(role, "No client holds the lock");
             view.badge = "no holder".to_owned();
         }
     }
@@ -68,7 +68,7 @@ fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
     client.fill_view(view, |wish| super::names::current_wording(&wish.to_string()).into_owned());
     let Some(lease) = &client.memory.lease else { return };
     let lock = lease.pass.fencing_token();
-    view.introduce(fact::lock_holder_role(lock), "Believes that it holds the lock");
+    view.set_heading(fact::lock_holder_role(lock), "Believes that it holds the lock");
     view.badge = if lock > 0 { format!("token {lock}") } else { "holder".to_owned() };
     let claim = if lock > 0 { format!("token {lock}") } else { "the lock".to_owned() };
     view.add_field("lock", "client claims to hold", claim, "holds");
@@ -104,7 +104,7 @@ fn format_time_left(until: Time, now: Time) -> Option<String> {
 /// A table of the lock holder according to each lock node, and of the clients that believe they hold the
 /// lock.
 fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
-    let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
+    let free = || [TableEntry::new("free").with_emphasis(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
         let (monotonic, wall) = cluster.clock_readings(*id)?;
@@ -114,7 +114,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };
             match format_time_left(until, now) {
                 Some(left) => [entry, TableEntry::new(left)],
-                None => [entry.emphasised(Divergent), TableEntry::new("expired").emphasised(Divergent)],
+                None => [entry.with_emphasis(Divergent), TableEntry::new("expired").with_emphasis(Divergent)],
             }
         };
         let ([lock, left], status) = match actor.as_ref()? {
@@ -133,13 +133,13 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             Actor::Client(client) => {
                 let phase = client.outstanding_request().map_or("", |_| phase_label(client.memory.step));
                 let Some(lease) = &client.memory.lease else {
-                    let (empty, status) = (TableEntry::default, TableEntry::new(phase).emphasised(Faint));
+                    let (empty, status) = (TableEntry::default, TableEntry::new(phase).with_emphasis(Faint));
                     return Some(TableRow::for_actor(*id, [empty(), empty(), status]));
                 };
                 let number = lease.pass.fencing_token();
                 let [lock, left] = of(number, *id, lease.until, monotonic);
                 let is_over = newest.is_some_and(|given| given.lock > number);
-                ([if is_over { lock.emphasised(Divergent) } else { lock }, left], TableEntry::new(phase))
+                ([if is_over { lock.with_emphasis(Divergent) } else { lock }, left], TableEntry::new(phase))
             }
         };
         Some(TableRow::for_actor(*id, [lock, left, status]))
@@ -153,8 +153,12 @@ fn shopping_lists_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let cell = |list: &ShoppingList, day| {
         let line = list.get(day);
-        let entry = line.cloned().map_or_else(|| TableEntry::new("–").emphasised(Faint), TableEntry::new);
-        if stored.is_some_and(|stored| stored.get(day) != line) { entry.emphasised(Divergent) } else { entry }
+        let entry = line.cloned().map_or_else(|| TableEntry::new("–").with_emphasis(Faint), TableEntry::new);
+        if stored.is_some_and(|stored| stored.get(day) != line) {
+            entry.with_emphasis(Divergent)
+        } else {
+            entry
+        }
     };
     let days = 0..SHOPPING_LIST_DAYS.len() as u8;
     let row = |id, list: &ShoppingList| TableRow::for_actor(id, days.clone().map(|day| cell(list, day)));

@@ -10,7 +10,7 @@ const MAX_TRANSFER_COINS: u64 = 30;
 
 /// A client operation and the branch to send it to. If `target_branch` is `None`, a random branch is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct TargetedRequest {
+pub struct BranchRequest {
     pub request: ClientRequest,
     pub target_branch: Option<ActorId>,
 }
@@ -20,19 +20,19 @@ pub struct TargetedRequest {
 pub struct BankClient;
 
 /// A request that awaits its response.
-type RequestAwaitingResponse = OutstandingRequest<TargetedRequest>;
+type RequestAwaitingResponse = OutstandingRequest<BranchRequest>;
 
 impl Requests for BankClient {
     type Protocol = ChandyLamport;
-    type Request = TargetedRequest;
+    type Request = BranchRequest;
 
     sim::default_pacing!(Timer, Settings);
 
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<BranchRequest, String> {
         parse_user_command(verb, args)
     }
 
-    fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<TargetedRequest> {
+    fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<BranchRequest> {
         let snapshots = context.settings().snapshots;
         let mut draw = context.new_rng();
         let (kind, coins) = (draw.random_range(0..100), draw.random_range(1..=MAX_TRANSFER_COINS));
@@ -40,10 +40,10 @@ impl Requests for BankClient {
         let to = if kind >= snapshots { random_node(context, Some(node)) } else { node };
         // A single node has no other node to send money to.
         let request = if to == node { ClientRequest::Snapshot } else { ClientRequest::Send { coins, to } };
-        Some(TargetedRequest { request, target_branch: Some(node) })
+        Some(BranchRequest { request, target_branch: Some(node) })
     }
 
-    fn begin(&mut self, request: &TargetedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &BranchRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (ask, nodes) = (&request.request, context.settings().nodes);
         let named = request.target_branch.filter(|node| node.number() <= nodes);
         let node = named.unwrap_or_else(|| random_node(context, None));
@@ -94,14 +94,14 @@ fn random_node(context: &mut Context<'_>, except: Option<ActorId>) -> ActorId {
 }
 
 /// Parses `20 from n1 to n2` or `20 n1 n2` for a transfer, or `at n1` for a snapshot.
-fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, String> {
+fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<BranchRequest, String> {
     let args: Vec<&str> = args.iter().map(|it| &**it).filter(|it| !matches!(*it, "→" | "at")).collect();
     if verb == "snapshot" {
         if args.len() > 1 {
             return Err("snapshot takes a client and an optional node, as in “snapshot c1 at n1”".to_owned());
         }
         let target_branch = args.first().map(|at| parse_node(at)).transpose()?;
-        return Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch });
+        return Ok(BranchRequest { request: ClientRequest::Snapshot, target_branch });
     }
     let (coins, from, to) = match args[..] {
         [coins, "from", from, "to", to] | [coins, from, to] => (coins, parse_node(from)?, parse_node(to)?),
@@ -110,7 +110,7 @@ fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, 
     match coins.parse::<u64>() {
         _ if from == to => Err(format!("{from} cannot send money to itself")),
         Ok(coins) if (1..=1_000_000).contains(&coins) => {
-            Ok(TargetedRequest { request: ClientRequest::Send { coins, to }, target_branch: Some(from) })
+            Ok(BranchRequest { request: ClientRequest::Send { coins, to }, target_branch: Some(from) })
         }
         _ => Err(format!("“{}” is not a valid amount. Use a whole number from 1 to 1000000", excerpt(coins))),
     }
@@ -131,7 +131,7 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<TargetedRequest, String> {
+    fn request(verb: &str, words: &str) -> Result<BranchRequest, String> {
         parse_user_command(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
@@ -142,17 +142,17 @@ mod tests {
             let ask = ClientRequest::Send { coins: 20, to: n2 };
             assert_eq!(
                 request("send", words),
-                Ok(TargetedRequest { request: ask, target_branch: Some(n1) }),
+                Ok(BranchRequest { request: ask, target_branch: Some(n1) }),
                 "{words}"
             );
         }
         assert_eq!(
             request("snapshot", "at n1"),
-            Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: Some(n1) })
+            Ok(BranchRequest { request: ClientRequest::Snapshot, target_branch: Some(n1) })
         );
         assert_eq!(
             request("snapshot", ""),
-            Ok(TargetedRequest { request: ClientRequest::Snapshot, target_branch: None })
+            Ok(BranchRequest { request: ClientRequest::Snapshot, target_branch: None })
         );
     }
 

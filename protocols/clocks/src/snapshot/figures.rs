@@ -16,14 +16,14 @@ sim::figures! {
         x: Axis::linear("nodes", ""),
         y: Axis::linear("markers", ""),
         published: &[ReferenceCurve { name: MARKER_COUNT_CURVE_NAME, points: EXPECTED_MARKERS_BY_NODE_COUNT }],
-        ours: FigureReproductionMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: marker_count_points },
+        ours: FigureReproductionMethod::Computed { names: &[MARKER_COUNT_CURVE_NAME], parts: 7, part: measure_marker_count },
         tolerance: "equal",
     }
 }
 
 /// Measures the number of markers sent for one snapshot in a cluster of `point_index + 2` nodes. Returns it as a single point for
 /// the "Markers per snapshot" chart.
-fn marker_count_points(point_index: u32) -> Vec<CurvePoint> {
+fn measure_marker_count(point_index: u32) -> Vec<CurvePoint> {
     let nodes = point_index + 2;
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off nodes={nodes}"))
@@ -39,7 +39,7 @@ mod tests {
     #[test]
     fn each_channel_carries_one_marker() {
         for (part, published) in (0..7).zip(FIGURES[0].published[0].points) {
-            assert_eq!(marker_count_points(part), [(0, published.0, published.1)]);
+            assert_eq!(measure_marker_count(part), [(0, published.0, published.1)]);
         }
     }
 }

@@ -38,7 +38,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let mut claims = vec![always(Invariant::ConsistentCut), always(Invariant::MoneyConserved)];
-    if settings.clients_wait_long_enough() && settings.can_keep_up_with_load() {
+    if settings.timeouts_allow_progress() && settings.nodes_can_keep_up() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims

@@ -29,7 +29,7 @@ struct TrackedSnapshot {
 /// Checks that every snapshot is a consistent cut and has the correct total.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
-    nodes: Vec<ActorId>,
+    branch_ids: Vec<ActorId>,
     expected_total_money: u64,
     balances: SortedMap<ActorId, u64>,
     cumulative_money_sent: MoneyPerChannel,
@@ -52,7 +52,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
         let balances: SortedMap<_, _> = settings.node_ids().map(|node| (node, settings.opening)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
         let (nodes, expected_total_money) = (settings.node_ids().collect(), settings.total_money());
-        Self { nodes, expected_total_money, past_balances, balances, ..Self::default() }
+        Self { branch_ids: nodes, expected_total_money, past_balances, balances, ..Self::default() }
     }
 
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -107,7 +107,7 @@ impl Monitor {
         let new = || TrackedSnapshot { balance_changes_before_start, ..TrackedSnapshot::default() };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
         tracked.recorded_balances.insert(node, coins);
-        for &other in &self.nodes {
+        for &other in &self.branch_ids {
             let sent = amount_for_channel(&self.cumulative_money_sent, node, other);
             let received = amount_for_channel(&self.cumulative_money_received, other, node);
             tracked.money_sent_before_cut.insert((node, other), sent);
@@ -120,8 +120,8 @@ impl Monitor {
         report.goal_reached(SometimesSnapshotCompletion);
         let has_money_in_flight = tracked.money_recorded_in_flight.values().any(|coins| *coins > 0);
         report.goal_reached_if(has_money_in_flight, SometimesInFlightMoney);
-        for from in &self.nodes {
-            for to in self.nodes.iter().filter(|to| *to != from) {
+        for from in &self.branch_ids {
+            for to in self.branch_ids.iter().filter(|to| *to != from) {
                 let sent = amount_for_channel(&tracked.money_sent_before_cut, *from, *to);
                 let got = amount_for_channel(&tracked.money_received_before_cut, *from, *to);
                 let recorded = amount_for_channel(&tracked.money_recorded_in_flight, *from, *to);

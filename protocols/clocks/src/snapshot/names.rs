@@ -24,17 +24,17 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("consistent-cut", "Consistent cut", "Inconsistent snapshot"),
     Name::guarantee("conservation", "Conservation of money", "Snapshot has the wrong total"),
     // Coverage goals
-    Name::goal("a snapshot is taken", "A snapshot completes").with_alias("snapshot-completes"),
-    Name::goal("money is on its way", "Money is in flight").with_alias("money-in-flight"),
-    Name::goal("two snapshots at once", "Two snapshots overlap").with_alias("two-snapshots-overlap"),
-    Name::goal("the recorded state never was", "A snapshot differs from every instantaneous state")
+    Name::coverage("a snapshot is taken", "A snapshot completes").with_alias("snapshot-completes"),
+    Name::coverage("money is on its way", "Money is in flight").with_alias("money-in-flight"),
+    Name::coverage("two snapshots at once", "Two snapshots overlap").with_alias("two-snapshots-overlap"),
+    Name::coverage("the recorded state never was", "A snapshot differs from every instantaneous state")
         .with_alias("recorded-state-never-existed"),
-    Name::goal("a message is taken late", "A message arrives out of order")
+    Name::coverage("a message is taken late", "A message arrives out of order")
         .with_alias("message-arrives-out-of-order"),
-    Name::goal("there is too little to send", "A transfer is declined").with_alias("transfer-declined"),
-    Name::goal("a request is known by its number", "A duplicate request is detected")
+    Name::coverage("there is too little to send", "A transfer is declined").with_alias("transfer-declined"),
+    Name::coverage("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request-detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("snapshots", "Completed snapshots"),
     Name::measure("snapshot_time", "Mean snapshot duration"),

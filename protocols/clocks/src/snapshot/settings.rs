@@ -73,12 +73,12 @@ impl Settings {
 
     /// Whether clients wait long enough for a response: a round trip to a node, plus three hops between nodes
     /// for a snapshot.
-    pub fn clients_wait_long_enough(&self) -> bool {
+    pub fn timeouts_allow_progress(&self) -> bool {
         self.give_up > self.latency_max * 6 + self.work * 12
     }
 
     /// Whether a node can handle the messages from all other nodes and clients before they are retransmitted.
-    pub fn can_keep_up_with_load(&self) -> bool {
+    pub fn nodes_can_keep_up(&self) -> bool {
         self.work * (8 * u64::from(self.nodes + self.clients)) <= self.resend
     }
 

@@ -38,7 +38,7 @@ fn branch_index(branch: ActorId) -> usize {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let (settings, focus) = (cluster.settings, past.focus_time());
+    let (settings, focus) = (cluster.settings, past.time_in_view());
     let recent = || past.recent_facts::<Fact>(MAX_SHOWN_SNAPSHOT_AGE);
     let began = |wanted: Option<SnapshotId>| {
         recent().find_map(|(at, _, fact)| match fact {

@@ -86,7 +86,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     let (Some(shop_chain), Some(sale_coins)) = (chains.last(), sale_coins) else {
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
-    let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
+    let facts = past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
     let recent_fork_events =
         facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
@@ -100,7 +100,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     };
     let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop_chain)).min();
     let mut fork = past.shown_violation().and(fork_height);
-    if let Some(switch) = past.shown_violation().and_then(|_| scene.branch_switch_at(past.focus_time())) {
+    if let Some(switch) = past.shown_violation().and_then(|_| scene.branch_switch_at(past.time_in_view())) {
         fork = Some(switch.fork_height);
         scene.orphaned_payments = switch.orphaned_payments;
     }

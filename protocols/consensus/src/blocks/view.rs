@@ -81,7 +81,7 @@ fn fill_log_node_view(log_node: &SignedLogNode, view: &mut ActorView) {
         fact::SHOP_ROLE => ("Shop", "reads"),
         _ => ("Witness", "reads"),
     };
-    view.introduce(log_node.role, &format!("{what} with a log of {log}"));
+    view.set_heading(log_node.role, &format!("{what} with a log of {log}"));
     view.badge = log;
     view.add_field("height", "log entries", size, since);
     if let Some([one, other]) = log_node.proof {
@@ -153,7 +153,7 @@ fn main_chains_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
     });
     let legend = "Each block shows its payments, or else its miner. Filled blocks have enough confirmations for the \
         shop. Dashed blocks are secret.";
-    StatePanel::cells("Chains", legend, rows)
+    StatePanel::cell_rows("Chains", legend, rows)
 }
 
 /// Builds the panel that shows each running node's copy of the log, and marks entries that differ from the shop's.
@@ -174,7 +174,7 @@ fn payment_logs_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
     });
     let legend =
         "The payments in each node's copy of the log. Entries in another colour differ from the shop's copy.";
-    StatePanel::cells("Logs", legend, rows)
+    StatePanel::cell_rows("Logs", legend, rows)
 }
 
 /// Builds the table of the shop's open orders and most recent deliveries.
@@ -185,9 +185,9 @@ fn orders_table(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|spend| spend.payee != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
-            (true, true) => TableEntry::new("delivered, not paid").emphasised(Emphasis::Divergent),
-            (false, true) => TableEntry::new("not paid").emphasised(Emphasis::Divergent),
-            (false, false) => TableEntry::new("pending").emphasised(Emphasis::InTransition),
+            (true, true) => TableEntry::new("delivered, not paid").with_emphasis(Emphasis::Divergent),
+            (false, true) => TableEntry::new("not paid").with_emphasis(Emphasis::Divergent),
+            (false, false) => TableEntry::new("pending").with_emphasis(Emphasis::InTransition),
         };
         let (position, depth) = spend.map(|spend| (spend.ledger_position, spend.confirmations)).unzip();
         let buyer = payment.coin.owner;

@@ -34,7 +34,7 @@ pub enum Message {
     #[says("rejected ({promised})")]
     #[detail("ballot {ballot} is rejected, because the acceptor has promised ballot {promised}")]
     Refused { ballot: Ballot, promised: Ballot },
-    #[says("{}", chosen_message_label(votes))]
+    #[says("{}", chosen_values_label(votes))]
     #[detail("announces that a majority has chosen {}", describe_votes(votes))]
     #[asks]
     #[bytes(wire_size_bytes(votes))]
@@ -81,7 +81,7 @@ fn promise_message_label(votes: &SlotVotes) -> String {
     }
 }
 
-fn chosen_message_label(votes: &SlotVotes) -> String {
+fn chosen_values_label(votes: &SlotVotes) -> String {
     match &votes[..] {
         [(_, vote)] => format!("chosen {}", vote.payload.short_label()),
         _ => format!("{} chosen", votes.len()),

@@ -24,12 +24,12 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
         .with_alias("agreement"),
     Name::guarantee("promises only rise", "Acceptors keep their promises", "Acceptor broke its promise")
         .with_alias("promises-kept"),
-    Name::goal("a dead leader's value is finished", "A crashed leader's value is proposed again")
+    Name::coverage("a dead leader's value is finished", "A crashed leader's value is proposed again")
         .with_alias("value-recovered"),
-    Name::goal("a hole gets a no-op", "A gap is filled with a no-op"),
-    Name::goal("two lead at once", "Two nodes act as leader at once").with_alias("two-leaders"),
-    Name::goal("a leader starts with an incomplete log", "A leader starts with an incomplete log"),
-    Name::goal("a leader gives way", "A leader is preempted").with_alias("leader-preempted"),
+    Name::coverage("a hole gets a no-op", "A gap is filled with a no-op"),
+    Name::coverage("two lead at once", "Two nodes act as leader at once").with_alias("two-leaders"),
+    Name::coverage("a leader starts with an incomplete log", "A leader starts with an incomplete log"),
+    Name::coverage("a leader gives way", "A leader is preempted").with_alias("leader-preempted"),
     Name::measure("ballots", "Ballots started"),
     Name::measure("led", "Ballots won").with_alias("ballots_won"),
     Name::measure("kept", "Values proposed again").with_alias("values_adopted"),

@@ -31,7 +31,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
 
     match &paxos.role {
         ProposerRole::Acceptor => {
-            view.introduce(acceptor_role(promised), &format!("Acceptor, promised ballot {promised}"));
+            view.set_heading(acceptor_role(promised), &format!("Acceptor, promised ballot {promised}"));
             if promised == Ballot(0) {
                 view.headline = "Acceptor, no promises yet".to_owned();
                 view.badge = "no ballot".to_owned();
@@ -95,5 +95,5 @@ pub(super) fn state_panels(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel>
     });
     let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and marked slots have been \
         applied.";
-    vec![StatePanel::cells("Slots", legend, rows)]
+    vec![StatePanel::cell_rows("Slots", legend, rows)]
 }

@@ -25,7 +25,7 @@ struct BallotRound<'a> {
 
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
     let mut facts: Vec<_> =
-        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
+        past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     facts.reverse();
     let on_violation = past.shown_violation().is_some();
     let slot = facts.iter().rev().find_map(|(.., fact)| match fact {

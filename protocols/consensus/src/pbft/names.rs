@@ -78,25 +78,29 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
         .with_alias("authenticity"),
     Name::guarantee("one vote each", "One vote per replica", "Vote counted twice")
         .with_alias("one-vote-per-replica"),
-    Name::goal("a view is changed", "A view change completes"),
-    Name::goal("a new view takes over an order", "A new view carries over prepared requests")
+    Name::coverage("a view is changed", "A view change completes"),
+    Name::coverage("a new view takes over an order", "A new view carries over prepared requests")
         .with_alias("requests-carried-over"),
-    Name::goal("a null request fills a gap", "A null request fills a gap"),
-    Name::goal("a view is joined", "A replica joins a view change"),
-    Name::goal("a view is waited for in vain", "A view change times out").with_alias("view-change-timeout"),
-    Name::goal("a checkpoint becomes stable", "A checkpoint becomes stable"),
-    Name::goal("a state is taken over", "A replica catches up by state transfer")
+    Name::coverage("a null request fills a gap", "A null request fills a gap"),
+    Name::coverage("a view is joined", "A replica joins a view change"),
+    Name::coverage("a view is waited for in vain", "A view change times out")
+        .with_alias("view-change-timeout"),
+    Name::coverage("a checkpoint becomes stable", "A checkpoint becomes stable"),
+    Name::coverage("a state is taken over", "A replica catches up by state transfer")
         .with_alias("state-transfer"),
-    Name::goal("a liar contradicts itself", "The primary is caught equivocating")
+    Name::coverage("a liar contradicts itself", "The primary is caught equivocating")
         .with_alias("equivocation-detected"),
-    Name::goal("a forged signature is refused", "A forged signature is rejected"),
-    Name::goal("a false certificate is refused", "An invalid certificate is rejected"),
-    Name::goal("a false new view is refused", "An invalid NEW-VIEW is rejected"),
-    Name::goal("a false state is refused", "An invalid state transfer is rejected"),
-    Name::goal("a client hears replies that differ", "A client receives conflicting replies")
+    Name::coverage("a forged signature is refused", "A forged signature is rejected"),
+    Name::coverage("a false certificate is refused", "An invalid certificate is rejected"),
+    Name::coverage("a false new view is refused", "An invalid NEW-VIEW is rejected"),
+    Name::coverage("a false state is refused", "An invalid state transfer is rejected"),
+    Name::coverage("a client hears replies that differ", "A client receives conflicting replies")
         .with_alias("conflicting-replies"),
-    Name::goal("a request has two numbers", "A request gets two sequence numbers"),
-    Name::goal("a replica recovers with less than it had executed", "A replica recovers from an older state"),
+    Name::coverage("a request has two numbers", "A request gets two sequence numbers"),
+    Name::coverage(
+        "a replica recovers with less than it had executed",
+        "A replica recovers from an older state"
+    ),
     Name::measure("views", "Highest view"),
     Name::measure("view_change", "Longest view change"),
     Name::measure("executed", "Execution rate").higher_is_better(),

@@ -110,7 +110,7 @@ impl Replica {
             });
         }
         let key = request.operation.key();
-        let (value, written) = (self.store.get(key).cloned(), self.store.last_write_number(key));
+        let (value, written) = (self.store.get(key).cloned(), self.store.write_sequence_number(key));
         context
             .rule("direct-read", || format!("answers a read from its state at sequence number {executed}"));
         self.reply(request, Response::Value(value), Some(written), context);

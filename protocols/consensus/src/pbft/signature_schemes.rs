@@ -19,7 +19,7 @@ use ml_dsa::{Keypair, MlDsa44};
 use serde::Serializer;
 use sha2::{Digest as _, Sha512};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_word};
+use sim::random::{finalize_hash, mix_u64};
 
 /// The signature scheme with which actors sign their messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Choice)]
@@ -115,8 +115,8 @@ impl Signature {
 /// Hashes `statement` with a key derived from the ID of `owner`. Simulated signatures are built from this fast, non-cryptographic
 /// hash.
 pub(super) fn keyed_hash(owner: ActorId, statement: &SignedStatement) -> u64 {
-    let secret = finalize_hash(mix_word(0x7461_6773, u64::from(owner.raw())));
-    finalize_hash(statement.0.iter().fold(secret, |hash, word| mix_word(hash, *word)))
+    let secret = finalize_hash(mix_u64(0x7461_6773, u64::from(owner.raw())));
+    finalize_hash(statement.0.iter().fold(secret, |hash, word| mix_u64(hash, *word)))
 }
 
 /// Creates a simulated signature of `scheme` from a keyed hash, with no real cryptography. Each `salt` gives a different valid
@@ -131,7 +131,7 @@ fn simulated_signature(
     if scheme == SignatureScheme::SimulatedEd25519 && salt == 0 {
         return Signature::Tag(hash);
     }
-    Signature::Played(scheme, [salt, finalize_hash(mix_word(mix_word(hash, scheme as u64), salt))])
+    Signature::Played(scheme, [salt, finalize_hash(mix_u64(mix_u64(hash, scheme as u64), salt))])
 }
 
 /// An actor's key pair for one scheme.

@@ -27,14 +27,14 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     let number = replica.view();
     if replica.is_outside_replica_group() {
         let role = ShownRole::new(RoleCategory::Learner, "left out", number.0);
-        return view.introduce(role, "Excluded from the replica group");
+        return view.set_heading(role, "Excluded from the replica group");
     }
     let (rank, label, headline) = match replica.role() {
         Role::Primary(_) => (RoleCategory::Leader, "primary", "Primary of"),
         Role::Backup => (RoleCategory::Follower, "backup", "Backup in"),
         Role::Changing => (RoleCategory::Candidate, "changing view", "Changing to"),
     };
-    view.introduce(ShownRole::new(rank, label, number.0), &format!("{headline} view {number}"));
+    view.set_heading(ShownRole::new(rank, label, number.0), &format!("{headline} view {number}"));
     let asking = replica.view_changes().filter(|change| change.view >= number).count();
     view.subline = match (replica.role(), replica.pending_requests().next()) {
         (Role::Changing, _) if asking <= 1 => "No other replica has joined yet".to_owned(),
@@ -73,7 +73,7 @@ fn describe_crashed_replica(durable: &Durable, view: &mut ActorView) {
 }
 
 fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
-    view.introduce(ShownRole::CLIENT, "Client");
+    view.set_heading(ShownRole::CLIENT, "Client");
     match (client.outstanding_request(), client.next_queued_request()) {
         (Some(open), _) => {
             let label = open.request.operation.label();
@@ -125,7 +125,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let rows = members.map(|(id, replica, disk)| replica_log_row(id, disk, replica, &labels));
     let legend = "Number and colour show the view. Thin outline: pre-prepared. Outline: prepared. Filled: committed. \
         Marked: executed.";
-    let requests = StatePanel::cells("Requests", legend, rows);
+    let requests = StatePanel::cell_rows("Requests", legend, rows);
     let legend = "Each row shows what one replica has received from each sender for a sequence number. Outlined votes \
         differ from the majority.";
     let votes = vote_rows(cluster, &labels);
@@ -219,7 +219,7 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, labels: &RequestLabels) -> Vec<TableRo
             let detail = format!(
                 "{id} has a {vote} from {of} for “{text}” at sequence number {number} (digest {digest})"
             );
-            TableEntry::new(format!("{text}, {phase}")).emphasised(tone).with_tooltip(detail)
+            TableEntry::new(format!("{text}, {phase}")).with_emphasis(tone).with_tooltip(detail)
         });
         TableRow::with_label(Some(*id), format!("{id}, seq {number}"), entries)
     });

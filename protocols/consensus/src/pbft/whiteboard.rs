@@ -54,7 +54,7 @@ impl SlotProgress<'_> {
 
 pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<_> =
-        past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
+        past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     let mut phases = phases_panel(cluster.settings, past, &facts);
     let queued: u64 = cluster.backlog.iter().map(|(.., bytes)| bytes).sum();
     if cluster.settings.link > 0 && queued > cluster.settings.link {
@@ -72,13 +72,14 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
 /// in effect for it. Only recent commands are searched.
 fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     let marks = &past.trace().story.marks;
-    let count = marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time());
+    let count =
+        marks.partition_point(|mark| mark.event < past.next_event_id() && mark.at <= past.time_in_view());
     let recent = marks[..count].iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
     let mut lies = recent.filter(|mark| &*mark.word == "lie");
     let is_lying =
         lies.find_map(|mark| match parse_timed_command(&format!("0s {}", mark.text)).ok()?.command {
             Command::Lie { who: ActorSelector::Actor(who), how, span, .. } if who == replica => {
-                Some(&*how != "off" && span.is_none_or(|span| past.focus_time() <= mark.at + span))
+                Some(&*how != "off" && span.is_none_or(|span| past.time_in_view() <= mark.at + span))
             }
             _ => None,
         });
@@ -88,7 +89,8 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
 /// Builds the heading of a replica's row in the table of requests by sequence number. It gives the replica's role and view at the
 /// time that the diagram shows.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
-    let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
+    let (role, state, style) = match past.actor_states(id, (past.time_in_view(), past.time_in_view())).last()
+    {
         Some((.., TimelineActorState::Role(Role { rank, version, .. }))) => match rank {
             RoleCategory::Leader => ("primary", format!("view {version}"), Leader),
             RoleCategory::Candidate => ("replica", format!("changing to view {version}"), InTransition),
@@ -159,7 +161,7 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
         };
         grid.push_row(replica_heading(past, replica), columns.clone().map(cell));
     }
-    let when = if on_violation { format!(" at {}", past.focus_time()) } else { String::new() };
+    let when = if on_violation { format!(" at {}", past.time_in_view()) } else { String::new() };
     let mut panel = Panel::new(&format!("Order of requests{when}"), Diagram::Grid(grid));
     let (replicas, f, quorum) = (settings.replica_count(), settings.f, settings.quorum_size());
     let faults = sim::kit::pluralize(f.into(), "Byzantine fault");

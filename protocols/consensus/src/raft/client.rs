@@ -29,7 +29,7 @@ impl RaftClient {
             Some(leader) => {
                 context.rule("client", || format!("follows {from}'s redirect to {leader}"));
                 client.memory.leader = Some(leader);
-                client.redirect(leader, context);
+                client.redirect_request(leader, context);
             }
             None => context.set_timer(Timer::ClientRetry, context.settings().heartbeat),
         }

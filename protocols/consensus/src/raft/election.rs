@@ -41,7 +41,9 @@ impl RaftNode {
             let reason = match (&self.role, self.last_heard_leader_at) {
                 (Role::Candidate(_), _) => format!("its election in term {term} has produced no leader"),
                 (Role::PreCandidate(_), _) => "its last pre-vote did not reach a majority".to_owned(),
-                (_, Some(at)) => format!("it has not heard from a leader for {}", now.since(at).rounded()),
+                (_, Some(at)) => {
+                    format!("it has not heard from a leader for {}", now.since(at).rounded())
+                }
                 (_, None) => "it knows of no leader".to_owned(),
             };
             format!("reaches its election timeout (chosen at random from {min} to {max}), because {reason}")
@@ -206,7 +208,7 @@ impl RaftNode {
         if proposed_term != next {
             return;
         }
-        votes.record(by, granted);
+        votes.insert_vote(by, granted);
         let granted = votes.granted.clone();
         if self.configuration().has_majority(&granted) {
             let (count, of) = (granted.len(), self.configuration().voters().len());
@@ -217,7 +219,7 @@ impl RaftNode {
 
     pub(super) fn on_vote_reply(&mut self, from: ActorId, granted: bool, context: &mut Context<'_>) {
         let Role::Candidate(votes) = &mut self.role else { return };
-        let new = votes.record(from, granted);
+        let new = votes.insert_vote(from, granted);
         let votes = votes.clone();
         if granted && new {
             context.report_fact(Fact::Granted { term: self.term(), voter: from });

@@ -54,7 +54,7 @@ impl LogIndex {
     }
 
     /// The indexes from this one to `last`, inclusive.
-    pub(super) fn through(self, last: Self) -> impl Iterator<Item = Self> {
+    pub(super) fn range_through(self, last: Self) -> impl Iterator<Item = Self> {
         (self.0..=last.0).map(Self)
     }
 }

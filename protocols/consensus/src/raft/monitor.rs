@@ -147,14 +147,14 @@ impl Monitor {
             // A vote counts once the candidate has received it. A crash may harmlessly undo one that was never sent.
             (Granted { term, voter }, _) => self.check_vote(*voter, *term, actor, report),
             (Appended { from, last, .. }, Some(log)) => {
-                for index in from.through(last.index) {
+                for index in from.range_through(last.index) {
                     self.record_entry_in_log(actor, index, log, report);
                 }
                 self.tracked_node_mut(actor).last_entry = *last;
             }
             (Truncated { from, last, .. }, _) => self.on_truncated(actor, *from, *last, report),
             (Committed { from, index, counted, .. }, _) => {
-                for at in from.through(*index) {
+                for at in from.range_through(*index) {
                     self.record_commit(actor, at, *counted, report);
                 }
                 self.tracked_node_mut(actor).commit_index = *index;
@@ -296,7 +296,7 @@ impl Monitor {
         to: LogIndex,
         report: &mut MonitorReport,
     ) {
-        for index in from.through(to) {
+        for index in from.range_through(to) {
             let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { break };
             for version in &mut versions {
                 if version.remove_holder_detecting_loss(node) {
@@ -334,7 +334,7 @@ impl Monitor {
     fn resync_with_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
-        for index in base.next().through(last) {
+        for index in base.next().range_through(last) {
             if self.entry_held_by(node, index).map(|version| &version.entry) != log.get(index) {
                 self.record_lost_entries(node, index, index, report);
             }
@@ -346,7 +346,7 @@ impl Monitor {
 
     /// Records that a node has installed a snapshot, and so holds all committed entries up to `last`.
     fn on_snapshot_installed(&mut self, node: ActorId, last: EntryId, log: &Log, report: &mut MonitorReport) {
-        for at in self.tracked_node_mut(node).commit_index.next().through(last.index) {
+        for at in self.tracked_node_mut(node).commit_index.next().range_through(last.index) {
             if let Some(mut versions) = self.entries_by_index.get(at.0 - 1).cloned()
                 && let Some(version) = versions.iter_mut().find(|version| version.committed_in_term.is_some())
             {

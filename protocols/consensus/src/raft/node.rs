@@ -34,7 +34,7 @@ pub struct VoteTally {
 }
 impl VoteTally {
     /// Records the response of `voter`. Returns true if it is new.
-    pub(super) fn record(&mut self, voter: ActorId, granted: bool) -> bool {
+    pub(super) fn insert_vote(&mut self, voter: ActorId, granted: bool) -> bool {
         if granted { self.granted.insert(voter) } else { self.denied.insert(voter) }
     }
 }
@@ -169,7 +169,7 @@ pub struct RaftNode {
     /// The fsync that must complete before a leader's messages to its followers are sent. It is set only with the
     /// `blocking_fsync` setting.
     #[serde(skip_serializing_if = "Option::is_none")]
-    sync_blocking_replication: Option<SyncId>,
+    blocking_fsync_id: Option<SyncId>,
 }
 
 impl RaftNode {
@@ -194,7 +194,7 @@ impl RaftNode {
             initial_configuration,
             pending_syncs: VecDeque::new(),
             has_unsynced_writes: false,
-            sync_blocking_replication: None,
+            blocking_fsync_id: None,
         };
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
@@ -209,8 +209,8 @@ impl RaftNode {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
         // Like etcd's Ready loop: one event's messages leave in parallel with its fsync, and later events wait for that fsync.
-        if context.settings().blocking_fsync && self.sync_blocking_replication.is_none() {
-            self.sync_blocking_replication = self.pending_syncs.back().map(|sync| sync.id);
+        if context.settings().blocking_fsync && self.blocking_fsync_id.is_none() {
+            self.blocking_fsync_id = self.pending_syncs.back().map(|sync| sync.id);
         }
         self.compact_log_if_due(context);
         match event {
@@ -418,7 +418,7 @@ impl RaftNode {
     }
 
     fn on_synced(&mut self, id: SyncId, context: &mut Context<'_>) {
-        self.sync_blocking_replication.take_if(|sync| *sync <= id);
+        self.blocking_fsync_id.take_if(|sync| *sync <= id);
         while let Some(sync) = self.pending_syncs.pop_front_if(|sync| sync.id <= id) {
             self.durable_index = self.durable_index.max(sync.durable_up_to);
         }
@@ -435,7 +435,7 @@ impl RaftNode {
     /// Sends a message with the current term. It leaves at once, except that with `blocking_fsync` a leader's message waits for
     /// any fsync that an earlier event started.
     pub(super) fn send(&self, to: ActorId, body: MessageBody, context: &mut Context<'_>) {
-        let sync = self.sync_blocking_replication.filter(|_| self.is_leader());
+        let sync = self.blocking_fsync_id.filter(|_| self.is_leader());
         if sync.is_some() {
             context.note_decision(|| format!("holds back a message to {to} until an fsync finishes"));
         }

@@ -32,7 +32,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         Role::Follower { .. } if raft.is_voter() => (RoleCategory::Follower, "follower", "Follower in"),
         Role::Follower { .. } => (RoleCategory::Learner, "not a member", "Non-member in"),
     };
-    view.introduce(ShownRole::new(rank, label, term.0), &format!("{headline} term {term}"));
+    view.set_heading(ShownRole::new(rank, label, term.0), &format!("{headline} term {term}"));
     view.subline = status_subtitle(raft, view.reaches);
     view.add_field("term", "current term", term, "follower");
     view.add_field("voted", "voted for", join_or_fallback(raft.durable_state().vote, "", "nobody"), "voted");
@@ -132,7 +132,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, RaftStore>) -> Vec<StatePanel> 
         }
     }
     let legend = "Number and colour show the term. Filled entries are known to be committed.";
-    vec![StatePanel::cells("Logs", legend, rows)]
+    vec![StatePanel::cell_rows("Logs", legend, rows)]
 }
 
 fn log_row(actor: ActorId, log: &Log, state_of: impl Fn(LogIndex) -> LogCellState) -> LogRow {

@@ -156,7 +156,7 @@ fn entry_text(payload: &EntryPayload) -> String {
 /// Returns the start and end of the time range that the timeline diagram shows, normally several election timeouts. If a
 /// violation is shown, the range starts early enough to include the requests in its counterexample.
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
-    let elapsed = past.focus_time().since(Time::ZERO);
+    let elapsed = past.time_in_view().since(Time::ZERO);
     let length = (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5));
     let (from, to) = past.timeline_window(length.max(Span::secs(2)));
     let proof = if past.shown_violation().is_some() { past.counterexample_operations() } else { Vec::new() };

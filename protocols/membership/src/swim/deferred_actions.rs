@@ -18,7 +18,7 @@ impl Member {
             });
         }
         let write = match action {
-            AdoptIncarnation(number) => DiskRecord::Number(number),
+            RaiseOwnIncarnation(number) => DiskRecord::Number(number),
             FinishJob { .. } => DiskRecord::Work,
             _ if !waits => return self.run_deferred(action, context),
             _ => DiskRecord::Mark,
@@ -30,7 +30,7 @@ impl Member {
     pub(super) fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         let me = context.me();
         match action {
-            AdoptIncarnation(number) => {
+            RaiseOwnIncarnation(number) => {
                 // On a full disk, the fsync can succeed although the new number was never written.
                 if self.pending_incarnation == Some(number) && context.disk_contents().number == number {
                     (self.incarnation, self.pending_incarnation) = (number, None);
@@ -67,6 +67,6 @@ impl Member {
     /// Starts to persist a new incarnation number. It takes effect once it is durable.
     pub(super) fn raise_incarnation(&mut self, incarnation: u64, context: &mut Context<'_>) {
         self.pending_incarnation = Some(incarnation);
-        self.defer_until_synced(AdoptIncarnation(incarnation), context);
+        self.defer_until_synced(RaiseOwnIncarnation(incarnation), context);
     }
 }

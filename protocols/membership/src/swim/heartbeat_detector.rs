@@ -20,7 +20,7 @@ pub struct HeartbeatHistory {
     silent_since: Time,
     /// Whether `silent_since` is the arrival time of a heartbeat, rather than the time of a reset. Only then does the next
     /// heartbeat yield an interval to record.
-    silence_follows_heartbeat: bool,
+    silence_began_at_heartbeat: bool,
     /// The recent intervals between heartbeats, in nanoseconds.
     intervals_nanos: VecDeque<u64>,
     /// The suspicion level φ of the accrual failure detector when it was last computed, rounded down to an integer from 0 to 12.
@@ -30,17 +30,22 @@ pub struct HeartbeatHistory {
 
 impl HeartbeatHistory {
     pub fn new(now: Time) -> Self {
-        Self { silent_since: now, silence_follows_heartbeat: false, intervals_nanos: VecDeque::new(), phi: 0 }
+        Self {
+            silent_since: now,
+            silence_began_at_heartbeat: false,
+            intervals_nanos: VecDeque::new(),
+            phi: 0,
+        }
     }
 
     /// Records a heartbeat that arrived at `now`. The interval since the previous one is capped at four protocol periods, so that
     /// one long silence cannot make later silences look normal.
     pub fn record_heartbeat(&mut self, now: Time, settings: &Settings) {
-        if self.silence_follows_heartbeat {
+        if self.silence_began_at_heartbeat {
             let gap = self.silence_duration(now).0.min(settings.period.0 * 4);
             push_bounded(&mut self.intervals_nanos, gap, MAX_INTERVAL_SAMPLES);
         }
-        (self.silent_since, self.silence_follows_heartbeat) = (now, true);
+        (self.silent_since, self.silence_began_at_heartbeat) = (now, true);
     }
 
     /// How long the monitored member has been silent at `now`: the time since its last heartbeat, or since the silence timer was
@@ -52,7 +57,7 @@ impl HeartbeatHistory {
     /// Measures the member's silence from `now` on. The time until its next heartbeat is not recorded as an interval between
     /// heartbeats.
     pub fn reset_silence_timer(&mut self, now: Time) {
-        (self.silent_since, self.silence_follows_heartbeat) = (now, false);
+        (self.silent_since, self.silence_began_at_heartbeat) = (now, false);
     }
 
     /// Whether the member has been silent long enough to be declared dead. With the φ detector, also updates `phi`.

@@ -24,7 +24,7 @@ impl ProbeAttempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum DeferredAction {
     /// Adopt a higher incarnation number, which no other member may see before it is durable.
-    AdoptIncarnation(u64),
+    RaiseOwnIncarnation(u64),
     /// Acknowledge a ping.
     SendAck { to: ActorId, probe: ProbeId },
     /// Reply to a reconnection attempt from a member that considers this one dead.

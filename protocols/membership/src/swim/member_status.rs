@@ -48,7 +48,7 @@ pub struct MembershipEntry {
     pub number: u64,
     /// The member that first made the latest accepted claim about this entry's member, as opposed to one that only relayed it by
     /// gossip.
-    reported_by: ActorId,
+    update_origin: ActorId,
     /// The highest incarnation number at which this entry's member was reported dead, or `None` if it never was.
     pub died: Option<u64>,
     /// The members known to suspect this entry's member at its current incarnation.
@@ -61,7 +61,14 @@ impl MembershipEntry {
     /// The initial belief: alive at incarnation 1.
     pub fn new(member: ActorId) -> Self {
         let (word, suspected_by) = (MemberStatus::Alive, SortedSet::new());
-        Self { word, number: 1, reported_by: member, died: None, suspected_by, changed_in_protocol_period: 0 }
+        Self {
+            word,
+            number: 1,
+            update_origin: member,
+            died: None,
+            suspected_by,
+            changed_in_protocol_period: 0,
+        }
     }
 
     /// Applies an update received in protocol period `period_number`. A higher incarnation wins. At the same incarnation, dead
@@ -73,13 +80,13 @@ impl MembershipEntry {
         }
         if (number, word) > (self.number, self.word) {
             self.suspected_by = (word == MemberStatus::Suspect).then_some(by).into_iter().collect();
-            (self.word, self.number, self.reported_by) = (word, number, by);
+            (self.word, self.number, self.update_origin) = (word, number, by);
             self.changed_in_protocol_period = period_number;
             return MembershipUpdateEffect::EntryChanged;
         }
         let same = (number, word) == (self.number, self.word);
         if same && self.word == MemberStatus::Suspect && self.suspected_by.insert(update.by) {
-            self.reported_by = update.by;
+            self.update_origin = update.by;
             return MembershipUpdateEffect::SuspectedByAnotherMember;
         }
         MembershipUpdateEffect::Ignored
@@ -88,17 +95,17 @@ impl MembershipEntry {
     /// Marks this entry's member as alive, even if `update` has an outdated incarnation number. This is used only by the injected
     /// bug `old_news_revives`.
     pub(super) fn mark_alive_ignoring_incarnation(&mut self, update: MembershipUpdate) {
-        (self.word, self.number, self.reported_by) = (MemberStatus::Alive, update.number, update.by);
+        (self.word, self.number, self.update_origin) = (MemberStatus::Alive, update.number, update.by);
     }
 
     /// Converts this entry, which describes `member`, to an update that can be gossiped.
     pub fn to_update(&self, member: ActorId) -> MembershipUpdate {
-        MembershipUpdate { about: member, word: self.word, number: self.number, by: self.reported_by }
+        MembershipUpdate { about: member, word: self.word, number: self.number, by: self.update_origin }
     }
 
     /// Returns a pair: the protocol period in which this entry's member became suspected, and how many members are known to
     /// suspect it.
-    pub(super) fn suspicion_start_and_count(&self) -> (u64, u64) {
+    pub(super) fn start_period_and_accuser_count(&self) -> (u64, u64) {
         (self.changed_in_protocol_period, self.suspected_by.len() as u64)
     }
 

@@ -47,14 +47,17 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("eventual-accuracy"),
     Name::guarantee("alive-means-working", "Meaningful health checks", "Undetected gray failure")
         .with_alias("no-gray-failure"),
-    Name::goal("a dead member is found", "A crash is detected"),
-    Name::goal("a living member is buried", "A running member is declared dead").with_alias("false-positive"),
-    Name::goal("a member returns", "A member rejoins after being declared dead"),
-    Name::goal("an accused member answers", "A member refutes a suspicion").with_alias("suspicion-refuted"),
-    Name::goal("others reach a member", "An indirect probe succeeds").with_alias("indirect-probe-succeeds"),
-    Name::goal("a member notices that it slept", "A member detects its own pause")
+    Name::coverage("a dead member is found", "A crash is detected"),
+    Name::coverage("a living member is buried", "A running member is declared dead")
+        .with_alias("false-positive"),
+    Name::coverage("a member returns", "A member rejoins after being declared dead"),
+    Name::coverage("an accused member answers", "A member refutes a suspicion")
+        .with_alias("suspicion-refuted"),
+    Name::coverage("others reach a member", "An indirect probe succeeds")
+        .with_alias("indirect-probe-succeeds"),
+    Name::coverage("a member notices that it slept", "A member detects its own pause")
         .with_alias("pause-detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     Name::measure("unanswered", "Failed probes").with_alias("failed_probes"),
     Name::measure("suspicions", "Suspicions raised"),
     Name::measure("burials", "Members declared dead").with_alias("declared_dead"),

@@ -35,7 +35,10 @@ impl Member {
         let (alive, phi) = (self.live_members(me).len() as u64, self.highest_live_member_phi());
         context.report_fact(Fact::Looks { alive, phi });
         if let Some(incarnation) = self.pending_incarnation
-            && !self.deferred_actions.iter().any(|(_, it)| matches!(it, DeferredAction::AdoptIncarnation(_)))
+            && !self
+                .deferred_actions
+                .iter()
+                .any(|(_, it)| matches!(it, DeferredAction::RaiseOwnIncarnation(_)))
         {
             self.raise_incarnation(incarnation, context);
         }

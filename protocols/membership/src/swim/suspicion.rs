@@ -55,7 +55,7 @@ impl Member {
         context.rule(rule, || {
             let reason = match detector {
                 Swim => {
-                    let (since, accusers) = belief.suspicion_start_and_count();
+                    let (since, accusers) = belief.start_period_and_accuser_count();
                     let accusers = pluralize(accusers, "member");
                     let waited = pluralize(self.completed_periods - since, "period");
                     format!("it has not refuted a suspicion by {accusers} within {waited}")

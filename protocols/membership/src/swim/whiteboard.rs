@@ -120,7 +120,7 @@ fn suspicion_timeline_with_note(
     for (at, member, fact) in past.facts::<Fact>(period) {
         use Fact::*;
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
-        let violates = |invariant| at == past.focus_time() && is_illustrating_violation_of(past, invariant);
+        let violates = |invariant| at == past.time_in_view() && is_illustrating_violation_of(past, invariant);
         let (text, style) = match fact {
             Suspects { about, .. } | Buries { about, .. } if violates(NoSuspicionFromOwnPause) => {
                 if note.is_some() {
@@ -192,7 +192,8 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
         Fact::Buries { about, .. } if actor == member => Some(*about),
         _ => None,
     };
-    let mut dead: Vec<_> = past.facts((past.focus_time(), past.focus_time())).filter_map(verdict).collect();
+    let mut dead: Vec<_> =
+        past.facts((past.time_in_view(), past.time_in_view())).filter_map(verdict).collect();
     dead.sort_unstable();
     dead
 }
@@ -222,7 +223,7 @@ fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut S
             states.iter().find(|it| matches!(it.2, TimelineActorState::Down | TimelineActorState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
         let is_gray = is_illustrating_violation_of(past, AckImpliesNoStuckJobs)
-            && (from..=to).contains(&past.focus_time());
+            && (from..=to).contains(&past.time_in_view());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
             let style = if is_gray { Violation } else { Down };

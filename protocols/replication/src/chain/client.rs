@@ -98,7 +98,7 @@ impl Requests for ClientState {
             let (previous_node, target) = (pending.node, target.filter(|_| pending.request.only.is_none()));
             let Some(node) = client.memory.leader_search.follow_redirect(target) else { return };
             context.rule("request", || format!("is redirected from {previous_node} to {node}"));
-            return client.redirect(node, context);
+            return client.redirect_request(node, context);
         }
         let Some(pending) = client.take_request_for_response(number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());

@@ -44,7 +44,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Guarantees
     Name::guarantee("an acknowledged write survives", "Durability", "Lost write")
         .with_alias("durability")
-        .detects_lost_writes(),
+        .with_lost_write_detection(),
     Name::guarantee(
         "writes are taken once, in order",
         "Update propagation",
@@ -52,14 +52,14 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     )
     .with_alias("update-propagation"),
     // Coverage goals
-    Name::goal("a head is removed", "The head is removed"),
-    Name::goal("a server in the middle is removed", "A middle server is removed"),
-    Name::goal("a tail is removed", "The tail is removed"),
-    Name::goal("a server returns", "A server rejoins"),
-    Name::goal("a read asks which version is committed", "A read needs a version query"),
-    Name::goal("a lease runs out", "A read lease expires"),
-    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a head is removed", "The head is removed"),
+    Name::coverage("a server in the middle is removed", "A middle server is removed"),
+    Name::coverage("a tail is removed", "The tail is removed"),
+    Name::coverage("a server returns", "A server rejoins"),
+    Name::coverage("a read asks which version is committed", "A read needs a version query"),
+    Name::coverage("a lease runs out", "A read lease expires"),
+    Name::coverage("a repeated request is recognised", "A duplicate request is detected"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("lost", "Lost writes"),
     Name::measure("unanswered", "Longest write outage").with_alias("write_outage"),

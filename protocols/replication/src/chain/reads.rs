@@ -3,7 +3,7 @@
 
 use super::settings::ReadPolicy;
 use super::{ClientResponse, Context, Fact, Message, Server};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 /// A read that is waiting for the tail or primary to report its commit position.
@@ -28,8 +28,8 @@ impl Server {
         self.is_caught_up() && self.config().has_member(me)
     }
 
-    pub(super) fn on_get(&mut self, caller: Caller, key: Arc<str>, context: &mut Context<'_>) {
-        let (settings, Caller { client, request_id }) = (context.settings(), caller);
+    pub(super) fn on_get(&mut self, caller: ReplyTo, key: Arc<str>, context: &mut Context<'_>) {
+        let (settings, ReplyTo { client, request_id }) = (context.settings(), caller);
         let committer = self.config().tail_or_primary(settings.copies);
         let decides_commits = committer == Some(context.me());
         let remote_committer = committer.filter(|_| !decides_commits);
@@ -88,7 +88,7 @@ impl Server {
         self.send_version_query(context);
     }
 
-    fn reply_with_value(&self, caller: Caller, key: &str, as_of_position: u64, context: &mut Context<'_>) {
+    fn reply_with_value(&self, caller: ReplyTo, key: &str, as_of_position: u64, context: &mut Context<'_>) {
         let value = self.log().value_as_of(key, as_of_position).cloned();
         self.reply_to_client(caller, ClientResponse::Found(value), context);
     }
@@ -122,7 +122,7 @@ impl Server {
         let max_position = committed.max(self.commit_position);
         let due: Vec<_> = self.pending_reads.extract_if(.., |it| it.version_query_id <= query_id).collect();
         for PendingRead { client, request_id, key, .. } in due {
-            self.reply_with_value(Caller { client, request_id }, &key, max_position, context);
+            self.reply_with_value(ReplyTo { client, request_id }, &key, max_position, context);
         }
     }
 }

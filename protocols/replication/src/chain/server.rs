@@ -13,7 +13,7 @@ use super::reads::PendingRead;
 use super::write_log::MAX_RETAINED_LOG_ENTRIES;
 use super::{ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fact, LogEntry, Message};
 use super::{ReplicaRole, StandbyAckPolicy, Timer, Topology, WriteId, WriteLog};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 /// A follower's replication progress, as seen by its upstream server.
@@ -104,7 +104,7 @@ impl Server {
         self.unsynced_writes.send_after_sync(to, message, context);
     }
 
-    pub(super) fn reply_to_client(&self, caller: Caller, answer: ClientResponse, context: &mut Context<'_>) {
+    pub(super) fn reply_to_client(&self, caller: ReplyTo, answer: ClientResponse, context: &mut Context<'_>) {
         self.send_after_sync(caller.client, Message::Reply { number: caller.request_id, answer }, context);
     }
 
@@ -120,7 +120,7 @@ impl Server {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let (mine, topology) = (self.config().number, context.settings().copies);
         let is_from_upstream = self.config().upstream_of(context.me(), topology) == Some(from);
-        let caller = |request_id| Caller { client: from, request_id };
+        let caller = |request_id| ReplyTo { client: from, request_id };
         match message {
             Message::Request { number, ask } => match ask {
                 Put { key, value } => self.on_put(caller(number), key, value, context),
@@ -242,8 +242,8 @@ impl Server {
 
     // --- writes ---
 
-    fn on_put(&mut self, caller: Caller, key: Arc<str>, value: Arc<str>, context: &mut Context<'_>) {
-        let Caller { client, request_id } = caller;
+    fn on_put(&mut self, caller: ReplyTo, key: Arc<str>, value: Arc<str>, context: &mut Context<'_>) {
+        let ReplyTo { client, request_id } = caller;
         let leader = self.config().head_or_primary();
         if leader != Some(context.me()) {
             return self.reply_to_client(caller, ClientResponse::Elsewhere(leader), context);
@@ -374,7 +374,7 @@ impl Server {
             return self.ack_upstream(false, context);
         }
         context.simulate_processing_time(context.settings().difference);
-        context.report_fact(Fact::Copied { from, has, dropped: self.log().count_missing_from(&log) });
+        context.report_fact(Fact::Copied { from, has, dropped: self.log().count_writes_not_in(&log) });
         self.apply_and_persist(DiskRecord::Copy(log), context);
         self.commit_position = committed.min(has);
         self.restart_replication(context);
@@ -459,7 +459,7 @@ impl Server {
                 for &LogEntry { id, client, number: request_id, .. } in log.entries() {
                     let is_new = id.place > before && id.place <= position;
                     if is_new && log.last_request_id_with_position(client) == Some((request_id, id.place)) {
-                        let caller = Caller { client, request_id };
+                        let caller = ReplyTo { client, request_id };
                         self.reply_to_client(caller, ClientResponse::Done { id }, context);
                     }
                 }

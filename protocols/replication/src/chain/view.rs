@@ -47,7 +47,7 @@ fn describe_server(server: &Server, view: &mut ActorView) {
 
 fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
     let config = manager.config();
-    view.introduce(fact::manager_role(config.number), "Failover manager");
+    view.set_heading(fact::manager_role(config.number), "Failover manager");
     view.subline =
         format!("Configuration {} consists of {}", config.number, join_as_prose_list(&*config.members));
     view.add_field("config", "configuration", config.number, "configures");
@@ -98,7 +98,7 @@ fn logs_panel(cluster: &Cluster<'_, ChainLab>, ordered_servers: &[ActorId]) -> S
     };
     let legend = "The number and colour show the configuration in which a write was made. Filled writes are known to \
                   be committed.";
-    StatePanel::cells("Histories", legend, ordered_servers.iter().filter_map(row))
+    StatePanel::cell_rows("Histories", legend, ordered_servers.iter().filter_map(row))
 }
 
 fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
@@ -112,7 +112,8 @@ fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> 
         let behind = leader_position.saturating_sub(has);
         let tone = if behind > 0 { Emphasis::InTransition } else { Emphasis::Plain };
         let count = |writes: u64| TableEntry::new(writes.to_string());
-        let entries = [TableEntry::new(role), count(has), count(behind).emphasised(tone), count(committed)];
+        let entries =
+            [TableEntry::new(role), count(has), count(behind).with_emphasis(tone), count(committed)];
         Some(TableRow::for_actor(*id, entries))
     };
     let legend = "Lag is the number of writes that a replica is behind the head or primary. The last column counts \

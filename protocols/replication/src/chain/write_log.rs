@@ -74,7 +74,7 @@ impl WriteLog {
     }
 
     /// Returns how many of this log's writes come after the last write that it shares with `other`.
-    pub fn count_missing_from(&self, other: &WriteLog) -> u64 {
+    pub fn count_writes_not_in(&self, other: &WriteLog) -> u64 {
         let last = self.last_write_id().place;
         let common = (0..=last).rev().find(|at| other.write_id_at(*at) == self.write_id_at(*at));
         last - common.unwrap_or_default()
@@ -189,7 +189,7 @@ mod tests {
         let old = history(&[(1, 1), (2, 1), (3, 1), (4, 1)]);
         let new = history(&[(1, 1), (2, 1), (3, 2)]);
         assert_eq!(
-            (old.count_missing_from(&new), new.count_missing_from(&old), old.count_missing_from(&old)),
+            (old.count_writes_not_in(&new), new.count_writes_not_in(&old), old.count_writes_not_in(&old)),
             (2, 1, 0)
         );
     }

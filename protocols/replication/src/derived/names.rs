@@ -41,13 +41,13 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("the answer is to the question", "Correct retrieval", "Wrong document returned")
         .with_alias("correct-retrieval"),
     // Coverage goals
-    Name::goal("a copy says that it may be too old", "A read is rejected as too stale"),
-    Name::goal("the cache does not keep a late answer", "The cache rejects a stale fill"),
-    Name::goal("a client waits in vain for the cache", "A client times out waiting for the cache"),
-    Name::goal("a change comes too late for a copy", "An out-of-order update is ignored"),
-    Name::goal("an answer is given again", "A cached answer is reused"),
-    Name::goal("a new model takes over", "An embedding model upgrade completes"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a copy says that it may be too old", "A read is rejected as too stale"),
+    Name::coverage("the cache does not keep a late answer", "The cache rejects a stale fill"),
+    Name::coverage("a client waits in vain for the cache", "A client times out waiting for the cache"),
+    Name::coverage("a change comes too late for a copy", "An out-of-order update is ignored"),
+    Name::coverage("an answer is given again", "A cached answer is reused"),
+    Name::coverage("a new model takes over", "An embedding model upgrade completes"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("from_store", "Reads served by the store"),
     Name::measure("behind", "Reads rejected as too stale").with_alias("stale_rejections"),

@@ -41,7 +41,7 @@ impl Anomaly {
 pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -> Vec<Anomaly> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let (changes, mut found) = (recent_changes(past), Vec::new());
-    let violates = |it: Invariant| violation.id == it.name() && violation.at == past.focus_time();
+    let violates = |it: Invariant| violation.id == it.name() && violation.at == past.time_in_view();
     let early = past.facts::<Fact>((violation.at, violation.at)).find_map(|(_, device, fact)| match fact {
         Fact::Takes { change, .. } if violates(Invariant::CausalDelivery) => Some((device, change)),
         _ => None,

@@ -47,7 +47,7 @@ impl VersionVector {
         self.0.iter().zip(&other.0).all(|(mine, theirs)| mine >= theirs)
     }
 
-    pub fn include(&mut self, id: ChangeId) {
+    pub fn mark_included(&mut self, id: ChangeId) {
         let Some(last) = self.0.get_mut(device_index(id.device())) else { return };
         *last = id.number.max(*last);
     }
@@ -67,7 +67,7 @@ impl VersionVector {
     }
 
     /// Returns how many changes this vector includes that `other` lacks.
-    pub fn count_missing_from(&self, other: &Self) -> u64 {
+    pub fn count_changes_not_in(&self, other: &Self) -> u64 {
         self.0.iter().zip(&other.0).map(|(mine, theirs)| mine.saturating_sub(*theirs)).sum()
     }
 

@@ -50,7 +50,9 @@ impl Device {
     /// Returns how many of this device's changes no other device is known to have.
     pub fn unreplicated_change_count(&self) -> u64 {
         let elsewhere = self.peers.values().map(|peer| &peer.applied_changes);
-        self.replica.have.count_missing_from(&elsewhere.fold(VersionVector::default(), VersionVector::union))
+        self.replica
+            .have
+            .count_changes_not_in(&elsewhere.fold(VersionVector::default(), VersionVector::union))
     }
 
     pub fn buffered_change_count(&self) -> u64 {
@@ -223,7 +225,7 @@ impl Device {
         let peer = self.peers.entry(from).or_default();
         for change in changes {
             peer.applied_changes = peer.applied_changes.union(&change.seen);
-            peer.applied_changes.include(change.id);
+            peer.applied_changes.mark_included(change.id);
         }
         let already_buffered: Vec<ChangeId> = self.buffered_changes.iter().map(|change| change.id).collect();
         self.buffered_changes.extend(changes.iter().cloned());

@@ -12,7 +12,7 @@ pub(super) fn explain_delivery(
     context: &mut Context<'_>,
 ) {
     context.rule("deliver", || {
-        let missing = change.seen.count_missing_from(applied_changes);
+        let missing = change.seen.count_changes_not_in(applied_changes);
         let change = format!("change {} (“{}”)", change.id, change.edit.label());
         let lacks = format!("it lacks {} that the author had seen", pluralize(missing, "change"));
         match (applies_now, missing) {

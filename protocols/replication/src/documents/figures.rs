@@ -45,7 +45,7 @@ fn merge_concurrently_typed_words(newest_first: bool) -> String {
             let item = ListItem::new(id, letter.to_string().into(), spot, number, seen, number > 1);
             own.insert(id, item.clone());
             all.insert(id, item);
-            seen.include(id);
+            seen.mark_included(id);
         }
     }
     all.visible_items().iter().map(|(_, item)| &*item.text).collect()

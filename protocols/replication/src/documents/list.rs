@@ -307,7 +307,7 @@ mod tests {
             put(&mut list, id(1, 1), "a", None, &closed);
             list.delete(id(1, 1), id(2, 1));
             list.delete(id(1, 1), id(1, 2));
-            closed.include(known);
+            closed.mark_included(known);
             assert_eq!(list.removable_tombstones(&closed), [id(1, 1)]);
             assert_eq!(list.position_after(None, &closed).parent, None);
         }
@@ -337,7 +337,7 @@ mod tests {
                     all.insert(id, item);
                 }
             }
-            closed.include(id);
+            closed.mark_included(id);
             if number % 5 == 0 {
                 list.remove_tombstones(&closed);
                 assert!(list.len() < 2 * list.visible_items().len() as u64 + 1, "{} are kept", list.len());

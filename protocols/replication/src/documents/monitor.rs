@@ -93,7 +93,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         match (fact, state) {
             (Fact::Makes { change, .. }, _) => {
                 self.on_local_change(change);
-                self.applied_changes(id).include(change.id);
+                self.applied_changes(id).mark_included(change.id);
                 self.set_delivery_deadline(at, change.id);
             }
             (Fact::Takes { change, .. }, _) => self.on_remote_change(id, change, report),
@@ -230,7 +230,7 @@ impl Monitor {
         });
         let is_concurrent = have.sequence_of(actor) > change.seen.sequence_of(actor);
         report.goal_reached_if(is_concurrent, Invariant::SometimesConcurrentEdits);
-        have.include(change.id);
+        have.mark_included(change.id);
     }
 
     // --- eventual delivery ---
@@ -239,13 +239,13 @@ impl Monitor {
     fn restart_change_propagation_deadlines(&mut self, at: Time) {
         let have = self.device_states.values().map(|last| last.applied_changes);
         let all = have.clone().fold(VersionVector::default(), |all, have| all.union(&have));
-        let lacks = have.map(|have| all.count_missing_from(&have)).max().unwrap_or_default();
+        let lacks = have.map(|have| all.count_changes_not_in(&have)).max().unwrap_or_default();
         self.delivery_deadlines.resume_with_backlog(at + self.settings.max_convergence_time(lacks), all);
     }
 
     fn set_delivery_deadline(&mut self, at: Time, id: ChangeId) {
         let mut change = VersionVector::default();
-        change.include(id);
+        change.mark_included(id);
         self.delivery_deadlines.push(at + self.settings.max_convergence_time(0), change);
     }
 

@@ -34,12 +34,12 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("every change arrives", "Eventual delivery", "Change never delivered")
         .with_alias("eventual-delivery"),
     // Coverage goals
-    Name::goal("two change it at once", "Two devices edit concurrently"),
-    Name::goal("a change waits", "A change waits for its dependencies"),
-    Name::goal("a tag outlives its removal", "A tag survives a concurrent removal"),
-    Name::goal("a deleted item is forgotten", "A tombstone is garbage-collected"),
-    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::goal("somebody gives up", "A client gives up"),
+    Name::coverage("two change it at once", "Two devices edit concurrently"),
+    Name::coverage("a change waits", "A change waits for its dependencies"),
+    Name::coverage("a tag outlives its removal", "A tag survives a concurrent removal"),
+    Name::coverage("a deleted item is forgotten", "A tombstone is garbage-collected"),
+    Name::coverage("a repeated request is recognised", "A duplicate request is detected"),
+    Name::coverage("somebody gives up", "A client gives up"),
     // Measures
     Name::measure("behind", "Propagation delay").with_alias("propagation_delay"),
     Name::measure("waited", "Buffered changes").with_alias("buffered"),

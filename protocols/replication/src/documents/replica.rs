@@ -91,7 +91,7 @@ impl Replica {
 
     fn apply_change(&mut self, change: &Arc<Change>) {
         Arc::make_mut(&mut self.document).apply(change);
-        self.have.include(change.id);
+        self.have.mark_included(change.id);
         self.time = self.time.max(change.time);
         self.typed = matches!(change.edit, Edit::Insert { .. }).then_some(change.id);
         Arc::make_mut(&mut self.change_log).push(Arc::clone(change));
@@ -127,7 +127,7 @@ impl Replica {
         }
         // Search from the end, because the missing changes are usually the latest ones.
         let newest_first = self.change_log.iter().rev().filter(|change| !peer.contains(change.id));
-        let missing: Vec<_> = newest_first.take(self.have.count_missing_from(peer) as usize).collect();
+        let missing: Vec<_> = newest_first.take(self.have.count_changes_not_in(peer) as usize).collect();
         Some(missing.into_iter().rev().take(limit).cloned().collect())
     }
 

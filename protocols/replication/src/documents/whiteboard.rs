@@ -119,7 +119,7 @@ fn render_list_crdt_items(
 /// `anomaly`, if any, is highlighted.
 fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly: Option<&Anomaly>) -> Panel {
     // Without background load there are few edits, so a longer period fits.
-    let is_long = !settings.load && past.focus_time() >= Time::ZERO + VISIBLE_HISTORY_DURATION;
+    let is_long = !settings.load && past.time_in_view() >= Time::ZERO + VISIBLE_HISTORY_DURATION;
     let period =
         past.timeline_window(if is_long { VISIBLE_HISTORY_DURATION * 2 } else { VISIBLE_HISTORY_DURATION });
     let mut lanes = Swimlanes::new(period);

@@ -48,7 +48,7 @@ pub enum ClientOperation {
 
 impl ClientRequest {
     /// Returns whether the request is a read, and the value that it writes (`None` for a read or a deletion).
-    fn is_read_and_written_value(&self) -> (bool, Option<&Arc<str>>) {
+    fn read_flag_and_value(&self) -> (bool, Option<&Arc<str>>) {
         match &self.what {
             ClientOperation::Get { .. } => (true, None),
             ClientOperation::Put(value) => (false, value.as_ref()),
@@ -56,7 +56,7 @@ impl ClientRequest {
     }
 
     pub fn label(&self) -> String {
-        let (reads, value) = self.is_read_and_written_value();
+        let (reads, value) = self.read_flag_and_value();
         message::request_label(&self.key, reads, value)
     }
 }
@@ -97,7 +97,7 @@ pub struct ClientState {
     /// The causal context of each key: the versions that the client has read or written.
     pub contexts: SortedMap<Key, VectorClock>,
     /// For each key, the values that the client's next write will replace.
-    values_to_overwrite_by_key: SortedMap<Key, ValuesToOverwrite>,
+    values_to_overwrite_per_key: SortedMap<Key, ValuesToOverwrite>,
     /// The number of write IDs that the client has assigned for each key.
     write_counter_by_key: SortedMap<Key, u64>,
     /// The IDs of the client's acknowledged writes.
@@ -119,15 +119,15 @@ impl ClientState {
         for clocks in [&mut self.contexts, &mut self.acknowledged] {
             clocks.entry(Arc::clone(&request.key)).or_default().insert(dot);
         }
-        if let Some(known) = self.values_to_overwrite_by_key.get_mut(&request.key) {
-            known.on_write_acked(request.is_read_and_written_value().1);
+        if let Some(known) = self.values_to_overwrite_per_key.get_mut(&request.key) {
+            known.on_write_acked(request.read_flag_and_value().1);
         }
     }
 
     /// Adds the result of a read to the client's causal context.
     fn record_read(&mut self, key: &Key, values: &Arc<[Arc<str>]>, clock: &VectorClock) {
         self.contexts.entry(Arc::clone(key)).or_default().merge(clock);
-        let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
+        let known = self.values_to_overwrite_per_key.entry(Arc::clone(key)).or_default();
         known.last_read_values = Arc::clone(values);
     }
 
@@ -150,7 +150,7 @@ impl ClientState {
     ) -> Vec<Value> {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
         if settings.conflicts == ConflictResolution::KeepSiblings {
-            let known = self.values_to_overwrite_by_key.entry(Arc::clone(key)).or_default();
+            let known = self.values_to_overwrite_per_key.entry(Arc::clone(key)).or_default();
             input.extend(known.to_history_values());
             known.record_write(value);
         }
@@ -191,7 +191,7 @@ impl Requests for ClientState {
     }
 
     fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
-        let (key, (reads, value)) = (&request.key, request.is_read_and_written_value());
+        let (key, (reads, value)) = (&request.key, request.read_flag_and_value());
         let (function, input) = if reads {
             ("get", Vec::new())
         } else {
@@ -216,7 +216,7 @@ impl Requests for ClientState {
                 format!("tries {} with the same request, because it has no result yet", pending.node)
             });
         } else {
-            let (key, (reads, value)) = (Arc::clone(&key), request.is_read_and_written_value());
+            let (key, (reads, value)) = (Arc::clone(&key), request.read_flag_and_value());
             context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value: value.cloned() });
         }
         let (number, ask) = (pending.number, self.build_operation(context.me(), request));

@@ -8,7 +8,7 @@
 use super::ring::key_ring_position;
 use super::{Key, RingRange, Version, VersionSet};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_word};
+use sim::random::{finalize_hash, mix_u64};
 
 /// The depth of a Merkle tree: how many times the root's range of the ring is halved to reach a leaf.
 pub const TREE_DEPTH: u8 = 4;
@@ -51,9 +51,9 @@ impl MerkleTree {
         match range.split_in_half().filter(|_| level < TREE_DEPTH) {
             Some(halves) => {
                 let [low, high] = halves.map(|half| self.compute_subtree_hash(half, level + 1));
-                finalize_hash(mix_word(mix_word(u64::from(level), low), high))
+                finalize_hash(mix_u64(mix_u64(u64::from(level), low), high))
             }
-            None => finalize_hash(inside.fold(1, |hash, (_, leaf)| mix_word(hash, *leaf))),
+            None => finalize_hash(inside.fold(1, |hash, (_, leaf)| mix_u64(hash, *leaf))),
         }
     }
 
@@ -75,11 +75,11 @@ impl MerkleTree {
 /// Timestamps are included, because a write that was executed twice can have different ones on different replicas.
 fn hash_entry(key: &Key, entry: &VersionSet) -> u64 {
     let one = |hash, version: &Arc<Version>| {
-        let name = mix_word(mix_word(hash, u64::from(version.dot.who.raw())), version.dot.count);
-        mix_word(name, version.stamp.0)
+        let name = mix_u64(mix_u64(hash, u64::from(version.dot.who.raw())), version.dot.count);
+        mix_u64(name, version.stamp.0)
     };
     let named = entry.versions().iter().fold(u64::from(key_ring_position(key)), one);
-    key.bytes().fold(named, |hash, byte| mix_word(hash, u64::from(byte)))
+    key.bytes().fold(named, |hash, byte| mix_u64(hash, u64::from(byte)))
 }
 
 crate::deprecated::aliases!(dynamo::merkle_tree);

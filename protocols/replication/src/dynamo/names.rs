@@ -62,7 +62,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Guarantees
     Name::guarantee("an acknowledged write survives", "Durability", "Lost write")
         .with_alias("durability")
-        .detects_lost_writes(),
+        .with_lost_write_detection(),
     Name::guarantee(
         "what is replaced or deleted stays gone",
         "No resurrection on replicas",
@@ -92,21 +92,21 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     )
     .with_alias("no-resurrected-reads"),
     // Coverage goals
-    Name::goal("siblings are kept", "Concurrent writes create siblings"),
-    Name::goal("siblings are reconciled", "A client reconciles siblings"),
-    Name::goal("a fallback is counted", "A fallback node counts towards a quorum"),
-    Name::goal("a hint is delivered", "A hint is delivered"),
-    Name::goal("a read repairs a replica", "Read repair updates a replica"),
-    Name::goal("replicas are found to differ", "Anti-entropy finds a difference"),
-    Name::goal("a node joins", "A node joins the ring"),
-    Name::goal("a node leaves", "A node leaves the ring"),
-    Name::goal("a key is handed over", "A key moves to new replicas"),
-    Name::goal("a key is unavailable", "A request fails to reach a quorum"),
-    Name::goal("a read misses an acknowledged write", "A read misses an acknowledged write"),
-    Name::goal("a suspected node is heard again", "A suspected node responds again"),
-    Name::goal("a retried write is kept twice", "Two coordinators execute the same write"),
-    Name::goal("an unsynced write is lost", "An unsynced write is lost"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("siblings are kept", "Concurrent writes create siblings"),
+    Name::coverage("siblings are reconciled", "A client reconciles siblings"),
+    Name::coverage("a fallback is counted", "A fallback node counts towards a quorum"),
+    Name::coverage("a hint is delivered", "A hint is delivered"),
+    Name::coverage("a read repairs a replica", "Read repair updates a replica"),
+    Name::coverage("replicas are found to differ", "Anti-entropy finds a difference"),
+    Name::coverage("a node joins", "A node joins the ring"),
+    Name::coverage("a node leaves", "A node leaves the ring"),
+    Name::coverage("a key is handed over", "A key moves to new replicas"),
+    Name::coverage("a key is unavailable", "A request fails to reach a quorum"),
+    Name::coverage("a read misses an acknowledged write", "A read misses an acknowledged write"),
+    Name::coverage("a suspected node is heard again", "A suspected node responds again"),
+    Name::coverage("a retried write is kept twice", "Two coordinators execute the same write"),
+    Name::coverage("an unsynced write is lost", "An unsynced write is lost"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability"),
     Name::measure("fresh", "Fresh reads").higher_is_better(),

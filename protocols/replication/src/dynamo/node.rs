@@ -42,7 +42,7 @@ pub struct Node {
     /// Actions that are waiting for fsyncs, in order.
     pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
     /// The ID of the most recently started fsync, or `None` once it has completed.
-    pub(super) pending_sync: Option<SyncId>,
+    pub(super) pending_fsync: Option<SyncId>,
     /// The last ID that this node assigned to an outgoing request. IDs are unique across restarts, so old responses cannot be
     /// mistaken for new ones.
     last_message_id: u64,
@@ -91,7 +91,7 @@ impl Node {
             latest_requests: SortedMap::new(),
             active_handoffs: SortedMap::new(),
             deferred_actions: VecDeque::new(),
-            pending_sync: None,
+            pending_fsync: None,
             last_message_id: 0,
             gossip_round: 0,
             anti_entropy_round: 0,
@@ -191,13 +191,13 @@ impl Node {
 
     /// Starts an fsync of everything written so far.
     pub(super) fn start_fsync(&mut self, context: &mut Context<'_>) {
-        self.pending_sync = Some(context.sync());
+        self.pending_fsync = Some(context.sync());
     }
 
     /// Returns the pending fsync, if any, that must complete before this node acknowledges a write or sends its stored data.
     /// Always `None` with the injected bug `ack_before_fsync`.
     fn fsync_to_await(&self, context: &Context<'_>) -> Option<SyncId> {
-        self.pending_sync.filter(|_| !context.settings().potholes.ack_before_fsync)
+        self.pending_fsync.filter(|_| !context.settings().potholes.ack_before_fsync)
     }
 
     /// Sends `message` once the pending fsync completes, because anything reported as stored must be durable.
@@ -206,7 +206,7 @@ impl Node {
     }
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
-        self.pending_sync.take_if(|newest| *newest <= done);
+        self.pending_fsync.take_if(|newest| *newest <= done);
         while let Some((_, action)) = self.deferred_actions.pop_front_if(|(sync, _)| *sync <= done) {
             self.run_deferred(action, context);
         }

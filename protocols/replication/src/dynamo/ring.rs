@@ -8,7 +8,7 @@
 //! and gossiped them; §6.2, strategy 1.)
 
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_word};
+use sim::random::{finalize_hash, mix_u64};
 
 /// The salt for token hashes. It is chosen so that five nodes with four tokens each share the ring evenly. It also gives the key
 /// `list`, which the lessons use as their example, the preference list n1 to n5.
@@ -51,7 +51,7 @@ impl Ring {
         for node in nodes {
             count += 1;
             for point in 0..tokens_per_node {
-                let hash = mix_word(mix_word(TOKEN_HASH_SALT, u64::from(node.number())), u64::from(point));
+                let hash = mix_u64(mix_u64(TOKEN_HASH_SALT, u64::from(node.number())), u64::from(point));
                 positions.push((upper_32_bits(finalize_hash(hash)), node));
             }
         }

@@ -26,12 +26,12 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         let key = mark_lost_write(cluster, past, &mut requests)
             .or_else(|| Some(requests.mark_stale_read(Span::ZERO)?.key));
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
-        let keys = || requests.operations.iter().map(|operation| operation.key.clone());
+        let keys = || requests.recent_ops.iter().map(|operation| operation.key.clone());
         let usual = if has_background_load { keys().min() } else { keys().next_back() };
         let key = key.or(usual).unwrap_or_else(|| DEFAULT_KEY.into());
         DisplayedKey { key, resurrected_at: None }
     });
-    requests.operations.retain(|operation| operation.key == focus.key);
+    requests.recent_ops.retain(|operation| operation.key == focus.key);
 
     let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);

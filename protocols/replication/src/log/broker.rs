@@ -6,7 +6,7 @@ use super::leader_state::LeaderState;
 use super::metadata::PartitionMetadata;
 use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message};
 use super::{PartitionLog, Timer};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 /// What a broker does for one partition.
@@ -69,7 +69,7 @@ impl Broker {
             incarnation: recovery.starts,
             metadata: Arc::default(),
             state_including_unsynced_writes: durable.clone(),
-            replica_by_partition: context.settings().stored_partition_numbers().map(replica).collect(),
+            replica_by_partition: context.settings().all_partition_numbers().map(replica).collect(),
             offsets_awaiting_fsync: VecDeque::new(),
             last_fetch_id: recovery.first_request_number(),
             volatile_coordinator_state: VolatileCoordinatorState::default(),
@@ -88,7 +88,7 @@ impl Broker {
             Event::Message { from, message } => match message {
                 Message::Map(metadata) => self.on_metadata(metadata, context),
                 Message::Request { number, partition, ask } => {
-                    self.on_request(Caller { client: from, request_id: number }, partition, ask, context);
+                    self.on_request(ReplyTo { client: from, request_id: number }, partition, ask, context);
                 }
                 Message::Fetch { partition, epoch, .. }
                 | Message::Records { partition, epoch, .. }

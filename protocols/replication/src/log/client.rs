@@ -93,7 +93,7 @@ pub struct ClientState {
 
 impl ClientState {
     /// Makes `request` the pending request, with a new ID, and returns the broker to send it to.
-    fn begin_request(&mut self, partition: u16, request: BrokerRequest, settings: &Settings) -> ActorId {
+    fn route_new_request(&mut self, partition: u16, request: BrokerRequest, settings: &Settings) -> ActorId {
         self.pending_request_id_with_partition = (self.pending_request_id_with_partition.0 + 1, partition);
         (self.pending_request, self.retry_target) = (Some(request), None);
         let known = self.known_leader_by_partition.get(&partition).copied();
@@ -152,14 +152,14 @@ impl Requests for ClientState {
                 let sequence = context.settings().uses_sequence_numbers(acks).then_some(sequence);
                 let ask = BrokerRequest::Send { value: Arc::clone(value), sequence, acks };
                 let id = context.invoke_operation("send", &key, [Value::Text(value.clone())], ask.label());
-                (id, self.begin_request(partition, ask, context.settings()))
+                (id, self.route_new_request(partition, ask, context.settings()))
             }
             ClientOperation::Poll(offset) => {
                 let offset = offset.or(self.positions.get(&partition).copied()).unwrap_or(0);
                 let ask = BrokerRequest::Poll { offset, waits: false };
                 let label = modernize_legacy_label(&ask.label()).into_owned();
                 let id = context.invoke_operation("poll", &key, [Value::from(offset)], label);
-                (id, self.begin_request(partition, ask, context.settings()))
+                (id, self.route_new_request(partition, ask, context.settings()))
             }
             ClientOperation::Transact(values) => {
                 let partition_count = context.settings().partitions;
@@ -169,7 +169,7 @@ impl Requests for ClientState {
                 let label = modernize_legacy_label(&request.label()).into_owned();
                 let id = context.invoke_operation("txn", "", [Value::List(steps)], label);
                 let ask = BrokerRequest::BeginTransaction;
-                let node = self.begin_request(COORDINATOR_PARTITION, ask, context.settings());
+                let node = self.route_new_request(COORDINATOR_PARTITION, ask, context.settings());
                 let begin_request_id = self.pending_request_id_with_partition.0;
                 self.transaction = Some(OpenTransaction { begin_request_id, acked_offsets: Vec::new() });
                 (id, node)
@@ -360,8 +360,8 @@ fn send_transaction_request(
     request: BrokerRequest,
     context: &mut Context<'_>,
 ) {
-    let node = client.memory.begin_request(partition, request, context.settings());
-    client.redirect(node, context);
+    let node = client.memory.route_new_request(partition, request, context.settings());
+    client.redirect_request(node, context);
 }
 
 /// Builds the entry for one record of a transaction in Jepsen's history format, such as `[send p1 milk]`. `sent` is the record's

@@ -5,7 +5,7 @@
 
 use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinatorState};
@@ -59,8 +59,8 @@ impl Broker {
     }
 
     /// Sends `answer` once the current coordinator state is committed.
-    pub(super) fn reply_on_commit(&mut self, to: Caller, answer: BrokerResponse, context: &mut Context<'_>) {
-        let Caller { client, request_id: number } = to;
+    pub(super) fn reply_on_commit(&mut self, to: ReplyTo, answer: BrokerResponse, context: &mut Context<'_>) {
+        let ReplyTo { client, request_id: number } = to;
         let upto = self.log_end_offset(COORDINATOR_PARTITION);
         if let Some(leader) = self.leader_state_mut(COORDINATOR_PARTITION) {
             // A producer has one pending request at a time, but a consumer may have several.

@@ -6,7 +6,7 @@
 
 use super::coordinator_state::CoordinatorSnapshot;
 use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 pub use super::coordinator_state::{ConsumerGroup, MemberSessions};
@@ -30,12 +30,12 @@ impl Broker {
     /// Handles a consumer's JoinGroup request, heartbeat or offset commit.
     pub(super) fn on_group_request(
         &mut self,
-        caller: Caller,
+        caller: ReplyTo,
         request: &BrokerRequest,
         context: &mut Context<'_>,
     ) {
         use BrokerRequest::{Alive, Commit, JoinGroup};
-        let Caller { client: from, request_id } = caller;
+        let ReplyTo { client: from, request_id } = caller;
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
         let sessions = &mut self.volatile_coordinator_state.members;
@@ -110,7 +110,7 @@ impl Broker {
         });
         for (&client, &request_id) in &members {
             let share = group.assignment_response(client, context.settings().partitions);
-            self.reply_on_commit(Caller { client, request_id }, share, context);
+            self.reply_on_commit(ReplyTo { client, request_id }, share, context);
         }
     }
 

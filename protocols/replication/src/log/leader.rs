@@ -5,7 +5,7 @@ use super::coordinator_state::COORDINATOR_PARTITION;
 use super::records::SequenceCheckResult;
 use super::{Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog};
 use super::{PartitionRole, ProducerSequence, Record, RecordContent};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::prelude::*;
 
 pub use super::leader_state::{DeferredRequest, DeferredResponseCondition, FollowerProgress, LeaderState};
@@ -25,8 +25,8 @@ impl LeaderState {
 
     /// Queues `caller`'s request until its response can be sent. `condition` says what the request waits for, and `awaited_offset` is the log
     /// offset that this depends on. It replaces any request already queued for that client, such as an earlier attempt.
-    fn defer_response(&mut self, caller: Caller, awaited_offset: u64, condition: DeferredResponseCondition) {
-        let Caller { client, request_id: number } = caller;
+    fn defer_response(&mut self, caller: ReplyTo, awaited_offset: u64, condition: DeferredResponseCondition) {
+        let ReplyTo { client, request_id: number } = caller;
         self.waiting.retain(|waiting| waiting.client != client);
         self.waiting.push(DeferredRequest { client, number, upto: awaited_offset, wants: condition });
     }
@@ -47,14 +47,14 @@ impl LeaderState {
     }
 }
 
-fn reply_to_caller(caller: Caller, answer: BrokerResponse, context: &mut Context<'_>) {
+fn reply_to_caller(caller: ReplyTo, answer: BrokerResponse, context: &mut Context<'_>) {
     context.send(caller.client, Message::Reply { number: caller.request_id, answer });
 }
 
 impl Broker {
     pub(super) fn on_request(
         &mut self,
-        caller: Caller,
+        caller: ReplyTo,
         partition: u16,
         request: BrokerRequest,
         context: &mut Context<'_>,
@@ -78,7 +78,7 @@ impl Broker {
 
     /// Serves a poll from the committed records only, because later ones may still be truncated. If no record is available and
     /// `poll` is a long poll, defers the response until one is.
-    fn on_poll(&mut self, caller: Caller, partition: u16, poll: &BrokerRequest, context: &mut Context<'_>) {
+    fn on_poll(&mut self, caller: ReplyTo, partition: u16, poll: &BrokerRequest, context: &mut Context<'_>) {
         let &BrokerRequest::Poll { offset, waits: is_long_poll } = poll else { return };
         let client = caller.client;
         let (records, watermark) = (self.partition_log(partition), self.high_watermark(partition));
@@ -102,7 +102,13 @@ impl Broker {
         reply_to_caller(caller, answer, context);
     }
 
-    fn on_produce(&mut self, caller: Caller, partition: u16, send: BrokerRequest, context: &mut Context<'_>) {
+    fn on_produce(
+        &mut self,
+        caller: ReplyTo,
+        partition: u16,
+        send: BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
         let BrokerRequest::Send { value, sequence, acks } = send else { return };
         let client = caller.client;
         if acks == Acks::All && self.is_below_min_insync(partition, context) {

@@ -44,7 +44,7 @@ impl ClusterMetadata {
         Self {
             version: 1,
             brokers: in_sync.iter().map(|id| (*id, BrokerRegistration { life: 0, fenced: false })).collect(),
-            partitions: settings.stored_partition_numbers().map(partition).collect(),
+            partitions: settings.all_partition_numbers().map(partition).collect(),
         }
     }
 

@@ -67,7 +67,7 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let history = PartitionHistory { isr_size: settings.brokers.into(), ..PartitionHistory::default() };
         Self {
-            partitions: settings.stored_partition_numbers().map(|number| (number, history.clone())).collect(),
+            partitions: settings.all_partition_numbers().map(|number| (number, history.clone())).collect(),
             send_times_awaiting_offset: SortedMap::new(),
             transactions: TransactionTracker::default(),
             ack_checker: ReplicatedBeforeAckChecker::default(),

@@ -61,7 +61,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("linearizable", "Linearizability", "Not linearizable"),
     Name::guarantee("ok survives", "Durability", "Acknowledged record lost")
         .with_alias("durability")
-        .detects_lost_writes(),
+        .with_lost_write_detection(),
     Name::guarantee("logs agree", "Log matching", "Committed logs diverged").with_alias("log-matching"),
     Name::guarantee("once", "Idempotent writes", "Record duplicated or reordered")
         .with_alias("idempotent-writes"),
@@ -80,17 +80,17 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("at-most-once")
         .with_headline_from_violation_text(),
     // Coverage goals
-    Name::goal("one copy is in sync", "Only one replica is in sync"),
-    Name::goal("a log is cut", "A log is truncated"),
-    Name::goal("a follower is in sync again", "A follower rejoins the in-sync replicas"),
-    Name::goal("a record that is sent again is known", "A duplicate record is detected"),
-    Name::goal("a new leader's watermark lags", "A new leader's high watermark lags"),
-    Name::goal("nobody can lead", "A partition has no leader"),
-    Name::goal("too few are in sync", "Too few replicas are in sync"),
-    Name::goal("a transaction is aborted", "A transaction is aborted"),
-    Name::goal("another consumer goes on", "Another consumer takes over a partition"),
-    Name::goal("a commit of an old generation is refused", "A stale offset commit is rejected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("one copy is in sync", "Only one replica is in sync"),
+    Name::coverage("a log is cut", "A log is truncated"),
+    Name::coverage("a follower is in sync again", "A follower rejoins the in-sync replicas"),
+    Name::coverage("a record that is sent again is known", "A duplicate record is detected"),
+    Name::coverage("a new leader's watermark lags", "A new leader's high watermark lags"),
+    Name::coverage("nobody can lead", "A partition has no leader"),
+    Name::coverage("too few are in sync", "Too few replicas are in sync"),
+    Name::coverage("a transaction is aborted", "A transaction is aborted"),
+    Name::coverage("another consumer goes on", "Another consumer takes over a partition"),
+    Name::coverage("a commit of an old generation is refused", "A stale offset commit is rejected"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability"),
     Name::measure("ok_p50", "Median produce latency").with_alias("ack_p50"),

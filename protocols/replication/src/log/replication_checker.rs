@@ -11,17 +11,17 @@ struct BrokersStoringWrite {
     /// The ID of the client's request that identifies the write: the one that sent the record or, for a commit, the one that
     /// began the transaction.
     write_request_id: u64,
-    brokers: SortedSet<ActorId>,
+    stored_on: SortedSet<ActorId>,
 }
 
 impl BrokersStoringWrite {
     /// Records that `broker` has a write. Only a client's latest write is tracked, because it has one pending request at a time.
     fn record_stored_on_broker(&mut self, write_request_id: u64, broker: ActorId) {
         if write_request_id > self.write_request_id {
-            *self = Self { write_request_id, brokers: SortedSet::default() };
+            *self = Self { write_request_id, stored_on: SortedSet::default() };
         }
         if write_request_id == self.write_request_id {
-            self.brokers.insert(broker);
+            self.stored_on.insert(broker);
         }
     }
 }
@@ -82,7 +82,7 @@ impl ReplicatedBeforeAckChecker {
         let Some(&required) = self.required_replicas_by_client.get(&client) else { return };
         let stored =
             self.storing_brokers_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
-        let count = stored.map_or(0, |stored| stored.brokers.len() as u64);
+        let count = stored.map_or(0, |stored| stored.stored_on.len() as u64);
         let what = if kind == WriteKind::Record { "a record" } else { "a transaction commit" };
         report.violation_if(count < required.into(), Invariant::ReplicatedBeforeAck, || {
         let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", pluralize(count, "broker")) };

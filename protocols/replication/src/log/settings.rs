@@ -235,7 +235,7 @@ impl Settings {
 
     /// Returns the partition numbers of the logs that brokers store. The coordinator's log is included if there are consumers or
     /// transactions.
-    pub fn stored_partition_numbers(&self) -> impl Iterator<Item = u16> + Clone + use<> {
+    pub fn all_partition_numbers(&self) -> impl Iterator<Item = u16> + Clone + use<> {
         let coordinates = self.consumers > 0 || self.transactions > 0;
         let first = if coordinates { COORDINATOR_PARTITION } else { 1 };
         first..=self.partitions

@@ -10,7 +10,7 @@
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, RecordContent};
-use crate::caller::Caller;
+use crate::caller::ReplyTo;
 use sim::ActorId;
 
 pub use super::coordinator_state::{Transaction, TransactionMarker, TransactionMarkerProgress};
@@ -31,12 +31,12 @@ impl Broker {
     /// Handles a producer's request to begin or end a transaction.
     pub(super) fn on_transaction_request(
         &mut self,
-        caller: Caller,
+        caller: ReplyTo,
         request: &BrokerRequest,
         context: &mut Context<'_>,
     ) {
         use BrokerRequest::{BeginTransaction, End};
-        let Caller { client: from, request_id: begin_request_id } = caller;
+        let ReplyTo { client: from, request_id: begin_request_id } = caller;
         let state = self.coordinator_state();
         let answer = match (request, state.transactions.get(&from).copied()) {
             (BeginTransaction, Some(last)) if last.begin_request_id == begin_request_id => match last.end {

@@ -25,7 +25,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         Some(Actor::Broker(broker)) => describe_broker(broker, view),
         Some(Actor::Controller(controller)) => {
             let headline = "Controller, which elects leaders and tracks in-sync replicas";
-            view.introduce(fact::CONTROLLER_ROLE, headline);
+            view.set_heading(fact::CONTROLLER_ROLE, headline);
             view.badge = format!("metadata v{}", controller.metadata().version);
 
             describe_cluster_metadata(controller.metadata(), view);
@@ -154,7 +154,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel
     let legend = "The number and colour show the leader epoch in which a record was appended. Filled records are \
                   below the broker's high watermark.";
     let partitions = (1..=cluster.settings.partitions).zip(PARTITION_LOG_TITLES);
-    let logs = partitions.map(|(it, title)| StatePanel::cells(title, legend, log_rows(cluster, it)));
+    let logs = partitions.map(|(it, title)| StatePanel::cell_rows(title, legend, log_rows(cluster, it)));
     let group = (cluster.settings.consumers > 0).then(|| consumer_group_panel(cluster));
     logs.chain([replica_status_panel(cluster)]).chain(group).collect()
 }
@@ -175,10 +175,10 @@ fn consumer_group_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let entry = |id: ActorId, partition: u16| {
         let Some(Actor::Consumer(consumer)) = cluster.actor_state(id) else { return TableEntry::new("") };
         let Some(task) = consumer.tasks.get(&partition) else {
-            return TableEntry::new("").emphasised(Emphasis::Faint);
+            return TableEntry::new("").with_emphasis(Emphasis::Faint);
         };
         match &task.record {
-            Some((at, value)) => TableEntry::new(format!("{value} ({at})")).emphasised(Emphasis::Leader),
+            Some((at, value)) => TableEntry::new(format!("{value} ({at})")).with_emphasis(Emphasis::Leader),
             None => TableEntry::new(format!("awaits offset {}", task.next)),
         }
     };
@@ -246,11 +246,11 @@ fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Opt
         (false, false) => ("lagging", Emphasis::Divergent),
     };
     let Some(broker) = broker else {
-        return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
+        return TableEntry::new(what).with_emphasis(tone).with_tooltip(format!("{id} is down"));
     };
     let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let text = format!("{what} ({watermark} of {end})");
-    let entry = TableEntry::new(text).emphasised(tone).with_tooltip(detail);
+    let entry = TableEntry::new(text).with_emphasis(tone).with_tooltip(detail);
     if state.leader == Some(id) { entry.with_version(state.epoch) } else { entry }
 }

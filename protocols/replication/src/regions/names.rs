@@ -42,17 +42,17 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("single-active-leader"),
     Name::guarantee("an acknowledged write survives", "Write durability", "Lost write")
         .with_alias("durability")
-        .detects_lost_writes(),
+        .with_lost_write_detection(),
     Name::guarantee("bound rows stay at home", "Data residency", "EU-only data stored outside Europe")
         .with_alias("data-residency"),
     // Coverage goals
-    Name::goal("another region takes over", "Another region takes over"),
-    Name::goal("somebody at home leads again", "Leadership returns to the home region"),
-    Name::goal("a leader stops answering", "A leader's lease expires"),
-    Name::goal("a read is refused as too old", "A read is rejected as too stale"),
-    Name::goal("a copy throws writes away", "A replica discards writes"),
-    Name::goal("a repeated request is recognised", "A duplicate request is detected"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("another region takes over", "Another region takes over"),
+    Name::coverage("somebody at home leads again", "Leadership returns to the home region"),
+    Name::coverage("a leader stops answering", "A leader's lease expires"),
+    Name::coverage("a read is refused as too old", "A read is rejected as too stale"),
+    Name::coverage("a copy throws writes away", "A replica discards writes"),
+    Name::coverage("a repeated request is recognised", "A duplicate request is detected"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("lost", "Lost writes"),
     Name::measure("unanswered", "Longest write outage").with_alias("write_outage"),

@@ -421,7 +421,7 @@ impl Replica {
     /// Replaces this replica's whole log with `snapshot`, a copy of the log of `from`, and persists it. Local writes
     /// that the copy lacks are discarded.
     fn install_snapshot(&mut self, from: ActorId, snapshot: Snapshot, context: &mut Context<'_>) {
-        let (has, dropped) = (snapshot.last_write_id().place, self.log().count_missing_from(&snapshot));
+        let (has, dropped) = (snapshot.last_write_id().place, self.log().count_writes_not_in(&snapshot));
         context.report_fact(Fact::Copied { rows: self.range, from, has, dropped });
         // Pending fsyncs belong to the old history, so they make no position of the new one durable.
         self.pending_fsyncs.clear();

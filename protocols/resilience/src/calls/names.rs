@@ -70,20 +70,21 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("a breaker stays open", "Circuit breaker stays open", "Circuit breaker closed too early")
         .with_alias("breaker-stays-open"),
     // Coverage goals
-    Name::goal("goodput is lost and returns", "Goodput collapses and recovers")
+    Name::coverage("goodput is lost and returns", "Goodput collapses and recovers")
         .with_alias("goodput-collapses-and-recovers"),
-    Name::goal("a request is turned away", "A request is shed").with_alias("request-shed"),
-    Name::goal("a request is passed over", "A queued request expires").with_alias("queued-request-expires"),
-    Name::goal("a retry is answered", "A retry succeeds").with_alias("retry-succeeds"),
-    Name::goal("a hedge is answered first", "A hedged request wins").with_alias("hedged-request-wins"),
-    Name::goal("there is no budget for a retry", "The retry budget runs out")
+    Name::coverage("a request is turned away", "A request is shed").with_alias("request-shed"),
+    Name::coverage("a request is passed over", "A queued request expires")
+        .with_alias("queued-request-expires"),
+    Name::coverage("a retry is answered", "A retry succeeds").with_alias("retry-succeeds"),
+    Name::coverage("a hedge is answered first", "A hedged request wins").with_alias("hedged-request-wins"),
+    Name::coverage("there is no budget for a retry", "The retry budget runs out")
         .with_alias("retry-budget-runs-out"),
-    Name::goal("a breaker opens", "A circuit breaker opens").with_alias("circuit-breaker-opens"),
-    Name::goal("a breaker closes", "A circuit breaker closes").with_alias("circuit-breaker-closes"),
-    Name::goal("several wait for one read", "Cache misses are coalesced")
+    Name::coverage("a breaker opens", "A circuit breaker opens").with_alias("circuit-breaker-opens"),
+    Name::coverage("a breaker closes", "A circuit breaker closes").with_alias("circuit-breaker-closes"),
+    Name::coverage("several wait for one read", "Cache misses are coalesced")
         .with_alias("cache-misses-coalesced"),
-    Name::goal("a cache is lost", "A cache loses its contents"),
-    Name::goal("devices connect again", "Devices reconnect after a front-end restart")
+    Name::coverage("a cache is lost", "A cache loses its contents"),
+    Name::coverage("devices connect again", "Devices reconnect after a front-end restart")
         .with_alias("devices-reconnect"),
     // Measures
     Name::measure("goodput", "Goodput"),

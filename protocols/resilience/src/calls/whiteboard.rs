@@ -144,7 +144,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
     let is_late = recent.is_first_violation_of(Invariant::NoExpiredRequestServed.name());
     let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
-    Panel::new("Request queues", Diagram::Meters(meters))
+    Panel::new("Request queues", Diagram::MeterBars(meters))
         .with_violation_note(describe_cache_stampede(settings, facts).or(backlog).or(served_late))
         .with_note(legend, ItemStyle::Faint)
 }

@@ -85,15 +85,15 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("instances follow the load", "Scaling tracks load", "Wrong number of instances")
         .with_alias("scaling-tracks-load"),
     // Coverage goals
-    Name::goal("a cold start", "A cold start occurs").with_alias("cold-start-occurs"),
-    Name::goal("a request is turned away", "A request is throttled").with_alias("request-throttled"),
-    Name::goal("an order runs twice", "An order runs twice"),
-    Name::goal("a bad order is set aside", "A malformed order is dead-lettered")
+    Name::coverage("a cold start", "A cold start occurs").with_alias("cold-start-occurs"),
+    Name::coverage("a request is turned away", "A request is throttled").with_alias("request-throttled"),
+    Name::coverage("an order runs twice", "An order runs twice"),
+    Name::coverage("a bad order is set aside", "A malformed order is dead-lettered")
         .with_alias("malformed-order-dead-lettered"),
-    Name::goal("a function waits for a connection", "A function waits for a connection"),
-    Name::goal("nothing is heard of an instance", "An instance stops responding")
+    Name::coverage("a function waits for a connection", "A function waits for a connection"),
+    Name::coverage("nothing is heard of an instance", "An instance stops responding")
         .with_alias("instance-stops-responding"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("cold", "Cold start rate").with_alias("cold_starts"),
     Name::measure("turned_away", "Error responses").with_alias("errors"),

@@ -32,14 +32,14 @@ fn fill_instance_view(instance: &FunctionInstance, view: &mut ActorView) {
         InstanceState::Busy => ("Instance: running the function", "works"),
         InstanceState::IdleAndWarm => ("Instance: frozen until the next invocation", "works"),
     };
-    view.introduce(life.display_role(), headline);
+    view.set_heading(life.display_role(), headline);
     view.subline = instance.current_task().map(|task| task.label()).unwrap_or_default();
     view.badge = instance.status_label().to_owned();
     view.add_field("life", "state", life.label(), changed_by_fact);
 }
 
 fn fill_client_view(client: &Client, view: &mut ActorView) {
-    view.introduce(Role::CLIENT, "Client");
+    view.set_heading(Role::CLIENT, "Client");
     let (count, oldest) = client.unanswered_request_summary();
     view.add_field("open", "requests in progress", count, "");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
@@ -53,7 +53,7 @@ fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
     let orders = &platform.order_store().queue;
     let aside = orders.values().filter(|queued| queued.aside).count();
     let queue = orders.len() - aside;
-    view.introduce(PLATFORM_ROLE, "Platform: starts and invokes function instances");
+    view.set_heading(PLATFORM_ROLE, "Platform: starts and invokes function instances");
     view.subline = format!("{} queued, {aside} dead-lettered", pluralize(queue as u64, "order"));
     view.badge = format!("{queue} queued");
     view.add_field("queue", "queued orders", queue, "accepts");
@@ -64,7 +64,7 @@ fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
 
 fn fill_database_view(database: &Database, view: &mut ActorView) {
     let (functions, others) = database.connection_counts();
-    view.introduce(DATABASE_ROLE, "Database: stores completed orders");
+    view.set_heading(DATABASE_ROLE, "Database: stores completed orders");
     view.subline = format!("{} in use", pluralize(u64::from(functions + others), "connection"));
     view.badge = format!("{} in use", functions + others);
     view.add_field("taken", "connections in use", functions + others, "slots");
@@ -118,7 +118,7 @@ fn database_connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePane
 fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
         let platform = platform_if_up(cluster)?;
-        let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
+        let entry = |text: &str, tone| TableEntry::new(text).with_emphasis(tone);
         let task_label = |slot| platform.in_flight_task(slot).map_or("invoked".into(), |task| task.label());
         Some(match *platform.instance_slots().get(at)? {
             InstanceSlotState::NotRunning => entry(InstanceState::NotRunning.label(), Emphasis::Faint),
@@ -135,8 +135,9 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             _ => Emphasis::Faint,
         };
         let held = database_if_up(cluster).map_or(0, |database| database.connections_held_by(node));
-        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).emphasised(tone);
-        let held = (held > 0).then(|| TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition));
+        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).with_emphasis(tone);
+        let held =
+            (held > 0).then(|| TableEntry::new(held.to_string()).with_emphasis(Emphasis::InTransition));
         TableRow::for_actor(node, [believed(at).unwrap_or_default(), actual, held.unwrap_or_default()])
     };
     let rows = cluster.settings.instance_nodes().enumerate().map(row);
@@ -150,8 +151,8 @@ fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
         let holder = platform_if_up(cluster).and_then(|platform| platform.instance_assigned_to_order(*order));
         let place = match holder {
-            _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
-            Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),
+            _ if queued.aside => TableEntry::new("dead-lettered").with_emphasis(Emphasis::InTransition),
+            Some(node) => TableEntry::new(format!("running on {node}")).with_emphasis(Emphasis::Leader),
             None => TableEntry::new("queued"),
         };
         let done = database_if_up(cluster).is_some_and(|it| it.order_store().done.contains_key(order));

@@ -155,7 +155,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     };
     let share = (others.into(), DiagramItem::default());
     meters.push(meter(office, &format!("back office {office}"), value, vec![share]));
-    let panel = Panel::new("Connections held by serverless functions", Diagram::Meters(meters));
+    let panel = Panel::new("Connections held by serverless functions", Diagram::MeterBars(meters));
     let mut key = match has_own_pool {
         true => format!("Each instance keeps its own pool of {INSTANCE_POOL_SIZE}, even while frozen."),
         false => "Instances borrow a connection for each query.".to_owned(),

@@ -61,10 +61,10 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     // A limit on retries can abandon a job between its payment and its mails.
     claims.extend((settings.retries == RetryPolicy::Unlimited).then(|| of(EmailedAtLeastOnce)));
     claims.push(of(ReplayMatchesHistory));
-    if settings.can_jobs_end_in_time() {
+    if settings.can_guarantee_completion() {
         claims.extend([EveryWorkflowEnds, PoisonJobIsolated, NoDuplicateEmailIfNoFault].map(of));
         // A client that has just given up waits for its think time before it sends a new request.
-        let bound = settings.recovery_time_bound() + settings.think * 2;
+        let bound = settings.max_client_recovery_time() + settings.think * 2;
         claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims

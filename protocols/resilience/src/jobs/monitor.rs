@@ -67,8 +67,8 @@ fn email_recipient_bit(call: Activity) -> u8 {
 impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
-            is_completion_deadline_achievable: settings.can_jobs_end_in_time(),
-            max_job_completion_time: settings.recovery_time_bound(),
+            is_completion_deadline_achievable: settings.can_guarantee_completion(),
+            max_job_completion_time: settings.max_client_recovery_time(),
             max_deliveries: settings.deliveries,
             emails_per_job: settings.mails,
             ..Self::default()
@@ -172,8 +172,8 @@ impl sim::Monitor<JobsLab> for Monitor {
 
     /// Keeps the most lenient bounds, because open workflows may have started under the previous settings.
     fn set(&mut self, settings: &Settings) {
-        self.is_completion_deadline_achievable &= settings.can_jobs_end_in_time();
-        self.max_job_completion_time = self.max_job_completion_time.max(settings.recovery_time_bound());
+        self.is_completion_deadline_achievable &= settings.can_guarantee_completion();
+        self.max_job_completion_time = self.max_job_completion_time.max(settings.max_client_recovery_time());
         self.max_deliveries = self.max_deliveries.max(settings.deliveries);
     }
 

@@ -66,16 +66,18 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("mailed at least once", "At-least-once email", "Email never sent")
         .with_alias("at-least-once-email"),
     // Coverage goals
-    Name::goal("a payment is tried again", "A payment is deduplicated").with_alias("payment-deduplicated"),
-    Name::goal("two workers do the same step", "Two workers run the same activity")
+    Name::coverage("a payment is tried again", "A payment is deduplicated")
+        .with_alias("payment-deduplicated"),
+    Name::coverage("two workers do the same step", "Two workers run the same activity")
         .with_alias("two-workers-run-same-activity"),
-    Name::goal("an answer comes too late", "A result arrives too late").with_alias("result-arrives-too-late"),
-    Name::goal("a mail is sent twice", "An email is sent twice").with_alias("email-sent-twice"),
-    Name::goal("a timer is overdue", "A timer is overdue"),
-    Name::goal("a job kills a worker", "A poison task crashes a worker")
+    Name::coverage("an answer comes too late", "A result arrives too late")
+        .with_alias("result-arrives-too-late"),
+    Name::coverage("a mail is sent twice", "An email is sent twice").with_alias("email-sent-twice"),
+    Name::coverage("a timer is overdue", "A timer is overdue"),
+    Name::coverage("a job kills a worker", "A poison task crashes a worker")
         .with_alias("poison-task-crashes-worker"),
-    Name::goal("a job is set aside", "A workflow is dead-lettered").with_alias("workflow-dead-lettered"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a job is set aside", "A workflow is dead-lettered").with_alias("workflow-dead-lettered"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("done", "Workflow throughput").with_alias("completed"),
     Name::measure("aside", "Dead-lettered workflows").with_alias("dead_lettered"),

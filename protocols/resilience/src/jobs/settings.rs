@@ -210,18 +210,18 @@ impl Settings {
     /// The time within which a client must get a response after all faults heal. It allows for tasks that were delivered to
     /// failed workers to time out. It also allows for an fsync that began during a disk fault and takes 100 times as long as
     /// usual.
-    pub fn recovery_time_bound(&self) -> Span {
+    pub fn max_client_recovery_time(&self) -> Span {
         let slowest_sync = Span::millis(500).max(self.sync_max * 100);
         let timeouts = self.timeout + self.resend;
         self.max_redelivery_time() + self.max_fault_free_job_duration() + timeouts + slowest_sync
     }
 
-    /// Whether these settings let every workflow end within [`Self::recovery_time_bound`] once faults have healed. The timeouts
+    /// Whether these settings let every workflow end within [`Self::max_client_recovery_time`] once faults have healed. The timeouts
     /// must be long enough never to expire for a healthy worker. There must also be enough workers for the load and for an
     /// occasional task that crashes its worker.
-    pub fn can_jobs_end_in_time(&self) -> bool {
+    pub fn can_guarantee_completion(&self) -> bool {
         let workers = u64::from(self.workers);
-        self.give_up >= self.recovery_time_bound()
+        self.give_up >= self.max_client_recovery_time()
             && self.hide >= self.max_round_trip() * 4
             && self.resend >= self.max_round_trip() * 2
             && self.max_queueing_delay() * 8 <= self.hide

@@ -17,7 +17,7 @@ const MAX_SHOWN_JOBS: usize = 8;
 pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJobStore, view: &mut ActorView) {
     match live {
         Some(Actor::Service(service)) => {
-            view.introduce(WORKFLOW_SERVICE_ROLE, "Workflow service: stores histories and assigns tasks");
+            view.set_heading(WORKFLOW_SERVICE_ROLE, "Workflow service: stores histories and assigns tasks");
             add_histories_to_view(service.store(), view);
         }
         Some(Actor::Worker(worker)) => fill_worker_view(worker, view),
@@ -26,7 +26,7 @@ pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJob
                 true => (PAYMENT_SERVICE_ROLE, "Payment service: deduplicates by idempotency key", "pays"),
                 false => (EMAIL_SERVICE_ROLE, "Email service: cannot detect duplicates", "mails"),
             };
-            view.introduce(role, headline);
+            view.set_heading(role, headline);
             add_ledger_to_view(tool.store(), fact, view);
         }
         Some(Actor::Client(client)) => {
@@ -54,11 +54,11 @@ fn add_histories_to_view(store: &DurableJobStore, view: &mut ActorView) {
 
 fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
     if !worker.is_process_running() {
-        view.introduce(CRASHED_WORKER_ROLE, "The worker process crashed and is restarting");
+        view.set_heading(CRASHED_WORKER_ROLE, "The worker process crashed and is restarting");
         view.badge = "crashed".to_owned();
         return;
     }
-    view.introduce(WORKER_ROLE, "Worker: runs workflow code and activities");
+    view.set_heading(WORKER_ROLE, "Worker: runs workflow code and activities");
     let text = worker.running_activities().map(|(job, task)| match (task.thinks, task.call) {
         (true, Activity::Mail(_)) => format!("the AI model is writing an email for “{job}”"),
         (true, _) => format!("the AI model is deciding whether to postpone order “{job}”"),
@@ -99,11 +99,11 @@ pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: 
 }
 
 fn pending_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
-    TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
+    TableEntry::new(text).with_emphasis(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
 fn error_highlighted_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
-    TableEntry::new(text).emphasised(Emphasis::Divergent).with_tooltip(tooltip)
+    TableEntry::new(text).with_emphasis(Emphasis::Divergent).with_tooltip(tooltip)
 }
 
 /// A table of each workflow's recorded history and status, beside the payments and emails that really happened.
@@ -131,7 +131,7 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let total: u32 = sent.sum();
-        let mails = (total > 0).then(|| TableEntry::new(total.to_string()).emphasised(tone));
+        let mails = (total > 0).then(|| TableEntry::new(total.to_string()).with_emphasis(tone));
         TableRow::with_label(None, id, [history, status, payments, mails.unwrap_or_default()])
     };
     let store = cluster.latest_durable_state(WORKFLOW_SERVICE_NODE, Actor::store);
@@ -145,7 +145,9 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
 /// dead-lettered, or if its task is lost or assigned to a worker that is down.
 fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> TableEntry {
     match job.outcome() {
-        Some(WorkflowOutcome::Completed) => return TableEntry::new("completed").emphasised(Emphasis::Faint),
+        Some(WorkflowOutcome::Completed) => {
+            return TableEntry::new("completed").with_emphasis(Emphasis::Faint);
+        }
         Some(end) => return error_highlighted_entry("dead-lettered", format!("the workflow {end}")),
         None => {}
     }
@@ -174,7 +176,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
             .with_tooltip("the task did not finish and will be redelivered after a backoff"),
         Some(TaskState::Queued) => TableEntry::new(format!("{task}: queued")),
         None if job.pending_task() == PendingTask::NoTask => TableEntry::default(),
-        None => TableEntry::new("service down").emphasised(Emphasis::Faint),
+        None => TableEntry::new("service down").with_emphasis(Emphasis::Faint),
     }
 }
 

@@ -25,8 +25,8 @@ const TIMELINE_MIN_MAX_DURATION: [Span; 2] = [Span::secs(1), Span::secs(2)];
 enum WorkflowProblem {
     /// This activity took effect more than once.
     RepeatedActivity(Activity),
-    /// On replay, the workflow code called the activity `called` at a point where the history has the activity `recorded`.
-    ReplayMismatch { recorded: Activity, called: Activity },
+    /// On replay, the workflow code called the activity `replay_call` at a point where the history has the activity `recorded`.
+    ReplayMismatch { recorded: Activity, replay_call: Activity },
     /// The workflow keeps crashing workers.
     PoisonJob,
     /// The workflow was dead-lettered although it took a payment.
@@ -61,7 +61,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
         focused_job_problem: None,
         focused_job_problem_at: past.now(),
     };
-    let is_empty = scene.choose_focused_job(past).is_none();
+    let is_empty = scene.try_choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
     panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
     Whiteboard { panels }
@@ -86,7 +86,7 @@ fn grid_row(heading: &str, cells: Vec<Option<DiagramItem>>) -> GridRow {
 impl WorkflowWhiteboard<'_> {
     /// Chooses the workflow to show in detail: one with a problem, or else the oldest open one, or else the newest. Stores the
     /// choice in `self`, and returns `None` if there is no workflow to show.
-    fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
+    fn try_choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
         let is = |guarantee| violation.is_some_and(|violation| violation.id == guarantee);
         let is_duplicate = is(Invariant::NoDuplicateEmailIfNoFault.name());
@@ -97,7 +97,9 @@ impl WorkflowWhiteboard<'_> {
                 _ if at < violation?.at && (is_duplicate || is_unsent) => return None,
                 Fact::Pays { job, times: 2.. } => (job, RepeatedActivity(Activity::Pay)),
                 Fact::Mails { job, whom, times: 2.. } if is_duplicate => (job, RepeatedActivity(whom)),
-                Fact::Stops { job, recorded, asks: called } => (job, ReplayMismatch { recorded, called }),
+                Fact::Stops { job, recorded, asks: called } => {
+                    (job, ReplayMismatch { recorded, replay_call: called })
+                }
                 Fact::Ends { end: WorkflowOutcome::Completed, .. } => return None,
                 Fact::Ends { job, .. } if is_paid(job) => (job, DeadLetteredAfterPayment),
                 _ => return None,
@@ -190,7 +192,7 @@ impl WorkflowWhiteboard<'_> {
         let mut cells: Vec<_> = replayed.collect();
         let new_call = |call| activity_cell(call, "new call", InTransition);
         match (self.focused_job_problem, self.pending_task()) {
-            (Some(ReplayMismatch { recorded, called }), _) => {
+            (Some(ReplayMismatch { recorded, replay_call: called }), _) => {
                 cells.truncate(steps.iter().position(|(call, _)| *call == recorded).unwrap_or(steps.len()));
                 cells.push(activity_cell(called, "mismatch", Violation));
             }
@@ -249,7 +251,7 @@ impl WorkflowWhiteboard<'_> {
             RepeatedActivity(call) => {
                 format!("ran “{call}” again without any fault, because its task was redelivered too early")
             }
-            ReplayMismatch { recorded, called } => {
+            ReplayMismatch { recorded, replay_call: called } => {
                 let is_newer =
                     self.cluster.settings.potholes.deploy_over && self.store.workflow_code_version() > 1;
                 let code = if is_newer { "the newly deployed code" } else { "the code" };

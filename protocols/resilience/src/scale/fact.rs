@@ -18,7 +18,7 @@ pub enum NodeRole {
 }
 
 impl NodeRole {
-    pub fn display_role(self) -> Role {
+    pub fn to_display_role(self) -> Role {
         let (rank, label) = match self {
             NodeRole::Leader => (RoleCategory::Leader, "leader"),
             NodeRole::Follower => (RoleCategory::Follower, "follower"),
@@ -34,9 +34,9 @@ impl NodeRole {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    #[says("{me} starts as {} {}", if *part == NodeRole::Follower { "a" } else { "the" }, DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, part.display_role().label))]
-    #[values(part.display_role().label)]
-    #[role(part.display_role())]
+    #[says("{me} starts as {} {}", if *part == NodeRole::Follower { "a" } else { "the" }, DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, part.to_display_role().label))]
+    #[values(part.to_display_role().label)]
+    #[role(part.to_display_role())]
     Serves { part: NodeRole },
     #[says("{me} spent {own} % of the last second on orders and reads, and {others} % on coordination")]
     Busy { own: u64, others: u64, orders: u32, reads: u32 },

@@ -8,7 +8,7 @@ pub struct GroupCommitJournal {
     /// For each write that is not durable yet, the log's length at the time of that write.
     log_length_per_unsynced_write: VecDeque<u64>,
     /// How far the disk has been synced, as (the number of writes synced since startup, the log's length after the last of them).
-    synced_position: (u64, u64),
+    synced_writes_and_len: (u64, u64),
     /// The fsync in progress, and the number of writes that it covers.
     sync_in_flight: Option<(SyncId, u64)>,
     /// Outgoing messages that are waiting for an fsync, as (write count, recipient, message). Each is sent once the total number
@@ -19,12 +19,12 @@ pub struct GroupCommitJournal {
 impl GroupCommitJournal {
     /// Creates the journal for a disk that holds a log of length `log_length`.
     pub fn new(log_length: u64) -> Self {
-        Self { synced_position: (0, log_length), ..Self::default() }
+        Self { synced_writes_and_len: (0, log_length), ..Self::default() }
     }
 
     /// Returns how many log entries have been synced to disk. The result is valid only for a log that is never truncated.
     pub fn durable_log_length(&self) -> u64 {
-        self.synced_position.1
+        self.synced_writes_and_len.1
     }
 
     /// Buffers a write, after which the log has length `log_length`. The caller must then call [`GroupCommitJournal::start_sync_if_idle`].
@@ -53,9 +53,9 @@ impl GroupCommitJournal {
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         let Some((_, count)) = self.sync_in_flight.take_if(|(id, _)| *id == sync) else { return };
         for log_length in self.log_length_per_unsynced_write.drain(..count as usize) {
-            self.synced_position = (self.synced_position.0 + 1, log_length);
+            self.synced_writes_and_len = (self.synced_writes_and_len.0 + 1, log_length);
         }
-        let durable = self.synced_position.0;
+        let durable = self.synced_writes_and_len.0;
         while let Some((_, to, message)) = self.messages_awaiting_sync.pop_front_if(|held| held.0 <= durable)
         {
             context.send(to, message);
@@ -68,7 +68,7 @@ impl GroupCommitJournal {
         if self.log_length_per_unsynced_write.is_empty() {
             return context.send(to, message);
         }
-        let writes = self.synced_position.0 + self.log_length_per_unsynced_write.len() as u64;
+        let writes = self.synced_writes_and_len.0 + self.log_length_per_unsynced_write.len() as u64;
         self.messages_awaiting_sync.push_back((writes, to, message));
     }
 }

@@ -54,17 +54,17 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("growth stops nobody", "Safe scale-out", "Outage after adding a server")
         .with_alias("safe-scale-out"),
     // Coverage goals
-    Name::goal("one server more, and fewer orders", "Adding a server lowers throughput")
+    Name::coverage("one server more, and fewer orders", "Adding a server lowers throughput")
         .with_alias("adding-server-lowers-throughput"),
-    Name::goal("several orders share a sync", "Several orders share an fsync")
+    Name::coverage("several orders share a sync", "Several orders share an fsync")
         .with_alias("several-orders-share-fsync"),
-    Name::goal("a read waits for its server", "A read waits for a lagging server")
+    Name::coverage("a read waits for its server", "A read waits for a lagging server")
         .with_alias("read-waits-for-lagging-server"),
-    Name::goal("the leader goes on from its log", "The leader recovers its log")
+    Name::coverage("the leader goes on from its log", "The leader recovers its log")
         .with_alias("leader-recovers-log"),
-    Name::goal("what the leader has lost is dropped", "A follower truncates its log")
+    Name::coverage("what the leader has lost is dropped", "A follower truncates its log")
         .with_alias("follower-truncates-log"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     // Measures
     Name::measure("orders", "Order throughput"),
     Name::measure("reads", "Read throughput"),

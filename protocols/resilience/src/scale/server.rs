@@ -306,7 +306,7 @@ impl Server {
 
     /// Sends a follower its unsent entries, as far as the pipeline window allows.
     fn replicate_to(&mut self, server: ActorId, context: &mut Context<'_>) {
-        let (batch, window, resend) = context.settings().replication_params();
+        let (batch, window, resend) = context.settings().batch_window_timeout();
         let Some(leader) = &mut self.leader_state else { return };
         let (life, committed) = (leader.incarnation, self.commit_index);
         let Some(peer) = leader.followers.get_mut(&server) else { return };

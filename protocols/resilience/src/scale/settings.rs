@@ -166,7 +166,7 @@ impl Settings {
 
     /// Returns `(maximum entries per append, maximum unacknowledged appends per follower, retransmission timeout)`. The first is
     /// always 1 if the planted bug `sync_each` is enabled.
-    pub fn replication_params(&self) -> (u64, u64, Span) {
+    pub fn batch_window_timeout(&self) -> (u64, u64, Span) {
         let batch = if self.potholes.sync_each { 1 } else { self.batch };
         (batch, self.window, self.resend)
     }

@@ -34,7 +34,7 @@ impl UtilisationMeter {
     }
 
     /// The totals of the last complete second.
-    pub fn last_second_totals(&self) -> CpuTimeTotals {
+    pub fn last_second_cpu_totals(&self) -> CpuTimeTotals {
         self.last_second_totals
     }
 

@@ -20,7 +20,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
         view.add_field_if_some("looked", "latest read latency (ms)", lookup, "");
     }
     let (Some(part), Some(meter)) = (node_role(actor), actor.utilisation_meter()) else { return };
-    let done = meter.last_second_totals();
+    let done = meter.last_second_cpu_totals();
     let headline = match part {
         NodeRole::Leader => "Leader: accepts orders and replicates them",
         NodeRole::Follower if done.reads > 0 => "Follower: replicates the log and serves reads",
@@ -31,7 +31,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
         NodeRole::Service(OrderStep::ChargeClient) => "Payment service: charges the client",
         NodeRole::Service(OrderStep::RecordOrder) => "Order service: records completed orders",
     };
-    view.introduce(part.display_role(), headline);
+    view.set_heading(part.to_display_role(), headline);
     let (own, others) = done.client_vs_coordination_percent();
     // Work that started within the second may have run past its end.
     let busy = (own + others).min(100);
@@ -68,7 +68,7 @@ fn short_role_title(role: NodeRole) -> &'static str {
         NodeRole::Service(OrderStep::LookUpPrice) => "pricing",
         NodeRole::Service(OrderStep::ReserveItems) => "inventory",
         NodeRole::Service(OrderStep::RecordOrder) => "orders",
-        _ => role.display_role().label,
+        _ => role.to_display_role().label,
     }
 }
 
@@ -80,7 +80,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, ScalingLab>) -> Vec<StatePanel>
 
 fn throughput_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let actors = || cluster.actors.iter().filter_map(|(_, actor, _)| *actor);
-    let totals = |actor: &Actor| Some(actor.utilisation_meter()?.last_second_totals());
+    let totals = |actor: &Actor| Some(actor.utilisation_meter()?.last_second_cpu_totals());
     let first = actors().next().and_then(totals).map_or(0, |done| done.orders);
     let reads: u32 = actors().filter_map(totals).map(|done| done.reads).sum();
     let took = || cluster.running(Actor::client).filter_map(|(_, client)| client.memory.last_order_latency);
@@ -98,7 +98,7 @@ fn throughput_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
 fn utilisation_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::utilisation_meter).map(|(node, meter, _)| {
         let (own, others) =
-            meter.map_or((0, 0), |meter| meter.last_second_totals().client_vs_coordination_percent());
+            meter.map_or((0, 0), |meter| meter.last_second_cpu_totals().client_vs_coordination_percent());
         let name =
             format!("{node} {}", cluster.actor_state(node).and_then(node_role).map_or("", short_role_title));
         let parts = [(own as f64, Emphasis::Plain), (others as f64, Emphasis::InTransition)];

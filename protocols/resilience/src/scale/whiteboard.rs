@@ -22,7 +22,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
         Architecture::Monolith => throughput_panel(cluster, &recent, &facts),
         Architecture::Microservices => call_chain_panel(cluster, &recent),
     };
-    let last = overcharge_panel(cluster.settings, members, &facts)
+    let last = overbilling_panel(cluster.settings, members, &facts)
         .unwrap_or_else(|| latency_panel(cluster.settings, &recent, &facts));
     Whiteboard { panels: vec![first, utilisation_panel(cluster, members), last] }
 }
@@ -40,7 +40,7 @@ fn cluster_members(cluster: &Cluster<'_>) -> ServerSet {
 
 /// Returns the node's processing time and request counts for the last complete second, or `None` if it is down.
 fn node_load_last_second(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
-    Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_totals())
+    Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_cpu_totals())
 }
 
 fn node_label(node: ActorId, settings: &Settings) -> String {
@@ -95,7 +95,7 @@ fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFa
 /// Returns the theoretical maximum `[orders per second, reads per second]` for a monolith with `servers` servers, as limited by
 /// processing time and fsync latency.
 fn max_monolith_ops_per_second(settings: &Settings, servers: f64) -> [f64; 2] {
-    let batch = settings.replication_params().0.min(settings.clients.max(1).into()) as f64;
+    let batch = settings.batch_window_timeout().0.min(settings.clients.max(1).into()) as f64;
     let replication = 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
     let per_order = settings.order_processing_time().seconds() + replication;
     let mean_sync = (settings.sync_min + settings.sync_max).seconds() / 2.0;
@@ -193,14 +193,14 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
     let problem = format!(
         "With one thread per peer, every server needs {needed} threads but may have only {limit}, so all reject requests."
     );
-    Panel::new("CPU use in the last second", Diagram::Meters(members.iter().map(meter).collect()))
+    Panel::new("CPU use in the last second", Diagram::MeterBars(members.iter().map(meter).collect()))
         .with_violation_note(is_out.then_some(problem))
         .with_note("Grey: orders and reads. Coloured: coordination.", ItemStyle::Faint)
 }
 
 /// Builds the panel that explains the latest order for which a client was charged too much money. It lists each charging node's
 /// code version (old or new) and the amount that it bills. Returns `None` if `facts` has no such order.
-fn overcharge_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<'_>) -> Option<Panel> {
+fn overbilling_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts<'_>) -> Option<Panel> {
     let (culprit, client, coins, owed) = facts.iter().rev().find_map(|&(_, node, fact)| match *fact {
         Fact::Overcharges { client, coins, owed } => Some((node, client, coins, owed)),
         _ => None,

@@ -86,7 +86,7 @@ struct ViolatingRun {
 
 /// How many failing runs are selected for shrinking by each of two criteria. The first number is for the runs with the fewest
 /// commands. The second is for those of the remaining runs whose violation comes earliest.
-const SMALLEST_AND_EARLIEST_SHRINK_QUOTAS: [usize; 2] = [4, 2];
+const FAILURE_SHRINK_QUOTAS: [usize; 2] = [4, 2];
 /// How many of the smallest shrunk failures are shrunk further by trying other seeds.
 const MAX_FAILURES_TRYING_OTHER_SEEDS: usize = 2;
 /// The total number of events that shrinking may simulate before the search stops starting new shrinkers. It is scaled down for
@@ -165,12 +165,12 @@ impl FailureSearch {
         !self.is_shrinking()
             && self
                 .totals_that_start_shrinking
-                .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
+                .is_none_or(|(runs, _)| self.runs_counted_toward_limit() + in_progress < runs)
     }
 
     /// The number of finished runs to compare with the run limit in `totals_that_start_shrinking`. If `prefers_generated_runs` is
     /// set, only runs from the [`CandidateRunGenerator`] count.
-    fn runs_toward_post_failure_limit(&self) -> u64 {
+    fn runs_counted_toward_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
     }
 
@@ -199,7 +199,7 @@ impl FailureSearch {
                 let made = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 0 };
                 self.first_failure.get_or_insert_with(|| (run.clone(), broken.clone(), made));
                 let limit = (
-                    2 * self.runs_toward_post_failure_limit() + EXTRA_RUNS_AFTER_FAILURE,
+                    2 * self.runs_counted_toward_limit() + EXTRA_RUNS_AFTER_FAILURE,
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
                 self.totals_that_start_shrinking.get_or_insert(limit);
@@ -211,7 +211,7 @@ impl FailureSearch {
                 });
             }
             if self.totals_that_start_shrinking.is_some_and(|(runs, events)| {
-                self.runs_toward_post_failure_limit() >= runs || self.simulated_event_count >= events
+                self.runs_counted_toward_limit() >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
             }
@@ -238,10 +238,10 @@ impl FailureSearch {
             failures.retain(|failure| failure.is_generated_run);
         }
         sort_failures(&mut failures, &size);
-        let mut others = failures.split_off(failures.len().min(SMALLEST_AND_EARLIEST_SHRINK_QUOTAS[0]));
+        let mut others = failures.split_off(failures.len().min(FAILURE_SHRINK_QUOTAS[0]));
         // A failure with few commands may need many requests, where one more fault would have needed none.
         sort_failures(&mut others, &|_| 0);
-        failures.extend(others.into_iter().take(SMALLEST_AND_EARLIEST_SHRINK_QUOTAS[1]));
+        failures.extend(others.into_iter().take(FAILURE_SHRINK_QUOTAS[1]));
         self.failures_to_shrink =
             failures.into_iter().rev().map(|failure| (failure.run, failure.violation)).collect();
         self.start_next_shrinker();
@@ -271,7 +271,7 @@ impl FailureSearch {
     /// Simulates about `max_events` more events on the calling thread. Returns whether the search is done.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         if self.current_shrinker.is_some() {
-            return self.advance_shrinking(max_events);
+            return self.poll_shrinking_done(max_events);
         }
         if let Some(mut job) = self.current_job.take().or_else(|| self.next_job()) {
             if job.advance_and_check_done(max_events) {
@@ -283,7 +283,7 @@ impl FailureSearch {
         self.is_done()
     }
 
-    fn advance_shrinking(&mut self, max_events: u64) -> bool {
+    fn poll_shrinking_done(&mut self, max_events: u64) -> bool {
         let Some(mut shrink) = self.current_shrinker.take() else { return self.is_done() };
         let before = shrink.simulated_event_count();
         let is_done = shrink.advance_and_check_done(max_events);
@@ -327,7 +327,7 @@ impl FailureSearch {
     }
 
     /// Returns the number of runs tried so far, and the total number of events simulated in them.
-    pub fn run_and_event_counts(&self) -> (u64, u64) {
+    pub fn total_runs_and_events(&self) -> (u64, u64) {
         (self.recorded_job_count, self.simulated_event_count)
     }
 

@@ -33,7 +33,7 @@ pub(super) enum JobPlan {
 /// The plan for an exploration: a run that continues from a branch point while an adversary injects faults, after which all
 /// faults are healed.
 pub(super) struct ExplorationPlan {
-    pub start_point: Arc<BranchPoint>,
+    pub branch_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
     pub rng: KeyedRng,
     /// How long the adversary keeps injecting faults after the branch point, in simulated time.
@@ -92,7 +92,7 @@ pub struct SearchJobResult {
 /// later.
 pub(super) struct ExplorationRecord {
     pub run: Run,
-    pub start_point: Arc<BranchPoint>,
+    pub branch_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
     pub visited_states: Vec<NovelStateVisit>,
 }
@@ -127,8 +127,8 @@ impl SearchJob {
                 JobPlan::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
                     ExecutionUntilViolation::new(hunt.candidate_run(*number), self.goal),
                 ),
-                JobPlan::SingleFault(SingleFaultCandidate { start_point, .. })
-                | JobPlan::AdversarialExploration(ExplorationPlan { start_point, .. }) => {
+                JobPlan::SingleFault(SingleFaultCandidate { branch_point: start_point, .. })
+                | JobPlan::AdversarialExploration(ExplorationPlan { branch_point: start_point, .. }) => {
                     SearchJobPhase::ReplayingToBranchPoint(start_point.resume_from_nearest_snapshot())
                 }
             },
@@ -154,21 +154,21 @@ impl SearchJob {
     fn replay_to_branch_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
         match &self.plan {
             JobPlan::SingleFault(fault)
-                if fault.start_point.replay_towards_branch_point(&mut execution, max_events) =>
+                if fault.branch_point.replay_towards_branch_point(&mut execution, max_events) =>
             {
                 self.events_before_branch_point = execution.event_count().0;
                 execution.add_commands(fault.commands.clone());
                 SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
             }
             JobPlan::AdversarialExploration(plan)
-                if plan.start_point.replay_towards_branch_point(&mut execution, max_events) =>
+                if plan.branch_point.replay_towards_branch_point(&mut execution, max_events) =>
             {
                 self.events_before_branch_point = execution.event_count().0;
                 let (start_point, adversary_policy_seed) =
-                    (Arc::clone(&plan.start_point), plan.adversary_policy_seed);
+                    (Arc::clone(&plan.branch_point), plan.adversary_policy_seed);
                 self.result.exploration_record = Some(ExplorationRecord {
                     run: start_point.run.clone(),
-                    start_point,
+                    branch_point: start_point,
                     adversary_policy_seed,
                     visited_states: Vec::new(),
                 });
@@ -208,7 +208,7 @@ impl SearchJob {
             let is_spent = execution.event_count().0 - self.events_before_branch_point
                 > MAX_EVENTS_PER_ADVERSARY_RUN
                 || execution.run().commands.len() > MAX_EXPLORATION_COMMANDS;
-            if is_spent || execution.advance_to(RunPosition::end_of(*faults_end_at), 1) {
+            if is_spent || execution.poll_reached(RunPosition::end_of(*faults_end_at), 1) {
                 explored.run = execution.run().clone();
                 let heal = TimedCommand::new(execution.position_for_new_command(), Command::Heal(Vec::new()));
                 execution.add_commands(vec![heal]);
@@ -219,7 +219,7 @@ impl SearchJob {
                 ));
             }
             let (run_position, triggers) =
-                (execution.world().moment(), trigger_watcher.poll_triggers(execution));
+                (execution.simulation().moment(), trigger_watcher.poll_triggers(execution));
             if run_position.at >= *next_state_sample_at
                 || triggers.iter().any(|trigger| !trigger.is_routine && trigger.actor.is_node())
             {

@@ -52,11 +52,11 @@ pub enum SearchGoal {
 
 /// A name that is neither a guarantee the lab claims nor one of its invariants.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the lab “{lab}” has no guarantee called “{name}”. Choose one of {known}, or “any”")]
+#[error("the lab “{lab}” has no guarantee called “{name}”. Choose one of {valid_names}, or “any”")]
 pub struct UnknownGoalError {
     lab: &'static str,
     name: String,
-    known: String,
+    valid_names: String,
 }
 
 impl SearchGoal {
@@ -91,7 +91,7 @@ impl SearchGoal {
             }
         }
         let name = name.chars().take(60).collect();
-        Err(UnknownGoalError { lab: lab.about().id, name, known: known.join(", ") })
+        Err(UnknownGoalError { lab: lab.about().id, name, valid_names: known.join(", ") })
     }
 
     /// Returns the goal's display name, such as "Linearizability", or "any guarantee" for [`SearchGoal::AnyViolation`].
@@ -309,8 +309,9 @@ fn first_invariant_violation(
         SearchGoal::Guarantee(_) => false,
     };
     let broken = |at: usize| Some((at, execution.invariant_statuses().get(at)?.broken.clone()?));
-    let counts =
-        |at: usize, event: EventId| execution.is_violation_a_failure(run.lab().invariants()[at].name, event);
+    let counts = |at: usize, event: EventId| {
+        execution.violation_counts_as_failure(run.lab().invariants()[at].name, event)
+    };
     let first = (0..run.lab().invariants().len())
         .filter(wanted)
         .filter_map(broken)

@@ -8,7 +8,7 @@ use crate::report::RunExecution;
 use sim::compare::FieldComparison;
 use sim::ids::ActorId;
 use sim::ordered::SortedSet;
-use sim::random::mix_word;
+use sim::random::mix_u64;
 use sim::view::ActorView;
 
 /// The maximum number of nodes whose states are compared pairwise to extract features.
@@ -32,7 +32,7 @@ impl FeatureExtractor {
     /// pair if the run has produced the same result before. Each feature is a hash of a few of the comparisons, such as "higher
     /// term but shorter log".
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
-        let (run, world) = (execution.run(), execution.world());
+        let (run, world) = (execution.run(), execution.simulation());
         let nodes = run.lab().population(&run.parameters).nodes.min(MAX_NODES_COMPARED_FOR_NOVELTY);
         let (mut features, mut view) = (Vec::new(), None);
         for first in (1..=nodes).map(ActorId::node) {
@@ -47,7 +47,7 @@ impl FeatureExtractor {
                 relations.truncate(MAX_COMPARED_FIELDS);
                 let hash = relations
                     .iter()
-                    .fold(0, |hash, (field, relation)| mix_word(mix_word(hash, *field), *relation as u64));
+                    .fold(0, |hash, (field, relation)| mix_u64(mix_u64(hash, *field), *relation as u64));
                 if self.seen_node_comparison_hashes.insert(hash) {
                     add_features_from_field_comparisons(&relations, &mut features);
                 }
@@ -77,7 +77,7 @@ fn compare_inspector_fields(first: &ActorView, second: &ActorView) -> Vec<(u64, 
 fn add_features_from_field_comparisons(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
     let hashed = |(field, relation): &(u64, FieldComparison)| {
         [*relation, relation.reverse()]
-            .map(|relation| sim::random::finalize_hash(mix_word(*field, relation as u64)))
+            .map(|relation| sim::random::finalize_hash(mix_u64(*field, relation as u64)))
     };
     let join = |a: [u64; 2], b: [u64; 2]| [a[0].wrapping_add(b[0]), a[1].wrapping_add(b[1])];
     let hashes: Vec<[u64; 2]> = relations.iter().map(hashed).collect();

@@ -56,7 +56,7 @@ impl BranchPoint {
     /// Replays `execution`, which must come from [`BranchPoint::resume_from_nearest_snapshot`], for about `max_events`
     /// more events. Returns true once it has reached this branch point, whose state is then cached.
     pub fn replay_towards_branch_point(&self, execution: &mut RunExecution, max_events: u64) -> bool {
-        if !execution.advance_to(self.at, max_events) {
+        if !execution.poll_reached(self.at, max_events) {
             return false;
         }
         let mut source = self.lock_state_source();

@@ -134,8 +134,12 @@ impl SearchJobPlanner {
         self.single_fault_coverage.tried_fault_count += u64::from(strategy == SearchStrategy::SingleFault);
         self.single_fault_coverage.total_fault_count += base_run_single_faults.len() as u64;
         self.untried_single_faults.extend(base_run_single_faults);
-        if let Some(ExplorationRecord { run, start_point, adversary_policy_seed, mut visited_states }) =
-            exploration_record
+        if let Some(ExplorationRecord {
+            run,
+            branch_point: start_point,
+            adversary_policy_seed,
+            mut visited_states,
+        }) = exploration_record
         {
             let own = &self.candidate_generator.base_run.commands;
             // A branch from the very end of a run would have nothing left to do.
@@ -225,7 +229,7 @@ impl SearchJobPlanner {
             Span::millis(rng.random_between(adversary_active_duration / 3, adversary_active_duration));
         let workload_duration_after_heal = Span::millis(pick_random(&[0, 0, 1_500], &mut rng));
         ExplorationPlan {
-            start_point,
+            branch_point: start_point,
             adversary_policy_seed,
             rng,
             adversary_active_duration,

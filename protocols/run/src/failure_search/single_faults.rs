@@ -21,7 +21,7 @@ const DEFAULT_FAULT_DURATION: Span = Span::millis(1_000);
 
 /// One fault to inject into the base run: its commands, and an earlier point of the run to resume from.
 pub(super) struct SingleFaultCandidate {
-    pub start_point: Arc<BranchPoint>,
+    pub branch_point: Arc<BranchPoint>,
     pub commands: Vec<TimedCommand>,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCan
             faults.extend(
                 classes
                     .contains(&class)
-                    .then(|| SingleFaultCandidate { start_point: Arc::clone(&origin), commands }),
+                    .then(|| SingleFaultCandidate { branch_point: Arc::clone(&origin), commands }),
             );
         };
         for who in (1..=nodes).map(ActorId::node).map(ActorSelector::Actor) {
@@ -112,8 +112,8 @@ mod tests {
         base.poll_run_ended(u64::MAX);
         assert!(base.event_count().0 > EVENTS_PER_KEYFRAME);
         for fault in list_single_faults(&base).into_iter().take(testkit::pick_by_test_depth(60, usize::MAX)) {
-            let mut fork = fault.start_point.resume_from_nearest_snapshot();
-            assert!(fault.start_point.replay_towards_branch_point(&mut fork, u64::MAX));
+            let mut fork = fault.branch_point.resume_from_nearest_snapshot();
+            assert!(fault.branch_point.replay_towards_branch_point(&mut fork, u64::MAX));
             fork.add_commands(fault.commands.clone());
             fork.poll_run_ended(u64::MAX);
             assert!(!fork.trace().story.marks[0].nothing_to_do, "{}", fault.commands[0]);

@@ -3,7 +3,7 @@
 use crate::report::RunExecution;
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
-use sim::random::mix_word;
+use sim::random::mix_u64;
 use sim::time::{Span, Time};
 use sim::timeline_data::TimelineActorState;
 
@@ -77,11 +77,11 @@ impl TriggerWatcher {
     pub fn poll_triggers(&mut self, execution: &RunExecution) -> Vec<FaultTrigger> {
         let (trace, now, mut triggers) = (execution.trace(), execution.now(), Vec::new());
         let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {
-            let kind = mix_word(activity as u64, sim::digest::hash_of(name));
+            let kind = mix_u64(activity as u64, sim::digest::hash_of(name));
             let previous = self.last_trigger_times.insert((actor, kind), now);
             let is_routine = previous.is_some_and(|previous| now < previous + RECENT_REPEAT_WINDOW);
             triggers.push(FaultTrigger {
-                activity_kind_hash: mix_word(kind, is_routine.into()),
+                activity_kind_hash: mix_u64(kind, is_routine.into()),
                 actor,
                 is_routine,
                 sent_message,
@@ -97,7 +97,7 @@ impl TriggerWatcher {
             {
                 add(TriggeringActivityKind::ChangesRole, role.label, node, None);
             }
-            let unsynced = execution.world().unsynced_writes(node);
+            let unsynced = execution.simulation().unsynced_writes(node);
             if unsynced > self.unsynced_write_counts.insert(node, unsynced).unwrap_or(0) {
                 add(TriggeringActivityKind::StartsDiskSync, "", node, None);
             }

@@ -97,7 +97,7 @@ impl EmpiricalDistribution {
 }
 
 /// Computes a summary statistic. Returns `None` if `values` is empty or the result depends on a non-finite value.
-pub fn summarize(values: &[f64], statistic: Statistic) -> Option<f64> {
+pub fn compute_statistic(values: &[f64], statistic: Statistic) -> Option<f64> {
     match statistic {
         // Sum in the given order, so that the floating-point result does not depend on which thread produced each
         // value.

@@ -641,7 +641,7 @@ impl FigureComputation {
                     let point = |(point, place): (usize, &SweptValue)| {
                         Some((
                             place.0,
-                            distribution::summarize(&self.measurements_at(setting, point), summary)?,
+                            distribution::compute_statistic(&self.measurements_at(setting, point), summary)?,
                         ))
                     };
                     let mut points: Vec<_> = swept_values.iter().enumerate().filter_map(point).collect();

@@ -189,7 +189,7 @@ impl Playback {
     }
 
     /// Applies a `name=value` assignment. A parameter that can change during a run is set by a command at the moment
-    /// shown. Any other restarts the run on a new branch, and [`Playback::advance_pending_work`] returns to this moment.
+    /// shown. Any other restarts the run on a new branch, and [`Playback::advance_seek_and_checks`] returns to this moment.
     ///
     /// # Errors
     /// Fails if the parameter is unknown or the value is invalid.
@@ -229,7 +229,7 @@ impl Playback {
     // --- editing ---
 
     /// Replaces the run's commands, as an undoable edit. What was simulated before the first changed command is reused. Call
-    /// [`Playback::advance_pending_work`] to get back to the current playback position.
+    /// [`Playback::advance_seek_and_checks`] to get back to the current playback position.
     pub fn set_commands(&mut self, commands: Vec<TimedCommand>) {
         self.replace_commands_with_undo_label(commands, "edit the commands");
     }
@@ -238,7 +238,7 @@ impl Playback {
         commands.truncate(MAX_COMMANDS);
         let mut run = self.run.clone();
         run.commands = commands;
-        run.resolve_aliases();
+        run.resolve_command_aliases();
         run.sort_commands();
         if run != self.run {
             self.replace_run(run, label, false);
@@ -469,7 +469,7 @@ impl Playback {
 
     /// Reverts the last edit and returns its label, or `None` if there is nothing to undo. The edited run stays available as a
     /// branch. If the edit created that branch, the parent becomes current again, including its commands after the fork. Call
-    /// [`Playback::advance_pending_work`] to get back to the current playback position.
+    /// [`Playback::advance_seek_and_checks`] to get back to the current playback position.
     pub fn undo(&mut self) -> Option<String> {
         let mut edit = self.undo_stack.pop()?;
         if edit.created_branch.is_none() && !self.is_prefix_of_another_branch() {
@@ -604,7 +604,7 @@ impl Playback {
     }
 
     /// Switches to the branch at `branch_index` and starts seeking to the moment that the user last saw there. Later calls to
-    /// [`Playback::advance_pending_work`] simulate the branch again, as far as it had been simulated before.
+    /// [`Playback::advance_seek_and_checks`] simulate the branch again, as far as it had been simulated before.
     pub fn switch_to_branch(&mut self, branch_index: usize) {
         if branch_index >= self.branches.len() || branch_index == self.current_branch_index {
             return;

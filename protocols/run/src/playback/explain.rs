@@ -19,7 +19,7 @@ impl Playback {
 
     /// The lab's own diagrams of its state at the current playback position, as shown in the Overview tab. Returns `None` if the
     /// lab draws none.
-    pub fn whiteboard(&self) -> Option<&Whiteboard> {
+    pub fn overview_diagrams(&self) -> Option<&Whiteboard> {
         let draw = || {
             let past = TraceSoFar::new(
                 &self.trace,

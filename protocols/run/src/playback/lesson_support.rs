@@ -17,7 +17,7 @@ impl Playback {
     }
 
     /// Opens `run` on a new branch called `name`, as an undoable edit, and starts seeking to `to`. Call
-    /// [`Playback::advance_pending_work`] to get there.
+    /// [`Playback::advance_seek_and_checks`] to get there.
     pub fn open_on_new_branch(&mut self, run: Run, to: RunPosition, name: &str) {
         if run != self.run {
             self.replace_run(run, name, true);

@@ -79,20 +79,20 @@ pub struct Playback {
     /// Whether the state on display still belongs to the run as it was before an edit. It is true from the edit until the seek in
     /// the edited run finishes.
     shown_state_predates_edit: bool,
-    /// The moment that [`Playback::advance_pending_work`] is seeking to, or `None` if no seek is in progress.
+    /// The moment that [`Playback::advance_seek_and_checks`] is seeking to, or `None` if no seek is in progress.
     seek_target: Option<RunPosition>,
-    /// The simulation that is partway through replaying to `seek_target`. It is kept here when [`Playback::advance_pending_work`]
+    /// The simulation that is partway through replaying to `seek_target`. It is kept here when [`Playback::advance_seek_and_checks`]
     /// reaches its event limit, so that the next call can resume it.
     seeking_simulation: Option<Box<dyn Running>>,
     /// The position that the current branch had been simulated to when the user last left it. After a switch back to the branch,
-    /// [`Playback::advance_pending_work`] simulates that far again.
+    /// [`Playback::advance_seek_and_checks`] simulates that far again.
     resimulation_target: RunPosition,
     /// The reason why the simulation cannot continue, if it has stopped.
     stop_reason: Option<Arc<str>>,
     max_events: u64,
     checker: LiveChecker,
     shown_moment_cache: ShownMomentCache,
-    counterfactual_searches: CounterfactualSearches,
+    violation_cause_searches: CounterfactualSearches,
     branches: Vec<TimelineBranch>,
     current_branch_index: usize,
     undo_stack: Vec<UndoEntry>,
@@ -169,7 +169,7 @@ impl Playback {
             max_events: DEFAULT_MAX_EVENTS,
             checker,
             shown_moment_cache: ShownMomentCache::default(),
-            counterfactual_searches: CounterfactualSearches::default(),
+            violation_cause_searches: CounterfactualSearches::default(),
             branches: vec![branch],
             current_branch_index: 0,
             undo_stack: Vec::new(),
@@ -183,7 +183,7 @@ impl Playback {
         playback
     }
 
-    /// Creates a playback for a parsed run and starts seeking to its saved moment. Call [`Playback::advance_pending_work`] to get
+    /// Creates a playback for a parsed run and starts seeking to its saved moment. Call [`Playback::advance_seek_and_checks`] to get
     /// there.
     pub fn open(opened: ParsedRun) -> Self {
         let ParsedRun { run, shown, digest, warning } = opened;
@@ -381,7 +381,7 @@ impl Playback {
     }
 
     /// The reason why the history cannot be checked, if there is one.
-    pub fn uncheckable_reason(&self) -> Option<String> {
+    pub fn uncheckable_history_reason(&self) -> Option<String> {
         self.checker.uncheckable_reason()
     }
 
@@ -463,7 +463,7 @@ impl Playback {
 
     /// Returns whether the named invariant is guaranteed at the moment shown, guaranteed only once the faults have healed, or not
     /// guaranteed. Use it for an invariant that has not been violated.
-    pub fn invariant_applicability(&self, invariant: &str) -> InvariantGuaranteeStatus {
+    pub fn invariant_guarantee_status(&self, invariant: &str) -> InvariantGuaranteeStatus {
         let dues = self.shown_moment_cache.invariant_applicability.get_or_init(|| {
             blame::invariant_guarantee_statuses_at(&self.run, &self.trace, self.shown_event_count())
         });
@@ -472,7 +472,7 @@ impl Playback {
     }
 
     /// The operations that violate the guarantee that [`Self::first_checked_guarantee_verdict`] reports on. Returns `None` unless
-    /// it is violated at the current playback position and [`Playback::advance_pending_work`] has found a counterexample.
+    /// it is violated at the current playback position and [`Playback::advance_seek_and_checks`] has found a counterexample.
     pub fn counterexample(&self) -> Option<&Counterexample> {
         let broken = matches!(self.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. });
         let evidence = self.shown_moment_cache.counterexample.get_or_init(|| {
@@ -510,13 +510,13 @@ impl Playback {
     /// alternative runs. Returns false when there is nothing left to search. [`Playback::counterexample`] and
     /// [`Playback::explain_event`] include each cause as soon as it is found.
     pub fn advance_counterfactual_searches(&mut self, max_events: u64) -> bool {
-        if self.counterfactual_searches.trace_version != self.trace_version {
-            self.counterfactual_searches = CounterfactualSearches {
+        if self.violation_cause_searches.trace_version != self.trace_version {
+            self.violation_cause_searches = CounterfactualSearches {
                 trace_version: self.trace_version,
                 ..CounterfactualSearches::default()
             };
         }
-        let mut search = match self.counterfactual_searches.current_search.take() {
+        let mut search = match self.violation_cause_searches.current_search.take() {
             Some(search) => search,
             None => {
                 let mut broken = self.all_violations();
@@ -525,7 +525,8 @@ impl Playback {
                 });
                 let next = broken.into_iter().min_by_key(|(_, _, event)| *event);
                 match next.filter(|_| {
-                    self.counterfactual_searches.finished_searches.len() < MAX_COUNTERFACTUAL_SEARCHES_PER_RUN
+                    self.violation_cause_searches.finished_searches.len()
+                        < MAX_COUNTERFACTUAL_SEARCHES_PER_RUN
                 }) {
                     Some((goal, at, event)) => CounterfactualSearch::new(self, goal, at, event),
                     None => return false,
@@ -533,10 +534,10 @@ impl Playback {
             }
         };
         if search.advance_search(self, max_events) {
-            self.counterfactual_searches.finished_searches.push(search.into_causes());
+            self.violation_cause_searches.finished_searches.push(search.into_causes());
             self.shown_moment_cache.counterexample.take();
         } else {
-            self.counterfactual_searches.current_search = Some(search);
+            self.violation_cause_searches.current_search = Some(search);
         }
         true
     }
@@ -544,8 +545,8 @@ impl Playback {
     /// The number of violations for which the counterfactual search for a cause has finished. Explanations may gain detail
     /// whenever it increases.
     pub fn finished_counterfactual_search_count(&self) -> usize {
-        if self.counterfactual_searches.trace_version == self.trace_version {
-            self.counterfactual_searches.finished_searches.len()
+        if self.violation_cause_searches.trace_version == self.trace_version {
+            self.violation_cause_searches.finished_searches.len()
         } else {
             0
         }
@@ -557,10 +558,10 @@ impl Playback {
         &self,
         matches: impl Fn(&CounterfactualCauses) -> bool,
     ) -> Option<&CounterfactualCauses> {
-        self.counterfactual_searches
+        self.violation_cause_searches
             .finished_searches
             .iter()
-            .find(|found| self.counterfactual_searches.trace_version == self.trace_version && matches(found))
+            .find(|found| self.violation_cause_searches.trace_version == self.trace_version && matches(found))
     }
 
     // --- explanations ---
@@ -649,7 +650,7 @@ impl Playback {
 
     /// The moments just before and just after an event.
     fn moments_before_and_after(&self, event: EventId) -> Option<(RunPosition, RunPosition)> {
-        let at = self.moment_after_event(event)?;
+        let at = self.position_after_event(event)?;
         Some((RunPosition { at: at.at, after: at.after.saturating_sub(1) }, at))
     }
 

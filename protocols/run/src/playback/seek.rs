@@ -6,12 +6,12 @@ use sim::lab::{Running, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{EventKind, HistoryStep, TraceRecorder};
 
-/// The progress reported by [`Playback::advance_pending_work`].
+/// The progress reported by [`Playback::advance_seek_and_checks`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum PlaybackProgress {
     /// All requested work has finished.
     Done,
-    /// Seeking or checking is unfinished, so [`Playback::advance_pending_work`] must be called again.
+    /// Seeking or checking is unfinished, so [`Playback::advance_seek_and_checks`] must be called again.
     Working {
         /// The fraction completed, from 0 to 1.
         share: f32,
@@ -40,7 +40,7 @@ const CHECKER_STEP_BUDGET_PER_EVENT: u64 = 100_000;
 impl Playback {
     // --- incremental seeking ---
 
-    /// Starts seeking to `to`. [`Playback::advance_pending_work`] does the seeking, and the state shown changes only on arrival.
+    /// Starts seeking to `to`. [`Playback::advance_seek_and_checks`] does the seeking, and the state shown changes only on arrival.
     pub fn seek(&mut self, to: RunPosition) {
         self.seek_target = Some(self.clamp_to_end(to));
         self.seeking_simulation = None;
@@ -53,7 +53,7 @@ impl Playback {
 
     /// Continues the seek in progress, if any, for about `max_events` events at most. Whatever is left of that budget goes to
     /// checking the history and finding a counterexample. Call it until it returns [`PlaybackProgress::Done`].
-    pub fn advance_pending_work(&mut self, max_events: u64) -> PlaybackProgress {
+    pub fn advance_seek_and_checks(&mut self, max_events: u64) -> PlaybackProgress {
         let mut budget = max_events;
         if self.latest_simulated_moment < self.resimulation_target && self.stop_reason.is_none() {
             let to = self.clamp_to_end(self.resimulation_target);
@@ -250,7 +250,7 @@ impl Playback {
             }
             StopReason::Stuck(reason) => {
                 self.stop_reason = Some(reason);
-                self.latest_simulated_moment = self.moment_after_events(self.latest_simulation.events().0);
+                self.latest_simulated_moment = self.position_after_events(self.latest_simulation.events().0);
                 true
             }
         };
@@ -262,7 +262,7 @@ impl Playback {
     /// Runs any commands that are still due at the position where the event limit stopped `latest_simulation`. Afterwards,
     /// everything scheduled at that position has happened.
     fn finish_commands_at_current_instant(&mut self) {
-        let bound = self.moment_after_events(self.latest_simulation.events().0);
+        let bound = self.position_after_events(self.latest_simulation.events().0);
         self.latest_simulation.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
         self.latest_simulated_moment = self.latest_simulated_moment.max(bound);
     }
@@ -274,7 +274,7 @@ impl Playback {
     /// This is normally the last event's time, with the number of events other than commands at that time. A command can be
     /// scheduled after more events than occur at its time, such as after the fifth when there are only three. If such a command
     /// has run, the result is its scheduled position.
-    pub(crate) fn moment_after_events(&self, event_count: u64) -> RunPosition {
+    pub(crate) fn position_after_events(&self, event_count: u64) -> RunPosition {
         let records = &self.trace.events;
         let count = (event_count as usize).min(records.len());
         let Some(last) = records.range(..count).next_back() else { return RunPosition::START };
@@ -297,16 +297,16 @@ impl Playback {
     }
 
     /// The moment just after `event`, or `None` if the event has not been computed.
-    pub fn moment_after_event(&self, event: EventId) -> Option<RunPosition> {
-        ((event.0 as usize) < self.trace.events.len()).then(|| self.moment_after_events(event.0 + 1))
+    pub fn position_after_event(&self, event: EventId) -> Option<RunPosition> {
+        ((event.0 as usize) < self.trace.events.len()).then(|| self.position_after_events(event.0 + 1))
     }
 
     /// The last moment before `event`.
-    pub fn moment_before_event(&self, event: EventId) -> RunPosition {
-        let Some(own) = self.moment_after_event(event) else { return self.latest_simulated_moment };
+    pub fn position_before_event(&self, event: EventId) -> RunPosition {
+        let Some(own) = self.position_after_event(event) else { return self.latest_simulated_moment };
         // A command and the events that it triggers happen atomically, so go back to before all of them.
         let earlier =
-            (0..=event.0).rev().map(|events| self.moment_after_events(events)).find(|moment| *moment < own);
+            (0..=event.0).rev().map(|events| self.position_after_events(events)).find(|moment| *moment < own);
         match (earlier, own.at.0.checked_sub(1)) {
             (Some(earlier), _) if earlier.at == own.at => earlier,
             (_, Some(before)) => RunPosition::end_of(Time(before)),
@@ -334,7 +334,7 @@ impl Playback {
         self.finish_seek_after_edit();
         let events = self.shown_event_count().0;
         if events < self.latest_simulation.events().0 {
-            let to = self.moment_after_events(events + 1);
+            let to = self.position_after_events(events + 1);
             self.seeking_simulation = None;
             let mut unlimited = u64::MAX;
             self.seek_within_event_budget(to, &mut unlimited, false);
@@ -360,14 +360,14 @@ impl Playback {
     pub fn step_back(&mut self) -> bool {
         self.finish_seek_after_edit();
         let events = self.shown_event_count().0;
-        let last = self.moment_after_events(events);
+        let last = self.position_after_events(events);
         if last.at < self.shown_moment.at {
             self.jump_to(last);
             return true;
         }
         // A command and the events that it triggers happen atomically, so keep going until the state changes.
         for before in (0..events).rev() {
-            let to = self.moment_after_events(before);
+            let to = self.position_after_events(before);
             if to < self.shown_moment {
                 self.jump_to(to);
             }
@@ -431,7 +431,7 @@ impl Playback {
         self.finish_seek_after_edit();
         let from = self.shown_event_count();
         if let Some((event, what)) = self.first_significant_event(from) {
-            self.jump_to(self.moment_after_events(event.0 + 1));
+            self.jump_to(self.position_after_events(event.0 + 1));
             return Some(what);
         }
         self.jump_to(self.latest_simulated_moment);
@@ -461,7 +461,7 @@ impl Playback {
         self.finish_seek_after_edit();
         let mut before = self.shown_event_count();
         while let Some(event) = self.last_significant_event(before) {
-            let to = self.moment_after_events(event.0 + 1);
+            let to = self.position_after_events(event.0 + 1);
             if to < self.shown_moment {
                 self.jump_to(to);
                 return true;
@@ -477,7 +477,7 @@ impl Playback {
         for _ in 0..max_events {
             // The condition may depend on a verdict that the checkers are still searching for.
             if self.checker.has_pending_work() {
-                self.advance_pending_work(CHECKER_STEP_BUDGET_PER_EVENT);
+                self.advance_seek_and_checks(CHECKER_STEP_BUDGET_PER_EVENT);
             }
             if condition(self) {
                 return true;

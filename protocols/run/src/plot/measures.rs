@@ -24,7 +24,7 @@ pub(super) struct MeasureSampler {
     /// The number of the next sample to take, from 1 to [`METRIC_SAMPLES_PER_RUN`]. Sample `n` is taken at `n / METRIC_SAMPLES_PER_RUN` of the
     /// run's length.
     next_sample_number: u64,
-    is_simulation_stuck: bool,
+    has_simulation_stopped: bool,
 }
 
 impl MeasureSampler {
@@ -35,7 +35,7 @@ impl MeasureSampler {
             commands: enabled_commands(&run.commands),
             series: run.lab().measures().iter().map(|_| TimeSeries::new_linearly_interpolated()).collect(),
             next_sample_number: 1,
-            is_simulation_stuck: false,
+            has_simulation_stopped: false,
         }
     }
 
@@ -54,7 +54,7 @@ impl MeasureSampler {
                 (u128::from(run.end.0) * u128::from(self.next_sample_number)
                     / u128::from(METRIC_SAMPLES_PER_RUN)) as u64,
             );
-            if self.is_simulation_stuck
+            if self.has_simulation_stopped
                 || self.next_sample_number > METRIC_SAMPLES_PER_RUN
                 || RunPosition::end_of(at) > simulated_until.max(RunPosition::end_of(simulated_until.at))
             {
@@ -73,7 +73,7 @@ impl MeasureSampler {
             left = left.saturating_sub((self.simulation.events().0 - before).max(1));
             match stop {
                 StopReason::EventLimitReached if events_left > 0 => continue,
-                StopReason::EventLimitReached | StopReason::Stuck(_) => self.is_simulation_stuck = true,
+                StopReason::EventLimitReached | StopReason::Stuck(_) => self.has_simulation_stopped = true,
                 StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                     for (series, value) in self.series.iter_mut().zip(run.lab().measure(&self.trace, at)) {
                         series.push(at.seconds(), value);

@@ -68,7 +68,7 @@ impl QuantitySeriesBuilder {
             }
             SeriesAccumulator::Latency(latency) => {
                 for (_, step) in trace.history.get(*processed_record_count..).unwrap_or_default() {
-                    if let Some((at, latency_ms)) = response_latency(trace, *step) {
+                    if let Some((at, latency_ms)) = completion_and_latency_ms(trace, *step) {
                         latency.add_sample(at, latency_ms);
                     }
                 }
@@ -138,7 +138,7 @@ fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: Hist
 
 /// If the history entry `step` completes a successful operation, returns the completion time and the operation's latency in
 /// milliseconds.
-fn response_latency(trace: &Trace, step: HistoryStep) -> Option<(Time, f64)> {
+fn completion_and_latency_ms(trace: &Trace, step: HistoryStep) -> Option<(Time, f64)> {
     let HistoryStep::Completed(id) = step else { return None };
     let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
     let at = operation.completed.filter(|_| operation.outcome == OperationOutcome::Ok)?;

@@ -71,7 +71,7 @@ fn lost_write() -> Playback {
     let (found, broken) = found.find(|(run, _)| run.chaos == sim::chaos::ChaosLevel::None).unwrap();
     let mut playback = Playback::new(found);
     playback.jump_to(RunPosition::end_of(broken.at));
-    while playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
     playback
 }
 
@@ -170,7 +170,7 @@ fn conclusions_need_enough_samples() {
             fate.record_result(number, share(step).map(|share| which < share));
         }
         assert_eq!(fate.finished_continuation_count(), rounds * steps);
-        fate.estimate_when_violation_became_likely()
+        fate.estimate_violation_onset()
     };
     assert_eq!(
         told(1, &|_| Some(40)),
@@ -183,7 +183,7 @@ fn conclusions_need_enough_samples() {
         "what could not be told counts for nothing"
     );
     assert_eq!(told(40, &|_| Some(39)), ViolationOnsetEstimate::LikelyFromTheStart);
-    assert_eq!(told(40, &|_| Some(1)), ViolationOnsetEstimate::AvoidableUntilViolation);
+    assert_eq!(told(40, &|_| Some(1)), ViolationOnsetEstimate::StayedAvoidable);
     let gradual = |step: u64| Some(4 + 34 * step / (steps - 1).max(1));
     if steps > 8 {
         assert_eq!(told(40, &gradual), ViolationOnsetEstimate::ProbabilityRisesGradually);

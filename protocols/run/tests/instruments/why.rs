@@ -94,7 +94,7 @@ fn unrelated_commands_do_not_crowd_out_the_cause() {
     done.insert(0, "600ms put c1 list=rice");
     let set = ["load=off", "check_quorum=off", "read_without_asking=on"];
     let mut playback = raft(&set, &done, 5_000);
-    while playback.advance_pending_work(100_000) != run::PlaybackProgress::Done {}
+    while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
     let evidence = playback.counterexample().expect("it is broken");
     assert!(has(&evidence.moments, mark(&playback, "cut")), "{:#?}", evidence.moments);
 }

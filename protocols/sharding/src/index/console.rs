@@ -17,7 +17,7 @@ pub struct OperatorConsole {
     /// The index servers that are queued for a restart.
     restart_queue: VecDeque<ActorId>,
     /// The last restart command, which may not be durable yet.
-    last_command: Option<RestartCommand>,
+    last_restart: Option<RestartCommand>,
     unsynced_writes: UnsyncedWrites,
     /// Whether the most recent restart is finished: the index server has executed the command and reported that it is serving
     /// again. Also true if there has been no restart.
@@ -33,8 +33,8 @@ impl OperatorConsole {
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
         context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
-        let last_command = durable.last_command;
-        Self { last_command, is_last_restart_done: last_command.is_none(), ..Self::default() }
+        let last_restart = durable.last_command;
+        Self { last_restart, is_last_restart_done: last_restart.is_none(), ..Self::default() }
     }
 
     pub fn restart_queue(&self) -> &VecDeque<ActorId> {
@@ -43,7 +43,7 @@ impl OperatorConsole {
 
     /// The index server that is being restarted, if any.
     pub fn restarting_server(&self) -> Option<ActorId> {
-        self.last_command.filter(|_| !self.is_last_restart_done).map(|command| command.target_server)
+        self.last_restart.filter(|_| !self.is_last_restart_done).map(|command| command.target_server)
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -94,7 +94,7 @@ impl OperatorConsole {
         last_executed_number: u64,
         context: &mut Context<'_>,
     ) {
-        if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
+        if let Some(command) = self.last_restart.filter(|command| command.target_server == from) {
             // The report predates the restart command.
             if last_executed_number < command.command_number {
                 return;
@@ -111,7 +111,7 @@ impl OperatorConsole {
 
     /// Resends the last restart command if it has not completed, and tries to start the next restart.
     fn on_status_timer(&mut self, context: &mut Context<'_>) {
-        if let Some(command) = self.last_command.filter(|_| !self.is_last_restart_done) {
+        if let Some(command) = self.last_restart.filter(|_| !self.is_last_restart_done) {
             self.send_restart_command(command, context);
         }
         self.try_start_next_restart(context);
@@ -141,9 +141,9 @@ impl OperatorConsole {
     }
 
     fn issue_restart(&mut self, target_server: ActorId, context: &mut Context<'_>) {
-        let command_number = self.last_command.map_or(0, |command| command.command_number) + 1;
+        let command_number = self.last_restart.map_or(0, |command| command.command_number) + 1;
         let command = RestartCommand { command_number, target_server };
-        (self.last_command, self.is_last_restart_done) = (Some(command), false);
+        (self.last_restart, self.is_last_restart_done) = (Some(command), false);
         // Only reports received after this command count.
         self.last_serving_report_at.clear();
         self.unsynced_writes.write_and_sync(command, context);

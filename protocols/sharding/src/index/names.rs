@@ -31,17 +31,19 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "Request served with an expired lease",
     )
     .with_alias("valid-lease"),
-    Name::goal("an index server restarts by order", "A planned restart begins").with_alias("planned-restart"),
-    Name::goal("an order waits", "A planned restart is delayed").with_alias("restart-delayed"),
-    Name::goal("an order survives a crash", "A restart command survives a crash")
+    Name::coverage("an index server restarts by order", "A planned restart begins")
+        .with_alias("planned-restart"),
+    Name::coverage("an order waits", "A planned restart is delayed").with_alias("restart-delayed"),
+    Name::coverage("an order survives a crash", "A restart command survives a crash")
         .with_alias("console-recovery"),
-    Name::goal("a storage server is out of service", "A storage server goes out of service"),
-    Name::goal("a storage server is back", "A storage server returns to service")
+    Name::coverage("a storage server is out of service", "A storage server goes out of service"),
+    Name::coverage("a storage server is back", "A storage server returns to service")
         .with_alias("back-in-service"),
-    Name::goal("nobody is in service", "No storage server is in service").with_alias("total-outage"),
-    Name::goal("an answer comes too late", "A lookup response arrives too late").with_alias("late-response"),
-    Name::goal("a line is full", "An index server's queue is full").with_alias("queue-full"),
-    Name::goal("a client fails", "A client request fails").with_alias("request-failed"),
+    Name::coverage("nobody is in service", "No storage server is in service").with_alias("total-outage"),
+    Name::coverage("an answer comes too late", "A lookup response arrives too late")
+        .with_alias("late-response"),
+    Name::coverage("a line is full", "An index server's queue is full").with_alias("queue-full"),
+    Name::coverage("a client fails", "A client request fails").with_alias("request-failed"),
     Name::measure("availability", "Availability"),
     Name::measure("outage", "Longest outage"),
     Name::measure("questions", "Lookup rate").with_alias("lookups"),

@@ -21,7 +21,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
 }
 
 fn fill_console_view(console: &OperatorConsole, view: &mut ActorView) {
-    view.introduce(fact::CONSOLE_ROLE, "Operator console");
+    view.set_heading(fact::CONSOLE_ROLE, "Operator console");
     view.badge = "orders restarts".to_owned();
     let restarts = console.restarting_server().map(|node| node.to_string());
     view.subline = match (&restarts, console.restart_queue().front()) {
@@ -36,8 +36,8 @@ fn fill_console_view(console: &OperatorConsole, view: &mut ActorView) {
 fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
     let waiting = server.queue_length();
     match server.is_loaded() {
-        true => view.introduce(fact::INDEX_SERVER_ROLE, "Index server"),
-        false => view.introduce(fact::LOADING_ROLE, "Index server, loading"),
+        true => view.set_heading(fact::INDEX_SERVER_ROLE, "Index server"),
+        false => view.set_heading(fact::LOADING_ROLE, "Index server, loading"),
     }
     view.badge = if server.is_loaded() { format!("{waiting} queued") } else { "loading".to_owned() };
     view.subline = format!("{} queued", pluralize(waiting, "lookup"));
@@ -47,7 +47,7 @@ fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
 
 fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
     let role = if storage.is_in_service() { fact::IN_SERVICE_ROLE } else { fact::OUT_OF_SERVICE_ROLE };
-    view.introduce(role, &format!("Storage server, {}", role.label));
+    view.set_heading(role, &format!("Storage server, {}", role.label));
     view.badge = if storage.is_in_service() { "" } else { "no lease" }.to_owned();
     let tries = storage.consecutive_timeouts();
     if tries > 0 {
@@ -58,7 +58,7 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
 }
 
 fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
-    view.introduce(Role::CLIENT, "Client");
+    view.set_heading(Role::CLIENT, "Client");
     view.subline = "No request in progress".to_owned();
     let Some(open) = client.outstanding_request() else { return };
     view.add_field("waits", "waiting for", open.node, "asked");
@@ -106,14 +106,16 @@ fn lookup_queue_bar_chart(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart 
 fn storage_status_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel {
     let cell = |id: ActorId| {
         let Some(storage) = cluster.actor_state(id).and_then(Actor::storage) else {
-            return TableEntry::new("down").emphasised(Emphasis::Faint);
+            return TableEntry::new("down").with_emphasis(Emphasis::Faint);
         };
         let timeouts = pluralize(storage.consecutive_timeouts().into(), "timeout");
         match (storage.is_in_service(), storage.consecutive_timeouts()) {
             _ if cluster.settings.on_path => TableEntry::new("uses the index"),
             (true, 0) => TableEntry::new("serving"),
-            (true, _) => TableEntry::new(format!("serving, {timeouts}")).emphasised(Emphasis::Leader),
-            (false, _) => TableEntry::new(format!("no lease, {timeouts}")).emphasised(Emphasis::InTransition),
+            (true, _) => TableEntry::new(format!("serving, {timeouts}")).with_emphasis(Emphasis::Leader),
+            (false, _) => {
+                TableEntry::new(format!("no lease, {timeouts}")).with_emphasis(Emphasis::InTransition)
+            }
         }
     };
     let legend = "The state of each storage server, and how many of its lookups in a row have timed out.";

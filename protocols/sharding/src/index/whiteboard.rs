@@ -14,7 +14,7 @@ const LOAD_SERIES_STYLE: ItemStyle = SeriesColour(0);
 pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated = past.shown_violation().map_or("", |it| it.id);
     // Early in a run, a shorter period keeps the events from crowding at the left edge.
-    let is_early = past.focus_time() < Time::millis(7_000);
+    let is_early = past.time_in_view() < Time::millis(7_000);
     let period = past.timeline_window(if is_early { Span::secs(8) } else { TIMELINE_SPAN });
     let load = lookup_load_panel(cluster.settings, past, period, violated);
     let outages = outages_panel(cluster.settings, past, period, violated);
@@ -42,7 +42,7 @@ fn lookup_load_panel(
         let counts = (asked.count() as u32, facts.filter(is_useful).count() as u32);
         sent.push((end as f64, counts.0.into()));
         useful.push((end as f64, counts.1.into()));
-        if Time(end * second) <= past.focus_time() {
+        if Time(end * second) <= past.time_in_view() {
             latest = counts;
         }
     }
@@ -111,13 +111,13 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         true => "A storage server needs a lookup at an index server for every client request.",
         false => "A storage server needs a lease, which it renews with a lookup at an index server.",
     };
-    Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, Faint)
+    Panel::new("Servers now", Diagram::MeterBars(meters)).with_note(dependency, Faint)
 }
 
 /// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated`
 /// is the ID of the violated guarantee or invariant to highlight, or empty.
 fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated: &str) -> Panel {
-    let (focus, loading) = (past.focus_time(), TimelineActorState::Role(fact::LOADING_ROLE));
+    let (focus, loading) = (past.time_in_view(), TimelineActorState::Role(fact::LOADING_ROLE));
     let mut lanes = Swimlanes::new(period);
     let (mut restarting, mut note) = (Vec::new(), None);
     for id in settings.index_server_ids() {

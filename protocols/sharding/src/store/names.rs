@@ -69,17 +69,18 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     .with_alias("minimal-movement-leave"),
     Name::guarantee("a hot range is split", "Hot ranges are split", "Hot range was not split")
         .with_alias("hot-range-split"),
-    Name::goal("a stale map is found out", "A stale shard map is detected").with_alias("stale-map"),
-    Name::goal("a server joins", "A server joins"),
-    Name::goal("a server leaves", "A server leaves"),
-    Name::goal("a shard moves", "A shard moves"),
-    Name::goal("a range is split", "A range is split"),
-    Name::goal("a hand-over comes twice", "A handoff arrives twice").with_alias("duplicate-handoff"),
-    Name::goal("a hand-over survives a crash", "A handoff survives a crash").with_alias("handoff-recovery"),
-    Name::goal("the plan survives a crash", "A rebalancing plan survives a crash")
+    Name::coverage("a stale map is found out", "A stale shard map is detected").with_alias("stale-map"),
+    Name::coverage("a server joins", "A server joins"),
+    Name::coverage("a server leaves", "A server leaves"),
+    Name::coverage("a shard moves", "A shard moves"),
+    Name::coverage("a range is split", "A range is split"),
+    Name::coverage("a hand-over comes twice", "A handoff arrives twice").with_alias("duplicate-handoff"),
+    Name::coverage("a hand-over survives a crash", "A handoff survives a crash")
+        .with_alias("handoff-recovery"),
+    Name::coverage("the plan survives a crash", "A rebalancing plan survives a crash")
         .with_alias("plan-recovery"),
-    Name::goal("a retry is recognised", "A retry is recognised"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a retry is recognised", "A retry is recognised"),
+    Name::coverage("a client gives up", "A client gives up"),
     Name::measure("availability", "Availability"),
     Name::measure("moves", "Shard moves"),
     Name::measure("needless", "Unnecessary moves").with_alias("unnecessary_moves"),

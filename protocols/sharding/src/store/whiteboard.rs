@@ -74,7 +74,7 @@ impl WhiteboardInputs<'_> {
         if let Some(operation) = self.trace_so_far.counterexample_operations().last().filter(|_| !is_safe) {
             return containing(self.cluster.settings.key_position(client::parse_key(&operation.key).ok()?));
         }
-        let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, self.trace_so_far.focus_time())).rev();
+        let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, self.trace_so_far.time_in_view())).rev();
         let culprit =
             facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwnerPerKey));
         let served_unowned = self.is_violated(ServesOnlyOwnedShards);
@@ -259,7 +259,7 @@ impl WhiteboardInputs<'_> {
         let (past, name) = (self.trace_so_far, self.shard_name(shard));
         let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
         let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
-        let (period, focus) = (past.timeline_window(length), past.focus_time());
+        let (period, focus) = (past.timeline_window(length), past.time_in_view());
         let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
         let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
         for server in self.cluster.settings.server_ids() {
@@ -313,7 +313,7 @@ impl WhiteboardInputs<'_> {
             if actor != server || !shard.contains_key_position(*position) {
                 continue;
             }
-            if at == self.trace_so_far.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
+            if at == self.trace_so_far.time_in_view() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));

@@ -29,8 +29,8 @@ pub(crate) enum ProtocolDependentEffect {
     StartActor(ActorIndex),
     /// Erase the disk of the stopped node.
     WipeDisk(ActorIndex),
-    /// Copy the payload of the message `from_handle` to its duplicate, `to_handle`.
-    CopyMessagePayload { from_handle: u32, to_handle: u32 },
+    /// Copy the payload of the message `from_handle` to its duplicate, `duplicate_handle`.
+    CopyMessagePayload { from_handle: u32, duplicate_handle: u32 },
     /// Tell the lab's monitor, which checks its guarantees, that a `heal` command has ended the faults. `is_whole_cluster` is
     /// false if the command covered only some nodes.
     NotifyMonitorOfHeal { is_whole_cluster: bool },
@@ -40,10 +40,10 @@ pub(crate) enum ProtocolDependentEffect {
 /// of a large cluster can split one many-sided partition into a great many partitions.
 const MAX_PARTITIONS: usize = 256;
 
-const PAUSE_FAULT_GENERATION_INDEX: usize = 0;
-const SLOWDOWN_FAULT_GENERATION_INDEX: usize = 1;
-const DRIFT_FAULT_GENERATION_INDEX: usize = 2;
-const BYZANTINE_FAULT_GENERATION_INDEX: usize = 3;
+const PAUSE_FAULT_INDEX: usize = 0;
+const SLOWDOWN_FAULT_INDEX: usize = 1;
+const DRIFT_FAULT_INDEX: usize = 2;
+const BYZANTINE_FAULT_INDEX: usize = 3;
 
 impl Kernel {
     /// Applies the protocol-independent part of a command. Returns whether the command had any effect, and the protocol-dependent
@@ -124,7 +124,7 @@ impl Kernel {
                     } else {
                         flight.arrives_at
                     };
-                    self.reschedule_arrival(at, arrives + *by, flight.outcome);
+                    self.reschedule_arrival(at, arrives + *by, flight.planned_outcome);
                     true
                 }
             },
@@ -143,7 +143,7 @@ impl Kernel {
                     let copy = self.duplicate_message(at, arrives, trace);
                     effects.push(ProtocolDependentEffect::CopyMessagePayload {
                         from_handle: at,
-                        to_handle: copy,
+                        duplicate_handle: copy,
                     });
                     true
                 }
@@ -290,7 +290,7 @@ impl Kernel {
         if !self.is_running(actor_index) {
             return false;
         }
-        let generation = self.supersede_actor_fault(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, PAUSE_FAULT_INDEX);
         if self.actor(actor_index).status == ActorStatus::Up {
             self.actor_mut(actor_index).status = ActorStatus::Paused;
             self.record_actor_state_change(actor_index, TimelineActorState::Paused, event, trace);
@@ -308,7 +308,7 @@ impl Kernel {
         if self.actor(actor_index).status != ActorStatus::Paused {
             return false;
         }
-        self.supersede_actor_fault(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        self.supersede_actor_fault(actor_index, PAUSE_FAULT_INDEX);
         self.actor_mut(actor_index).status = ActorStatus::Up;
         let state = self.actor(actor_index).role.map_or(TimelineActorState::Up, TimelineActorState::Role);
         self.record_actor_state_change(actor_index, state, event, trace);
@@ -317,7 +317,7 @@ impl Kernel {
     }
 
     fn set_slowdown(&mut self, actor_index: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.supersede_actor_fault(actor_index, SLOWDOWN_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, SLOWDOWN_FAULT_INDEX);
         let before = std::mem::replace(&mut self.actor_mut(actor_index).slowdown_factor, factor.max(1));
         self.schedule_fault_end(span, ExpiringFault::Slowdown(actor_index, generation));
         before != factor
@@ -337,7 +337,7 @@ impl Kernel {
                 *nanos != 0
             }
             ClockChange::Drift(ppb) => {
-                let generation = self.supersede_actor_fault(actor_index, DRIFT_FAULT_GENERATION_INDEX);
+                let generation = self.supersede_actor_fault(actor_index, DRIFT_FAULT_INDEX);
                 self.set_clock_drift(actor_index, *ppb);
                 self.schedule_fault_end(duration, ExpiringFault::ClockDrift(actor_index, generation));
                 true
@@ -358,7 +358,7 @@ impl Kernel {
         targets: &[ActorIndex],
         span: Option<Span>,
     ) -> bool {
-        let generation = self.supersede_actor_fault(actor_index, BYZANTINE_FAULT_GENERATION_INDEX);
+        let generation = self.supersede_actor_fault(actor_index, BYZANTINE_FAULT_INDEX);
         let lie = (behaviour.as_ref() != "off")
             .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
         let before = std::mem::replace(&mut self.actor_mut(actor_index).byzantine_fault, lie);
@@ -539,20 +539,16 @@ impl Kernel {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
             ExpiringFault::Pause(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[PAUSE_FAULT_GENERATION_INDEX]
-                    == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[PAUSE_FAULT_INDEX] == generation
             }
             ExpiringFault::Slowdown(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[SLOWDOWN_FAULT_GENERATION_INDEX]
-                    == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[SLOWDOWN_FAULT_INDEX] == generation
             }
             ExpiringFault::ClockDrift(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[DRIFT_FAULT_GENERATION_INDEX]
-                    == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[DRIFT_FAULT_INDEX] == generation
             }
             ExpiringFault::Byzantine(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[BYZANTINE_FAULT_GENERATION_INDEX]
-                    == generation
+                self.actor(actor_index).latest_generation_by_fault_kind[BYZANTINE_FAULT_INDEX] == generation
             }
             ExpiringFault::Disk(actor_index, generation) => {
                 self.actor(actor_index).disk.active_fault_generation == generation
@@ -637,7 +633,7 @@ impl Kernel {
         self.is_chaos_stopped = true;
         self.update_next_command();
         if is_whole_cluster {
-            self.healed_at = Some(self.now());
+            self.cluster_healed_at = Some(self.now());
             self.remove_partitions(None);
             self.links.pending_message_drops.clear();
         } else {
@@ -743,7 +739,12 @@ impl Kernel {
     }
 
     /// Crashes a node, discarding its volatile state. Messages still in flight to it will find it down.
-    pub(crate) fn crash(&mut self, actor_index: ActorIndex, event: EventId, trace: &mut TraceRecorder<'_>) {
+    pub(crate) fn crash_actor(
+        &mut self,
+        actor_index: ActorIndex,
+        event: EventId,
+        trace: &mut TraceRecorder<'_>,
+    ) {
         let waiting = std::mem::take(&mut self.actor_mut(actor_index).queued_inputs);
         for item in waiting {
             if let QueuedActorInput::Message(at) = item {

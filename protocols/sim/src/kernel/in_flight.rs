@@ -10,7 +10,7 @@ use crate::time::Time;
 pub(crate) enum PlannedDeliveryOutcome {
     Deliver,
     LostOnLink,
-    Dropped,
+    DroppedByCommand,
 }
 
 /// The delivery stage of a message.
@@ -24,7 +24,7 @@ pub(crate) enum DeliveryStage {
     /// The message has arrived and is queued at a busy or paused receiver.
     QueuedAtReceiver,
     /// Delivered or lost. The handle is free for reuse.
-    Finished,
+    DeliveredOrLost,
 }
 
 /// A message in flight.
@@ -35,7 +35,7 @@ pub(crate) struct InFlightMessage {
     pub to: ActorIndex,
     pub kind: &'static str,
     pub is_request: bool,
-    pub is_routine: bool,
+    pub is_background_traffic: bool,
     pub size_bytes: u32,
     /// The heap memory that the payload occupies, in bytes, as reported by [`crate::Message::heap_bytes`].
     pub heap_bytes: u32,
@@ -43,7 +43,7 @@ pub(crate) struct InFlightMessage {
     pub send_event: EventId,
     pub sent_at: Time,
     pub arrives_at: Time,
-    pub outcome: PlannedDeliveryOutcome,
+    pub planned_outcome: PlannedDeliveryOutcome,
     pub stage: DeliveryStage,
     /// Whether a `deliver` command lets this message through although a `hold` command is blocking its link.
     pub may_cross_held_link: bool,
@@ -100,7 +100,7 @@ impl InFlightMessages {
     #[inline]
     pub fn remove(&mut self, handle: u32) {
         self.heap_bytes = self.heap_bytes.saturating_sub(u64::from(self.get(handle).heap_bytes));
-        self.get_mut(handle).stage = DeliveryStage::Finished;
+        self.get_mut(handle).stage = DeliveryStage::DeliveredOrLost;
         self.free_slab_indices.push(handle);
     }
 
@@ -119,7 +119,7 @@ impl InFlightMessages {
     /// their sender's disk sync are left out.
     pub fn matching_handles(&self, predicate: impl Fn(&InFlightMessage) -> bool) -> Vec<u32> {
         let on_its_way = |flight: &InFlightMessage| {
-            !matches!(flight.stage, DeliveryStage::AwaitingSync | DeliveryStage::Finished)
+            !matches!(flight.stage, DeliveryStage::AwaitingSync | DeliveryStage::DeliveredOrLost)
                 && predicate(flight)
         };
         (0..).zip(&self.slab).filter(|(_, flight)| on_its_way(flight)).map(|(handle, _)| handle).collect()

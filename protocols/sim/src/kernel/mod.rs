@@ -32,7 +32,7 @@ use crate::command::syntax::TimedCommand;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::info::ActorCounts;
 use crate::network::Network;
-use crate::random::{KeyedRng, RandomPurpose, SeedHashByPurpose, mix_word};
+use crate::random::{KeyedRng, RandomPurpose, SeedHashByPurpose, mix_u64};
 use crate::sites::Sites;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
@@ -108,7 +108,7 @@ pub struct Kernel {
     /// Whether a `heal` command has stopped the run's random fault injection (`chaos_commands`).
     is_chaos_stopped: bool,
     /// When a `heal` command last ended the faults of the whole cluster. `None` if none has.
-    pub(crate) healed_at: Option<Time>,
+    pub(crate) cluster_healed_at: Option<Time>,
 }
 
 impl Kernel {
@@ -160,7 +160,7 @@ impl Kernel {
             halt_reason: None,
             rule_firings: None,
             remaining_program_budgets: crate::budget::TokenBuckets::default(),
-            trace_hash: mix_word(0, seed),
+            trace_hash: mix_u64(0, seed),
             actor_counts,
             node_count,
             network: Arc::new(network),
@@ -184,7 +184,7 @@ impl Kernel {
             input_awaiting_dispatch: QueuedActorInput::LabCommand(u32::MAX),
             issued_lab_commands: Arc::default(),
             is_chaos_stopped: false,
-            healed_at: None,
+            cluster_healed_at: None,
         };
         kernel.update_next_command();
         for actor_index in 0..count as u16 {
@@ -383,10 +383,8 @@ impl Kernel {
         if !matches!(kind, EventKind::Command(_)) {
             self.event_count_at_current_instant += 1;
         }
-        self.trace_hash = mix_word(
-            mix_word(mix_word(self.trace_hash, self.now.0), u64::from(who) << 8 | tag),
-            content_hash,
-        );
+        self.trace_hash =
+            mix_u64(mix_u64(mix_u64(self.trace_hash, self.now.0), u64::from(who) << 8 | tag), content_hash);
         let previous = match actor_index {
             Some(actor_index) => std::mem::replace(&mut self.actor_mut(actor_index).last_event, event),
             None => event,

@@ -2,7 +2,7 @@
 
 use super::{ActorIndex, Kernel};
 use crate::ids::{ActorId, EventId, OperationId};
-use crate::random::mix_word;
+use crate::random::mix_u64;
 use crate::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineActorState, Value};
 use crate::trace::{HistoryStep, TraceRecorder};
 use smallvec::SmallVec;
@@ -20,7 +20,7 @@ impl Kernel {
         let id = OperationId(self.invoked_operation_count);
         self.invoked_operation_count += 1;
         let who = u64::from(self.actor_id(actor_index).raw());
-        self.trace_hash = mix_word(mix_word(self.trace_hash, who << 16 | 0xa), function.len() as u64);
+        self.trace_hash = mix_u64(mix_u64(self.trace_hash, who << 16 | 0xa), function.len() as u64);
         id
     }
 
@@ -38,7 +38,7 @@ impl Kernel {
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {
-        self.trace_hash = mix_word(self.trace_hash, (outcome as u64) << 8 | 0xb);
+        self.trace_hash = mix_u64(self.trace_hash, (outcome as u64) << 8 | 0xb);
         crate::digest::mix_into_hash(&mut self.trace_hash, output);
         if outcome == OperationOutcome::Unknown {
             self.actor_mut(actor_index).history_process_id = self.next_history_process_id;

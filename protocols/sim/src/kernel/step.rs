@@ -19,7 +19,7 @@ pub(crate) enum KernelStep {
     /// No events or commands remain.
     NoMoreEvents,
     /// The run hit a limit; see [`Kernel::describe_exceeded_limit`].
-    LimitExceeded,
+    EventOrMessageLimitHit,
     /// Run the command at `command_index`: in `Kernel::chaos_commands` (randomly generated faults) if `is_from_fault_generator`
     /// is set, and otherwise in `Kernel::scripted_commands`.
     RunCommand { is_from_fault_generator: bool, command_index: u32 },
@@ -53,7 +53,7 @@ pub(crate) enum ActorInputAdmission {
 /// generated faults.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NextCommand {
-    is_from_chaos: bool,
+    is_from_fault_generator: bool,
     command_index: u32,
     at: RunPosition,
 }
@@ -63,7 +63,7 @@ impl Kernel {
     /// a message.
     pub(crate) fn step(&mut self, until: RunPosition, trace: &mut TraceRecorder<'_>) -> KernelStep {
         if self.exceeds_event_or_message_limit() {
-            return KernelStep::LimitExceeded;
+            return KernelStep::EventOrMessageLimitHit;
         }
         loop {
             let next = self.event_queue.next_time();
@@ -129,7 +129,7 @@ impl Kernel {
     pub(super) fn update_next_command(&mut self) {
         let upcoming = |is_from_chaos, list: &[TimedCommand], command_index: u32| {
             list.get(command_index as usize).map(|timed| NextCommand {
-                is_from_chaos,
+                is_from_fault_generator: is_from_chaos,
                 command_index,
                 at: timed.at,
             })
@@ -170,7 +170,7 @@ impl Kernel {
     /// to `until` and returns [`KernelStep::ReachedTargetTime`].
     fn advance_to_command(
         &mut self,
-        NextCommand { is_from_chaos: is_from_fault_generator, command_index, at }: NextCommand,
+        NextCommand { is_from_fault_generator, command_index, at }: NextCommand,
         until: RunPosition,
     ) -> KernelStep {
         if at > until {

@@ -7,7 +7,7 @@ use super::state::QueuedActorInput;
 use super::step::{ActorInputAdmission, KernelStep};
 use super::{ActorIndex, Kernel};
 use crate::ids::{ActorId, EventId, MessageId, SyncId};
-use crate::random::{RandomPurpose, mix_word};
+use crate::random::{RandomPurpose, mix_u64};
 use crate::time::{Span, Time};
 use crate::timeline_data::{MessageArrow, MessageOutcome, RoleCategory};
 use crate::trace::{EventKind, TraceRecorder};
@@ -52,13 +52,13 @@ impl Kernel {
             to: out.to,
             kind: out.kind,
             is_request: out.is_request,
-            is_routine: out.is_routine,
+            is_background_traffic: out.is_routine,
             size_bytes: out.size_bytes,
             heap_bytes: out.heap_bytes,
             send_event: out.send_event,
             sent_at: self.now(),
             arrives_at: Time::MAX,
-            outcome: PlannedDeliveryOutcome::Deliver,
+            planned_outcome: PlannedDeliveryOutcome::Deliver,
             stage: DeliveryStage::AwaitingSync,
             may_cross_held_link: false,
             arrival_generation: 0,
@@ -121,7 +121,8 @@ impl Kernel {
     ) -> Option<Time> {
         let TransmissionPlan { arrives_at, outcome, duplicate_arrives_at } =
             self.sample_transmission(flight, endpoints, processing_time);
-        (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
+        (flight.arrives_at, flight.planned_outcome, flight.stage) =
+            (arrives_at, outcome, DeliveryStage::InFlight);
         flight.arrival_generation = self.allocate_schedule_generation();
         flight.id = self.allocate_message_id();
         self.record_message_send(flight, endpoints, trace);
@@ -279,7 +280,7 @@ impl Kernel {
             if self.links.pending_message_drops[handle].drops_remaining == 0 {
                 self.links.pending_message_drops.remove(handle);
             }
-            return PlannedDeliveryOutcome::Dropped;
+            return PlannedDeliveryOutcome::DroppedByCommand;
         }
         if is_lost_on_link { PlannedDeliveryOutcome::LostOnLink } else { PlannedDeliveryOutcome::Deliver }
     }
@@ -289,7 +290,7 @@ impl Kernel {
     pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, outcome: PlannedDeliveryOutcome) {
         let stamp = self.allocate_schedule_generation();
         let flight = self.in_flight_messages.get_mut(handle);
-        (flight.arrives_at, flight.outcome, flight.stage, flight.arrival_generation) =
+        (flight.arrives_at, flight.planned_outcome, flight.stage, flight.arrival_generation) =
             (arrives, outcome, DeliveryStage::InFlight, stamp);
         let flight = *flight;
         self.enqueue_arrival(handle, &flight, self.sender_and_receiver(&flight));
@@ -337,7 +338,7 @@ impl Kernel {
             kind,
             end: MessageOutcome::InFlight,
             asks: flight.is_request,
-            routine: flight.is_routine,
+            routine: flight.is_background_traffic,
             rank,
         });
     }
@@ -370,8 +371,8 @@ impl Kernel {
     ) -> KernelStep {
         let flight = self.in_flight_messages.get(message_handle);
         let (sender, receiver) = (flight.from, flight.to);
-        let open =
-            flight.outcome == PlannedDeliveryOutcome::Deliver && self.links.get(sender, receiver).is_open();
+        let open = flight.planned_outcome == PlannedDeliveryOutcome::Deliver
+            && self.links.get(sender, receiver).is_open();
         if open && self.is_idle(receiver) {
             return KernelStep::DeliverMessage { actor_index: receiver, message_handle };
         }
@@ -384,11 +385,11 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) -> KernelStep {
         let flight = *self.in_flight_messages.get(message_handle);
-        match flight.outcome {
+        match flight.planned_outcome {
             PlannedDeliveryOutcome::LostOnLink => {
                 return self.lose_message(message_handle, MessageOutcome::LostOnLink, trace);
             }
-            PlannedDeliveryOutcome::Dropped => {
+            PlannedDeliveryOutcome::DroppedByCommand => {
                 return self.lose_message(message_handle, MessageOutcome::DroppedByCommand, trace);
             }
             PlannedDeliveryOutcome::Deliver => {}
@@ -453,7 +454,7 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) -> KernelStep {
         let flight = *self.in_flight_messages.get(handle);
-        let content = mix_word(u64::from(flight.from) << 32 | u64::from(flight.to), outcome as u64);
+        let content = mix_u64(u64::from(flight.from) << 32 | u64::from(flight.to), outcome as u64);
         let event =
             self.begin_event(None, EventKind::Lost(flight.id), Some(flight.send_event), content, trace);
         self.record_message_outcome(flight.id, outcome, event, trace);

@@ -45,7 +45,11 @@ impl StatePanel {
     }
 
     /// Creates a panel that shows one row of boxes per actor, such as a box for each entry of its log.
-    pub fn cells(title: &'static str, legend: &'static str, rows: impl IntoIterator<Item = LogRow>) -> Self {
+    pub fn cell_rows(
+        title: &'static str,
+        legend: &'static str,
+        rows: impl IntoIterator<Item = LogRow>,
+    ) -> Self {
         Self { title, legend, body: StatePanelBody::Cells(rows.into_iter().collect()) }
     }
 }

@@ -39,16 +39,16 @@ impl<'a> TraceSoFar<'a> {
     /// The violation that the diagram should show: the run's first, if it happened within the last 10 seconds of virtual time.
     /// `None` if the diagram should show the present state instead.
     pub fn shown_violation(&self) -> Option<Violation<'a>> {
-        self.violation().filter(|violation| violation.at == self.focus_time())
+        self.violation().filter(|violation| violation.at == self.time_in_view())
     }
 
     /// Iterates over the facts (events) that actors reported recently, newest first, each with its time and actor. It covers the
-    /// `lookback` period up to the [time that the diagram shows](TraceSoFar::focus_time).
+    /// `lookback` period up to the [time that the diagram shows](TraceSoFar::time_in_view).
     pub fn recent_facts<F: Fact>(
         &self,
         lookback: Span,
     ) -> impl Iterator<Item = (Time, ActorId, &'a F)> + Clone + use<'a, F> {
-        self.facts((Time(self.focus_time().0.saturating_sub(lookback.0)), self.focus_time())).rev()
+        self.facts((Time(self.time_in_view().0.saturating_sub(lookback.0)), self.time_in_view())).rev()
     }
 }
 

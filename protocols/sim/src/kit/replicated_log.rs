@@ -5,7 +5,7 @@
 //! messages. Commands commit while a majority can communicate. The log has no snapshots or membership changes, does not
 //! tolerate a wiped disk, and does not deduplicate a command that is proposed twice.
 //!
-//! To embed it, implement [`Host`], keep a [`DurableState`] in the node's durable state, and pass the log its messages, its timer
+//! To embed it, implement [`LogHost`], keep a [`DurableState`] in the node's durable state, and pass the log its messages, its timer
 //! and every `Event::Synced`. After each event, drain [`ReplicatedLog::take_next_committed`] into the state machine. If the disk
 //! fails, stop the node with [`abort_on_disk_failure`](super::abort_on_disk_failure).
 //! `tests/sketches/replicated_log.rs` is a complete example.
@@ -27,7 +27,7 @@ const HEARTBEATS_PER_ELECTION_TIMEOUT: u64 = 4;
 
 /// A protocol whose nodes embed a [`ReplicatedLog`] of commands of type `C`. It supplies the timer, message and disk write types
 /// through which the log works.
-pub trait Host<C>: Protocol {
+pub trait LogHost<C>: Protocol {
     /// The timer that the log uses for elections and heartbeats.
     const TIMER: Self::Timer;
 
@@ -159,7 +159,7 @@ pub struct ReplicatedLog<C: Clone> {
 
 impl<C: Clone> ReplicatedLog<C> {
     /// Starts or restarts a member as a follower. All members must pass the same `members`, including themselves.
-    pub fn start<P: Host<C>>(
+    pub fn start<P: LogHost<C>>(
         members: &[ActorId],
         disk: &DurableState<C>,
         context: &mut Context<'_, P>,
@@ -180,7 +180,7 @@ impl<C: Clone> ReplicatedLog<C> {
     ///
     /// # Errors
     /// Fails if this member is not the leader.
-    pub fn propose<P: Host<C>>(
+    pub fn propose<P: LogHost<C>>(
         &mut self,
         command: C,
         context: &mut Context<'_, P>,
@@ -206,7 +206,7 @@ impl<C: Clone> ReplicatedLog<C> {
     }
 
     /// Handles [`Host::TIMER`]: a leader sends heartbeats, and any other member starts an election.
-    pub fn on_timer<P: Host<C>>(&mut self, context: &mut Context<'_, P>) {
+    pub fn on_timer<P: LogHost<C>>(&mut self, context: &mut Context<'_, P>) {
         if let Role::Leader { .. } = self.role {
             return self.replicate_to_all(context);
         }
@@ -230,7 +230,7 @@ impl<C: Clone> ReplicatedLog<C> {
     }
 
     /// Handles a message from another member.
-    pub fn on_message<P: Host<C>>(
+    pub fn on_message<P: LogHost<C>>(
         &mut self,
         from: ActorId,
         message: Message<C>,
@@ -292,7 +292,7 @@ impl<C: Clone> ReplicatedLog<C> {
         }
     }
 
-    fn on_vote<P: Host<C>>(&mut self, voter: ActorId, context: &mut Context<'_, P>) {
+    fn on_vote<P: LogHost<C>>(&mut self, voter: ActorId, context: &mut Context<'_, P>) {
         let Role::Candidate { votes } = &mut self.role else { return };
         votes.insert(voter);
         if votes.len() >= self.majority_size() {
@@ -303,7 +303,7 @@ impl<C: Clone> ReplicatedLog<C> {
     }
 
     /// Stores the leader's entries if the logs match at `prev_index`, and returns the reply.
-    fn on_append<P: Host<C>>(
+    fn on_append<P: LogHost<C>>(
         &mut self,
         (prev_index, prev_term): (u64, u64),
         entries: &[LogEntry<C>],
@@ -343,7 +343,7 @@ impl<C: Clone> ReplicatedLog<C> {
         }
     }
 
-    fn append_to_own_log<P: Host<C>>(&mut self, command: Option<C>, context: &mut Context<'_, P>) -> u64 {
+    fn append_to_own_log<P: LogHost<C>>(&mut self, command: Option<C>, context: &mut Context<'_, P>) -> u64 {
         let index = self.durable.entries.len() + 1;
         self.persist_change(
             DurableChange::Entry { index, entry: LogEntry { term: self.durable.term, command } },
@@ -353,13 +353,13 @@ impl<C: Clone> ReplicatedLog<C> {
         index
     }
 
-    fn replicate_to_all<P: Host<C>>(&self, context: &mut Context<'_, P>) {
+    fn replicate_to_all<P: LogHost<C>>(&self, context: &mut Context<'_, P>) {
         self.peers.iter().for_each(|peer| self.send_append_entries(*peer, context));
         let Span(timeout) = P::election_timeout(context.settings());
         context.set_timer(P::TIMER, Span(timeout / HEARTBEATS_PER_ELECTION_TIMEOUT));
     }
 
-    fn send_append_entries<P: Host<C>>(&self, follower: ActorId, context: &mut Context<'_, P>) {
+    fn send_append_entries<P: LogHost<C>>(&self, follower: ActorId, context: &mut Context<'_, P>) {
         let Role::Leader { followers } = &self.role else { return };
         let Some(&FollowerProgress { prev_index, .. }) = followers.get(&follower) else { return };
         let end = self.durable.entries.len().min(prev_index + MAX_ENTRIES_PER_MESSAGE);
@@ -382,13 +382,13 @@ impl<C: Clone> ReplicatedLog<C> {
         members / 2 + 1
     }
 
-    fn persist_change<P: Host<C>>(&mut self, change: DurableChange<C>, context: &mut Context<'_, P>) {
+    fn persist_change<P: LogHost<C>>(&mut self, change: DurableChange<C>, context: &mut Context<'_, P>) {
         let write = DurableWrite(change);
         self.durable.apply(&write);
         self.writes_awaiting_sync.write_and_sync(P::wrap_write(write), context);
     }
 
-    fn send<P: Host<C>>(&self, to: ActorId, body: MessageBody<C>, context: &mut Context<'_, P>) {
+    fn send<P: LogHost<C>>(&self, to: ActorId, body: MessageBody<C>, context: &mut Context<'_, P>) {
         self.writes_awaiting_sync.send_after_sync(
             to,
             P::wrap_message(Message { term: self.durable.term, body }),
@@ -396,7 +396,7 @@ impl<C: Clone> ReplicatedLog<C> {
         );
     }
 
-    fn reset_election_timer<P: Host<C>>(context: &mut Context<'_, P>) {
+    fn reset_election_timer<P: LogHost<C>>(context: &mut Context<'_, P>) {
         let Span(timeout) = P::election_timeout(context.settings());
         let wait = Span(timeout + context.new_rng().random_below(timeout));
         context.set_timer(P::TIMER, wait);

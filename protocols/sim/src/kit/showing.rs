@@ -15,7 +15,7 @@ impl Role {
 
 impl ActorView {
     /// Sets the actor's role and its headline, a one-line summary of its state such as "Leader of term 1".
-    pub fn introduce(&mut self, role: Role, headline: &str) {
+    pub fn set_heading(&mut self, role: Role, headline: &str) {
         self.role = Some(role);
         headline.clone_into(&mut self.headline);
     }
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn only_a_problem_adds_a_note() {
-        let panel = Panel::new("Queues", Diagram::Meters(Vec::new()));
+        let panel = Panel::new("Queues", Diagram::MeterBars(Vec::new()));
         let panel = panel.with_violation_note(None).with_violation_note(Some("n1 is full".to_owned()));
         assert_eq!(panel.notes, [DiagramItem::new("n1 is full", ItemStyle::Violation)]);
     }

@@ -32,7 +32,7 @@ use crate::lab::pothole::Pothole;
 /// `latency_min`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DisplayNames {
-    lab_names: &'static [Name],
+    lab_specific_names: &'static [Name],
     potholes: &'static [Pothole],
 }
 
@@ -42,7 +42,7 @@ impl DisplayNames {
 
     /// Creates a lookup table from a lab's own entries, which take precedence over the shared ones.
     pub const fn new(lab_names: &'static [Name]) -> Self {
-        Self { lab_names, potholes: &[] }
+        Self { lab_specific_names: lab_names, potholes: &[] }
     }
 
     /// Adds the lab's potholes (planted bugs), so that [`DisplayNames::title`] can find their titles.
@@ -51,12 +51,15 @@ impl DisplayNames {
     }
 
     /// The entries that the lab defines itself, without the shared ones.
-    pub fn lab_names(self) -> &'static [Name] {
-        self.lab_names
+    pub fn lab_specific_names(self) -> &'static [Name] {
+        self.lab_specific_names
     }
 
     fn entries_of_kind(self, kind: NameKind) -> impl Iterator<Item = &'static Name> {
-        self.lab_names.iter().chain(common::NAMES_SHARED_BY_ALL_LABS).filter(move |name| name.kind == kind)
+        self.lab_specific_names
+            .iter()
+            .chain(common::NAMES_SHARED_BY_ALL_LABS)
+            .filter(move |name| name.kind == kind)
     }
 
     /// The entry for an ID, if there is one.

@@ -117,7 +117,7 @@ impl Name {
 
     /// Gives a coverage goal its title, which is a statement such as "A lease expires". A coverage goal (a `sometimes` invariant)
     /// is a situation that at least one run should reach.
-    pub const fn goal(id: &'static str, title: &'static str) -> Self {
+    pub const fn coverage(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Guarantee, id, title)
     }
 
@@ -230,7 +230,7 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
-    pub const fn detects_lost_writes(self) -> Self {
+    pub const fn with_lost_write_detection(self) -> Self {
         let NameDetails::Guarantee { violation_name, has_headline_in_violation_text, .. } = self.detail
         else {
             panic!("only a guarantee can detect lost writes")
@@ -308,7 +308,7 @@ impl Name {
     }
 
     /// Whether violating this guarantee means that an acknowledged write was lost, as declared with
-    /// [`Name::detects_lost_writes`].
+    /// [`Name::with_lost_write_detection`].
     pub fn is_lost_write_guarantee(&self) -> bool {
         matches!(self.detail, NameDetails::Guarantee { detects_lost_writes: true, .. })
     }

@@ -90,7 +90,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     }
 
     /// The actor whose monotonic clock the monitor needs to read while it observes other actors, if any.
-    /// [`MonitorReport::reference_clock_time`] gives that clock's reading.
+    /// [`MonitorReport::reference_actor_time`] gives that clock's reading.
     fn reference(&self) -> Option<ActorId> {
         None
     }
@@ -133,7 +133,7 @@ pub struct MonitorReport {
     pub(crate) violations: SmallVec<[(u16, String); 1]>,
     pub(crate) reached_goals: SmallVec<[u16; 2]>,
     actor_monotonic_time: Time,
-    reference_clock_time: Option<Time>,
+    reference_actor_time: Option<Time>,
     is_cluster_healthy: bool,
 }
 
@@ -141,7 +141,7 @@ impl MonitorReport {
     /// Creates an empty report that holds two readings of monotonic clocks. The first is from the actor being observed. The
     /// second is from the actor that [`Monitor::reference`] returns, if any.
     pub fn with_clocks(actor_monotonic_time: Time, reference_clock_time: Option<Time>) -> Self {
-        Self { actor_monotonic_time, reference_clock_time, ..Self::default() }
+        Self { actor_monotonic_time, reference_actor_time: reference_clock_time, ..Self::default() }
     }
 
     /// The current reading of the observed actor's monotonic clock.
@@ -151,8 +151,8 @@ impl MonitorReport {
 
     /// The current monotonic clock reading of the actor that [`Monitor::reference`] returns. It is `None` if there is no such
     /// actor, and always in [`Monitor::on_due`].
-    pub fn reference_clock_time(&self) -> Option<Time> {
-        self.reference_clock_time
+    pub fn reference_actor_time(&self) -> Option<Time> {
+        self.reference_actor_time
     }
 
     /// Returns this report with the value that [`Self::is_cluster_healthy`] will return.

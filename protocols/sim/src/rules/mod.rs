@@ -131,7 +131,10 @@ pub struct Rule {
 impl Rule {
     /// Whether the pothole (planted bug) with this ID changes any line of the rule's pseudocode.
     pub fn is_changed_by_pothole(&self, pothole: &str) -> bool {
-        self.pseudocode_lines.iter().flat_map(|line| &line.changes).any(|change| change.pothole_id == pothole)
+        self.pseudocode_lines
+            .iter()
+            .flat_map(|line| &line.buggy_variants)
+            .any(|change| change.pothole_id == pothole)
     }
 }
 
@@ -142,7 +145,7 @@ pub struct PseudocodeLine {
     /// The correct line, with its indentation. Empty if the line exists only while a pothole (planted bug) is enabled.
     pub text: String,
     /// The buggy versions of this line, one for each pothole (planted bug) that changes it.
-    pub changes: Vec<BuggyLineVariant>,
+    pub buggy_variants: Vec<BuggyLineVariant>,
 }
 
 /// The change that a pothole (a planted bug) makes to a line of pseudocode.

@@ -116,7 +116,7 @@ impl RuleCard {
 
 fn parse_pseudocode_line(rule: &mut Rule, line: &str) -> LineParseResult {
     let Some(change) = line.strip_prefix("! ").or_else(|| line.strip_prefix("+ ")) else {
-        rule.pseudocode_lines.push(PseudocodeLine { text: line.to_owned(), changes: Vec::new() });
+        rule.pseudocode_lines.push(PseudocodeLine { text: line.to_owned(), buggy_variants: Vec::new() });
         return Ok(());
     };
     let (pothole, text) = change.split_once(':').ok_or("“! POTHOLE: changed line”")?;
@@ -128,9 +128,13 @@ fn parse_pseudocode_line(rule: &mut Rule, line: &str) -> LineParseResult {
         buggy_line: format!("{indent}{}", text.trim_start()),
     };
     if line.starts_with('+') {
-        rule.pseudocode_lines.push(PseudocodeLine { text: String::new(), changes: Vec::new() });
+        rule.pseudocode_lines.push(PseudocodeLine { text: String::new(), buggy_variants: Vec::new() });
     }
-    rule.pseudocode_lines.last_mut().ok_or("preceded by the line that it changes")?.changes.push(change);
+    rule.pseudocode_lines
+        .last_mut()
+        .ok_or("preceded by the line that it changes")?
+        .buggy_variants
+        .push(change);
     Ok(())
 }
 
@@ -153,8 +157,9 @@ mod tests {
         assert_eq!(card.state_variables.iter().map(|it| it.is_durable).collect::<Vec<_>>(), [true, false]);
         let rule = card.rule("vote").unwrap();
         assert_eq!(rule.example_setup, ["nodes=3", "1s crash n1"]);
-        let changes =
-            |line: &PseudocodeLine| line.changes.iter().map(|it| it.buggy_line.clone()).collect::<Vec<_>>();
+        let changes = |line: &PseudocodeLine| {
+            line.buggy_variants.iter().map(|it| it.buggy_line.clone()).collect::<Vec<_>>()
+        };
         assert_eq!(changes(&rule.pseudocode_lines[1]), ["", "  flush"]);
         assert_eq!(
             (&*rule.pseudocode_lines[2].text, changes(&rule.pseudocode_lines[2])),

@@ -289,7 +289,7 @@ impl Diagram {
                 items.extend(chart.limit_lines.iter().map(|(_, item)| item));
                 items.extend(chart.labelled_x_ranges.iter().map(|(.., item)| item));
             }
-            Diagram::Meters(meters) => {
+            Diagram::MeterBars(meters) => {
                 for meter in meters {
                     items.extend([&meter.heading, &meter.value_label]);
                     items.extend(meter.segments.iter().map(|(_, item)| item));

@@ -63,7 +63,7 @@ pub enum Diagram {
     /// A chart of data series with optional limit lines. It suits load, loss or throughput.
     Chart(Chart),
     /// Horizontal bars that fill up to a limit. They suit connection counts, queue lengths or balances.
-    Meters(Vec<MeterBar>),
+    MeterBars(Vec<MeterBar>),
     /// A consistent-hashing ring.
     Ring(HashRingView),
 }

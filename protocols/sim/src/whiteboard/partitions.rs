@@ -55,7 +55,7 @@ impl TraceSoFar<'_> {
     fn partition_end_time(&self, blocked_at: Time, limit: Time) -> Time {
         let marks = &self.trace().story.marks;
         let later = marks[marks.partition_point(|mark| mark.at <= blocked_at)..].iter();
-        let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.event_count());
+        let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.next_event_id());
         let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
         let started = marks[..marks.partition_point(|mark| mark.at <= blocked_at)]

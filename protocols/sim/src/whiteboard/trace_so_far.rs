@@ -28,7 +28,7 @@ pub struct Violation<'a> {
 #[derive(Clone, Copy)]
 pub struct TraceSoFar<'a> {
     trace: &'a Trace,
-    event_count: EventId,
+    next_event_id: EventId,
     now: Time,
     violation: Option<Violation<'a>>,
 }
@@ -38,11 +38,11 @@ impl<'a> TraceSoFar<'a> {
     /// are skipped.
     pub const MAX_TRACE_RECORDS_PER_LOOKUP: usize = 8_000;
     /// How long a diagram keeps showing the moment of a violation before it returns to the current time.
-    const VIOLATION_FOCUS_DURATION: Span = Span::secs(10);
+    const VIOLATION_IN_VIEW_DURATION: Span = Span::secs(10);
 
     /// Creates a view of the first `event_count` events of a trace, as seen at time `now`.
     pub fn new(trace: &'a Trace, event_count: EventId, now: Time, violation: Option<Violation<'a>>) -> Self {
-        Self { trace, event_count, now, violation }
+        Self { trace, next_event_id: event_count, now, violation }
     }
 
     /// The simulated time of the moment being displayed, where this view of the trace ends.
@@ -58,16 +58,17 @@ impl<'a> TraceSoFar<'a> {
 
     /// The time that a diagram should keep in view: when the violation was detected, if that was recent, and otherwise
     /// [`TraceSoFar::now`].
-    pub fn focus_time(&self) -> Time {
-        let recent =
-            self.violation.filter(|violation| self.now.since(violation.at) <= Self::VIOLATION_FOCUS_DURATION);
+    pub fn time_in_view(&self) -> Time {
+        let recent = self
+            .violation
+            .filter(|violation| self.now.since(violation.at) <= Self::VIOLATION_IN_VIEW_DURATION);
         recent.map_or(self.now, |violation| violation.at)
     }
 
     /// Returns the (start, end) of the period that a timeline should show. The period has the given `length` and ends shortly
-    /// after [`TraceSoFar::focus_time`]. Early in a run, it is moved later so that it starts at time zero.
+    /// after [`TraceSoFar::time_in_view`]. Early in a run, it is moved later so that it starts at time zero.
     pub fn timeline_window(&self, length: Span) -> (Time, Time) {
-        let to = (self.focus_time() + Span(length.0 / 10)).max(Time::ZERO + length);
+        let to = (self.time_in_view() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)
     }
 
@@ -87,7 +88,7 @@ impl<'a> TraceSoFar<'a> {
     fn fact_index_range(&self, (from, to): (Time, Time)) -> Range<usize> {
         let facts = &self.trace.facts;
         let end = facts
-            .first_fact_index_from_event(self.event_count)
+            .first_fact_index_from_event(self.next_event_id)
             .min(facts.count_leading_facts_by_time(&|at| at <= to));
         limit_to_newest_records(facts.count_leading_facts_by_time(&|at| at < from)..end)
     }
@@ -96,7 +97,7 @@ impl<'a> TraceSoFar<'a> {
     /// being displayed is reported as still pending.
     pub fn operations(&self, (from, to): (Time, Time)) -> Vec<OperationRecord> {
         let all = &self.trace.story.operations;
-        let end = all.partition_point(|it| it.invoked_by < self.event_count && it.invoked <= to);
+        let end = all.partition_point(|it| it.invoked_by < self.next_event_id && it.invoked <= to);
         let range = limit_to_newest_records(all.partition_point(|it| it.invoked < from)..end);
         all[range].iter().map(|operation| self.operation_as_of_now(operation)).collect()
     }
@@ -112,7 +113,7 @@ impl<'a> TraceSoFar<'a> {
 
     fn operation_as_of_now(&self, operation: &OperationRecord) -> OperationRecord {
         let mut operation = operation.clone();
-        if operation.completed_by.is_some_and(|event| event >= self.event_count) {
+        if operation.completed_by.is_some_and(|event| event >= self.next_event_id) {
             (operation.completed, operation.completed_by, operation.answered_by) = (None, None, None);
             operation.outcome = OperationOutcome::Pending;
             operation.output.clear();
@@ -124,11 +125,12 @@ impl<'a> TraceSoFar<'a> {
     /// delivered or lost after the moment being displayed is reported as still in flight.
     pub fn messages(&self, (from, to): (Time, Time)) -> Vec<(MessageArrow, &'static str)> {
         let story = &self.trace.story;
-        let end = story.arrows.partition_point(|arrow| arrow.sent_by < self.event_count && arrow.sent <= to);
+        let end =
+            story.arrows.partition_point(|arrow| arrow.sent_by < self.next_event_id && arrow.sent <= to);
         let range = limit_to_newest_records(story.arrows.partition_point(|arrow| arrow.sent < from)..end);
         let as_of_now = |mut arrow: MessageArrow| {
             if arrow.ended > self.now
-                || arrow.end == MessageOutcome::Delivered && arrow.end_event >= self.event_count
+                || arrow.end == MessageOutcome::Delivered && arrow.end_event >= self.next_event_id
             {
                 (arrow.end, arrow.ended) = (MessageOutcome::InFlight, Time::MAX);
             }
@@ -144,7 +146,7 @@ impl<'a> TraceSoFar<'a> {
         (from, to): (Time, Time),
     ) -> Vec<(Time, Time, TimelineActorState)> {
         let bands = self.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
-        let bands = &bands[..bands.partition_point(|band| band.event < self.event_count)];
+        let bands = &bands[..bands.partition_point(|band| band.event < self.next_event_id)];
         let first = bands.partition_point(|band| band.from <= from).saturating_sub(1);
         let range = limit_to_newest_records(first..bands.partition_point(|band| band.from <= to));
         let end = |index: usize| bands.get(index + 1).map_or(self.now, |next| next.from);
@@ -177,14 +179,14 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// Returns the whole trace, for queries that this type has no method for. It may include events after the moment being
-    /// displayed, which a diagram must ignore: those from [`TraceSoFar::event_count`] on.
+    /// displayed, which a diagram must ignore: those from [`TraceSoFar::next_event_id`] on.
     pub fn trace(&self) -> &'a Trace {
         self.trace
     }
 
     /// The number of trace events up to the moment being displayed, which is also the ID of the first event after it.
-    pub fn event_count(&self) -> EventId {
-        self.event_count
+    pub fn next_event_id(&self) -> EventId {
+        self.next_event_id
     }
 }
 

@@ -102,7 +102,7 @@ impl<P: Protocol> World<P> {
                 let sentence = format!("{}'s disk is wiped", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "wiped", sentence, recorder);
             }
-            ProtocolDependentEffect::CopyMessagePayload { from_handle, to_handle } => {
+            ProtocolDependentEffect::CopyMessagePayload { from_handle, duplicate_handle: to_handle } => {
                 self.clone_message_payload(from_handle, to_handle)
             }
             // A partial heal must not start the deadlines that apply after a heal.

@@ -20,7 +20,7 @@ use crate::parameter::Parameters;
 use crate::protocol::{
     Cluster, Event, Message, Monitor, MonitorEvent, MonitorReport, Protocol, RecoveryInfo, Timer,
 };
-use crate::random::mix_word;
+use crate::random::mix_u64;
 use crate::rules::RuleFiring;
 use crate::time::{RunPosition, Span, Time};
 use crate::timeline_data::{TimelineActorState, TimelineLane};
@@ -144,7 +144,7 @@ impl<P: Protocol> World<P> {
             KernelStep::FaultEnded(event) => self.mark_healed_if_faults_ended(event, recorder),
             KernelStep::ReachedTargetTime => return Some(StopReason::ReachedTargetTime),
             KernelStep::NoMoreEvents => return Some(StopReason::NoMoreEvents),
-            KernelStep::LimitExceeded => {
+            KernelStep::EventOrMessageLimitHit => {
                 return Some(StopReason::Stuck(self.kernel.describe_exceeded_limit().into()));
             }
             KernelStep::RunCommand { is_from_fault_generator, command_index } => {
@@ -440,7 +440,7 @@ impl<P: Protocol> World<P> {
         torn: bool,
         recorder: &mut TraceRecorder<'_>,
     ) {
-        self.kernel.crash(slot, event, recorder);
+        self.kernel.crash_actor(slot, event, recorder);
         self.actors[usize::from(slot)] = None;
         let mut draw = self.kernel.actor_rng(slot, crate::random::RandomPurpose::Crash);
         let disk = self.messages_and_disks.disk_mut(slot);
@@ -451,7 +451,7 @@ impl<P: Protocol> World<P> {
         let tore =
             kept < pending && (torn || (surviving_writes.is_none() && draw.chance_in_basis_points(5_000)));
         self.kernel.actor_mut(slot).disk.has_torn_write = tore;
-        self.kernel.trace_hash = mix_word(self.kernel.trace_hash, u64::from(kept) << 1 | u64::from(tore));
+        self.kernel.trace_hash = mix_u64(self.kernel.trace_hash, u64::from(kept) << 1 | u64::from(tore));
         self.notify_monitor(slot, event, &MonitorEvent::Crashed, recorder);
     }
 
@@ -535,7 +535,7 @@ impl<P: Protocol> Running for World<P> {
         }
         for at in self.kernel.in_flight_messages.handles_oldest_first() {
             if let Some(message) = self.messages_and_disks.get_message(at) {
-                hash = mix_word(hash, self.kernel.in_flight_messages.get(at).arrives_at.0);
+                hash = mix_u64(hash, self.kernel.in_flight_messages.get(at).arrives_at.0);
                 crate::digest::mix_into_hash(&mut hash, message);
             }
         }

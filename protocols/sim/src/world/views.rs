@@ -154,7 +154,7 @@ fn in_flight_message_views(
             label,
             detail,
             asks: flight.is_request,
-            routine: flight.is_routine,
+            routine: flight.is_background_traffic,
             bytes: flight.size_bytes,
             sent: flight.sent_at,
             arrives: flight.arrives_at,

@@ -5,7 +5,7 @@ use serde::Serialize;
 use sim::chaos::ChaosLevel;
 use sim::client::{Client, LeaderSearch, OutstandingRequest, Requests, UniqueValueGenerator};
 use sim::kit::monitor::ClusterHealth;
-use sim::kit::replicated_log::{self, DurableState, DurableWrite, Host, NotLeader, ReplicatedLog};
+use sim::kit::replicated_log::{self, DurableState, DurableWrite, LogHost, NotLeader, ReplicatedLog};
 use sim::lab::{FaultClass, RunSetup};
 use sim::network::Network;
 use sim::ordered::SortedMap;
@@ -79,7 +79,7 @@ enum Actor {
     Client(Client<Writer>),
 }
 
-impl Host<Command> for Ledger {
+impl LogHost<Command> for Ledger {
     const TIMER: Timer = Timer::Log;
 
     fn election_timeout(_: &Settings) -> Span {
@@ -162,7 +162,7 @@ impl Requests for Writer {
                 if client.outstanding_request_for_response(number, context).is_some() =>
             {
                 if let Some(leader) = client.memory.search.follow_redirect(leader) {
-                    client.redirect(leader, context);
+                    client.redirect_request(leader, context);
                 }
             }
             _ => {}

@@ -279,7 +279,7 @@ impl<'a> GradientExchangeSnapshot<'a> {
             let workers = || self.ring_workers.iter();
             let id =
                 workers().find(|it| it.gradient_sum_progress.is_none() && it.state_if_running.is_some())?.id;
-            let is_current = violation.at == past.focus_time();
+            let is_current = violation.at == past.time_in_view();
             let sentence = || format!("The others wait forever for worker {id}, which sends no gradient.");
             return (is_current && workers().any(|it| it.gradient_sum_progress.is_some())).then(sentence);
         }

@@ -23,7 +23,7 @@ use std::ops::{Add, AddAssign, Neg, Sub};
 const MAX_ACCOUNTS: u8 = 24;
 
 /// Account names, by index. The last one is [`Account::SELLER`].
-const NAMES: [&str; MAX_ACCOUNTS as usize + 1] = [
+const ACCOUNTS: [&str; MAX_ACCOUNTS as usize + 1] = [
     "rent", "food", "fuel", "books", "gifts", "trips", "tools", "music", "games", "shoes", "plants", "bikes",
     "soap", "chairs", "lamps", "coats", "films", "boats", "maps", "kites", "clocks", "pens", "paint", "toys",
     "till",
@@ -39,11 +39,11 @@ impl Account {
     pub const SELLER: Account = Account(MAX_ACCOUNTS);
 
     pub fn name(self) -> &'static str {
-        NAMES.get(usize::from(self.0)).copied().unwrap_or("nowhere")
+        ACCOUNTS.get(usize::from(self.0)).copied().unwrap_or("nowhere")
     }
 
     pub fn from_name(name: &str) -> Option<Self> {
-        let at = NAMES.iter().position(|known| *known == name)?;
+        let at = ACCOUNTS.iter().position(|known| *known == name)?;
         u8::try_from(at).ok().map(Account)
     }
 }
@@ -146,7 +146,7 @@ impl AccountPlacement {
 
 pub fn parse_account(text: &str) -> Result<Account, String> {
     let account = Account::from_name(text).filter(|account| *account != Account::SELLER);
-    account.ok_or_else(|| unknown_account_error(text, &NAMES))
+    account.ok_or_else(|| unknown_account_error(text, &ACCOUNTS))
 }
 
 pub(crate) fn unknown_account_error(name: &str, known_names: &[&str]) -> String {

@@ -6,7 +6,7 @@ use sim::names::{DisplayNames, Name};
 pub(crate) const TRANSACTION_DISPLAY_NAMES: &[Name] = &[
     Name::setting("opening", "Initial balance").with_alias("initial_balance"),
     Name::guarantee("atomic", "Atomicity", "Partial transaction"),
-    Name::goal("a client gives up", "A client gives up"),
+    Name::coverage("a client gives up", "A client gives up"),
     Name::measure("refused", "Rejected requests").with_alias("rejected"),
     Name::fact("asked", "Request sent").with_alias("requested"),
     Name::fact("retried", "Request retried"),
@@ -22,9 +22,9 @@ pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::setting("audits", "Share of audits"),
     Name::guarantee("no account is overdrawn", "No overdrafts", "Negative balance")
         .with_alias("no-overdraft"),
-    Name::goal("there is not enough money", "An account has insufficient funds")
+    Name::coverage("there is not enough money", "An account has insufficient funds")
         .with_alias("insufficient-funds"),
-    Name::goal("an unsynced record is lost", "An unsynced log record is lost"),
+    Name::coverage("an unsynced record is lost", "An unsynced log record is lost"),
     Name::measure("availability", "Availability"),
     Name::fact("keeps", "Participant started").with_alias("participant-started"),
     Name::fact("recognised", "Retry recognised"),
@@ -37,7 +37,7 @@ pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
 ];
 
 /// The titles of the account fields in the app's node inspector. Each title is the account's name, such as "rent".
-pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::NAMES);
+pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::ACCOUNTS);
 
 /// Patterns that reword the bank responses and rejection reasons in the trace for display. The first match is used. The trace's
 /// own text cannot change, because recorded runs are verified by a hash that includes it.

@@ -54,7 +54,7 @@ pub fn log_strip<'a, R: Clone + 'a>(
     };
     let legend =
         "Each transaction has its own colour. A thin outline marks a record that is not yet durable.";
-    StatePanel::cells("Logs", legend, logs.map(row))
+    StatePanel::cell_rows("Logs", legend, logs.map(row))
 }
 
 /// Returns statistics on the operations that got a definite response in a run that ended at `end`, and the percentage of those

@@ -5,12 +5,12 @@ use sim::prelude::*;
 use std::fmt;
 
 /// The names of the account holders. Each consecutive pair is a household.
-pub(super) const NAMES: [&str; 24] = [
+pub(super) const FIRST_NAMES: [&str; 24] = [
     "ann", "bob", "cleo", "dan", "eva", "finn", "gina", "hugo", "ines", "jan", "kim", "leo", "mia", "noah",
     "olga", "paul", "rita", "sam", "tara", "udo", "vera", "will", "yara", "zack",
 ];
 
-/// The largest number allowed at the end of an account name that a user types. Once every name in `NAMES` is taken, further
+/// The largest number allowed at the end of an account name that a user types. Once every name in `FIRST_NAMES` is taken, further
 /// accounts reuse them with a number, such as `ann2`.
 const MAX_ACCOUNT_NAME_NUMBER: u32 = 1_000_000;
 
@@ -30,13 +30,13 @@ impl Account {
     }
 
     fn holder_name_repeat_index(self) -> u32 {
-        self.0 / NAMES.len() as u32
+        self.0 / FIRST_NAMES.len() as u32
     }
 
     /// The account holder's name without the number that distinguishes accounts of the same name: `ann` for both `ann` and
     /// `ann2`.
     pub fn holder_name_without_number(self) -> &'static str {
-        NAMES[self.0 as usize % NAMES.len()]
+        FIRST_NAMES[self.0 as usize % FIRST_NAMES.len()]
     }
 
     /// Parses an account name such as `ann` or `ann2`.
@@ -46,14 +46,14 @@ impl Account {
     /// If there is no such account, returns a message that lists some valid names.
     pub fn parse(text: &str) -> Result<Self, String> {
         let name = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
-        let index = NAMES.iter().zip(0..).find(|(known, _)| **known == name).map(|(_, index)| index);
+        let index = FIRST_NAMES.iter().zip(0..).find(|(known, _)| **known == name).map(|(_, index)| index);
         let round: Option<u32> = match &text[name.len()..] {
             "" => Some(1),
             number => number.parse().ok().filter(|round| (2..=MAX_ACCOUNT_NAME_NUMBER).contains(round)),
         };
         let account =
-            index.zip(round).map(|(index, round)| Account(index + (round - 1) * NAMES.len() as u32));
-        account.ok_or_else(|| unknown_account_error(text, &NAMES))
+            index.zip(round).map(|(index, round)| Account(index + (round - 1) * FIRST_NAMES.len() as u32));
+        account.ok_or_else(|| unknown_account_error(text, &FIRST_NAMES))
     }
 }
 

@@ -115,7 +115,7 @@ impl ShownTransactions {
     /// accounts). It is the household of `suspect_account` if that is given, and otherwise that of the newest transaction.
     pub fn select(past: &TraceSoFar<'_>, suspect_account: Option<Account>, max_transactions: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
-        let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
+        let operations = past.operations((diagram_time_range(past).0, past.time_in_view()));
         let newest = operations.into_iter().rev().take(2 * MAX_TRANSACTIONS_SCANNED_FOR_ANOMALIES);
         let mut transactions: Vec<_> = newest.map(ClientTransaction::new).collect();
         let account = suspect_account.or_else(|| transactions.first()?.read_set.first().copied());

@@ -38,4 +38,5 @@ pub(crate) fn operation_label(request: &str) -> String {
 }
 
 /// The titles of the account fields in the app's node inspector. Each title is the account's name, such as "ann".
-pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::account::NAMES);
+pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] =
+    &crate::names::field_names_from_ids(super::account::FIRST_NAMES);

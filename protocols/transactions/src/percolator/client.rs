@@ -8,7 +8,7 @@ use crate::household::{HouseholdWorkload, TransactionRequest};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 
-type Request = bank::AddressedRequest<TransactionRequest>;
+type WorkerRequest = bank::AddressedRequest<TransactionRequest>;
 
 /// The state of a Percolator client, which generates transactions on household accounts and sends them to workers.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -30,22 +30,22 @@ impl HouseholdClient {
 
 impl Requests for HouseholdClient {
     type Protocol = Percolator;
-    type Request = Request;
+    type Request = WorkerRequest;
 
     sim::default_pacing!(Timer, Settings);
 
     /// Parses `ann 60`, `ann→bob 20` or `ann`, with an optional `to n2`.
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<WorkerRequest, String> {
         let (args, node) = strip_target_node_argument(args)?;
-        Ok(Request { ask: TransactionRequest::parse(verb, args)?, node })
+        Ok(WorkerRequest { ask: TransactionRequest::parse(verb, args)?, node })
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<WorkerRequest> {
         let (mix, draw) = (context.settings().workload_mix(), context.new_rng());
-        Some(Request { ask: client.memory.workload.random_transaction(mix, draw), node: None })
+        Some(WorkerRequest { ask: client.memory.workload.random_transaction(mix, draw), node: None })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &WorkerRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (me, settings) = (u64::from(context.me().number()), context.settings());
         self.workload.name_next_transaction(context.me(), settings.workload_mix());
         let own = u16::try_from((me - 1) % u64::from(settings.workers.max(1))).unwrap_or_default();
@@ -59,7 +59,7 @@ impl Requests for HouseholdClient {
 
     fn send(
         &mut self,
-        open: &mut OutstandingRequest<Request>,
+        open: &mut OutstandingRequest<WorkerRequest>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -76,7 +76,7 @@ impl Requests for HouseholdClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OutstandingRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OutstandingRequest<WorkerRequest>, context: &mut Context<'_>) {
         context.report_fact(Fact::Client(ClientFact::GaveUp { text: open.request.ask.to_string().into() }));
     }
 

@@ -48,16 +48,18 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::pothole("missed_reads", "All reads tracked", "Some reads untracked").with_alias("untracked_reads"),
     Name::guarantee("no household is overdrawn", "No household overdrafts", "Household overdrawn")
         .with_alias("no-overdraft"),
-    Name::goal("a reader finishes what another left", "A reader rolls a lock forward")
+    Name::coverage("a reader finishes what another left", "A reader rolls a lock forward")
         .with_alias("roll-forward"),
-    Name::goal("a reader rolls back what another left", "A reader rolls a lock back").with_alias("roll-back"),
-    Name::goal("a live worker finds its lock gone", "A slow worker loses its lock").with_alias("lock-lost"),
-    Name::goal("a transaction begins anew", "A transaction aborts and retries")
+    Name::coverage("a reader rolls back what another left", "A reader rolls a lock back")
+        .with_alias("roll-back"),
+    Name::coverage("a live worker finds its lock gone", "A slow worker loses its lock")
+        .with_alias("lock-lost"),
+    Name::coverage("a transaction begins anew", "A transaction aborts and retries")
         .with_alias("transaction-retry"),
-    Name::goal("write skew is refused", "Write skew is prevented").with_alias("write-skew-prevented"),
-    Name::goal("there is not enough money", "A withdrawal exceeds two accounts' combined balance")
+    Name::coverage("write skew is refused", "Write skew is prevented").with_alias("write-skew-prevented"),
+    Name::coverage("there is not enough money", "A withdrawal exceeds two accounts' combined balance")
         .with_alias("insufficient-funds"),
-    Name::goal("the oracle starts again", "The timestamp oracle restarts").with_alias("oracle-restart"),
+    Name::coverage("the oracle starts again", "The timestamp oracle restarts").with_alias("oracle-restart"),
     Name::measure("anew", "Aborts per 100 requests").with_alias("aborts"),
     Name::measure("left_behind", "Leftover locks resolved").with_alias("locks_resolved"),
     Name::measure("overdrawn", "Household overdrawn"),

@@ -24,7 +24,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSt
         Some(Actor::Oracle(oracle)) => describe_oracle(oracle, view),
         Some(Actor::Worker(worker)) => describe_worker(worker, view),
         Some(Actor::Shard(shard)) => {
-            view.introduce(SHARD_ROLE, "Shard");
+            view.set_heading(SHARD_ROLE, "Shard");
             describe_rows(shard.store(), Some(shard.opening), view);
         }
         Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.to_string()),
@@ -34,7 +34,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSt
 }
 
 fn describe_oracle(oracle: &TimestampOracle, view: &mut ActorView) {
-    view.introduce(ORACLE_ROLE, "Timestamp oracle");
+    view.set_heading(ORACLE_ROLE, "Timestamp oracle");
     view.badge = format!("timestamp {}", oracle.last_timestamp());
     view.subline = format!("Last issued timestamp {}", oracle.last_timestamp());
     view.add_field("last", "last timestamp", oracle.last_timestamp(), "");
@@ -42,7 +42,7 @@ fn describe_oracle(oracle: &TimestampOracle, view: &mut ActorView) {
 }
 
 fn describe_worker(worker: &Worker, view: &mut ActorView) {
-    view.introduce(WORKER_ROLE, "Worker");
+    view.set_heading(WORKER_ROLE, "Worker");
     let phases = worker.open_transactions().map(|open| {
         let phase = match open.phase {
             BackingOff => "is waiting to retry",
@@ -137,7 +137,7 @@ fn transactions_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
             TableEntry::new(format!("{}{}", one.order, if one.refused { " (declined)" } else { "" })),
             TableEntry::new(one.start.to_string()),
             TableEntry::new(one.at.map_or_else(String::new, |at| at.to_string())),
-            TableEntry::new(missed.join(", ")).emphasised(tone),
+            TableEntry::new(missed.join(", ")).with_emphasis(tone),
         ];
         TableRow::with_label(Some(*worker), &one.what, entries)
     };

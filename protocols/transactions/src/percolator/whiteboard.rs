@@ -34,7 +34,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
     let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
     let opening = cluster.settings.opening;
     let is_recent = past.shown_violation().is_some();
-    let mut at_violation = facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.focus_time());
+    let mut at_violation = facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.time_in_view());
     let last_change = at_violation.find_map(|(.., fact)| match fact {
         Fact::Commits { account, start, what, .. } | Fact::RollsBack { account, start, what } => {
             Some((*account, *start, what))

@@ -1,12 +1,12 @@
 //! The client workload: seat purchases and audits. Every request goes to the orchestrator.
 
-use super::{Fact, Message, Saga, Settings, ShopRequest, TheatreShow, Timer};
+use super::{Fact, Message, Saga, Settings, TheatreShow, TicketShopRequest, Timer};
 use crate::bank::{Account, AddressedRequest, Bank, BankResponse, ClientFact, parse_account};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
 
 impl Bank for Saga {
-    type Ask = ShopRequest;
+    type Ask = TicketShopRequest;
 
     const FACT: fn(ClientFact) -> Fact = Fact::Client;
     sim::default_pacing!(Timer, Settings);
@@ -20,7 +20,7 @@ impl Bank for Saga {
     }
 
     /// Parses `jazz from rent` or `jazz rent` for a purchase, or no arguments for an audit.
-    fn read(verb: &str, words: &[Arc<str>]) -> Result<AddressedRequest<ShopRequest>, String> {
+    fn read(verb: &str, words: &[Arc<str>]) -> Result<AddressedRequest<TicketShopRequest>, String> {
         let alone = || format!("only the orchestrator, {}, accepts requests", Settings::ORCHESTRATOR);
         let (words, node) = strip_target_node_argument(words).map_err(|_| alone())?;
         if node.is_some_and(|node| node != Settings::ORCHESTRATOR) {
@@ -28,31 +28,31 @@ impl Bank for Saga {
         }
         let words: Vec<&str> = words.iter().map(|word| &**word).collect();
         let ask = match (verb, &words[..]) {
-            ("audit", []) => ShopRequest::AuditBalances,
+            ("audit", []) => TicketShopRequest::AuditBalances,
             ("audit", _) => return Err("audit takes only a client, as in “audit c1”".to_owned()),
             (_, [show, "from", account] | [show, account]) => {
-                ShopRequest::Seat { show: TheatreShow::parse(show)?, account: parse_account(account)? }
+                TicketShopRequest::Seat { show: TheatreShow::parse(show)?, account: parse_account(account)? }
             }
             _ => return Err("buy needs a show and an account, as in “buy c1 jazz from rent”".to_owned()),
         };
         Ok(AddressedRequest { ask, node })
     }
 
-    fn choose(settings: &Settings, draw: &mut KeyedRng) -> ShopRequest {
+    fn choose(settings: &Settings, draw: &mut KeyedRng) -> TicketShopRequest {
         if draw.random_range(0..100) < settings.audits {
-            return ShopRequest::AuditBalances;
+            return TicketShopRequest::AuditBalances;
         }
         let mut pick = |of: u8| u8::try_from(draw.random_range(0..u64::from(of))).unwrap_or_default();
         let show = TheatreShow(pick(settings.shows));
-        ShopRequest::Seat { show, account: Account(pick(settings.accounts)) }
+        TicketShopRequest::Seat { show, account: Account(pick(settings.accounts)) }
     }
 
-    fn input(wanted: &ShopRequest) -> Vec<Value> {
-        let ShopRequest::Seat { show, account } = wanted else { return Vec::new() };
+    fn input(wanted: &TicketShopRequest) -> Vec<Value> {
+        let TicketShopRequest::Seat { show, account } = wanted else { return Vec::new() };
         vec![show.name().into(), account.to_value()]
     }
 
-    fn request(number: u64, life: u32, ask: ShopRequest) -> Message {
+    fn request(number: u64, life: u32, ask: TicketShopRequest) -> Message {
         Message::Request { number, life, ask }
     }
 
@@ -76,19 +76,19 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn request(verb: &str, words: &str) -> Result<AddressedRequest<ShopRequest>, String> {
+    fn request(verb: &str, words: &str) -> Result<AddressedRequest<TicketShopRequest>, String> {
         Saga::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
     }
 
     #[test]
     fn commands_are_parsed() {
-        let ask = ShopRequest::Seat { show: TheatreShow(0), account: Account(0) };
+        let ask = TicketShopRequest::Seat { show: TheatreShow(0), account: Account(0) };
         for words in ["jazz from rent", "jazz rent"] {
             assert_eq!(request("buy", words), Ok(AddressedRequest { ask, node: None }), "{words}");
         }
         assert_eq!(
             request("audit", ""),
-            Ok(AddressedRequest { ask: ShopRequest::AuditBalances, node: None })
+            Ok(AddressedRequest { ask: TicketShopRequest::AuditBalances, node: None })
         );
     }
 

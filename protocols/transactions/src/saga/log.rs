@@ -256,7 +256,7 @@ impl SagaLog {
 
     /// The current balance of each account that a saga step has changed. Other accounts still have their initial balance and are
     /// omitted.
-    pub fn written_balances(&self) -> impl Iterator<Item = (Account, Coins)> {
+    pub fn changed_balances(&self) -> impl Iterator<Item = (Account, Coins)> {
         self.balances.iter().map(|(account, coins)| (*account, *coins))
     }
 

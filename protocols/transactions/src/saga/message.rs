@@ -1,6 +1,6 @@
 //! The messages between the orchestrator and participants, and between clients and the orchestrator.
 
-use super::{IdempotencyKey, OrderId, Purchase, ShopRequest};
+use super::{IdempotencyKey, OrderId, Purchase, TicketShopRequest};
 use crate::bank::response::{BankResponse, RejectionReason, format_balances, total_balance};
 use crate::bank::{Account, Coins};
 use sim::prelude::*;
@@ -35,7 +35,7 @@ pub enum Message {
     #[says("{}", ask.label())]
     #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
     #[asks]
-    Request { number: u64, life: u32, ask: ShopRequest },
+    Request { number: u64, life: u32, ask: TicketShopRequest },
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.describe())]
     Reply { number: u64, answer: BankResponse },

@@ -59,7 +59,7 @@ use invariants::Invariant;
 use log::{AtomicLogWrite, LogRecord, OrderOutcome, OrderStage, OutboxMessage, OutboxPayload, SagaLog};
 use message::{Message, StepOutcome};
 use orchestrator::Orchestrator;
-use order::{IdempotencyKey, OrderId, Purchase, SAGA_STEPS, SagaStep, ShopRequest, TheatreShow};
+use order::{IdempotencyKey, OrderId, Purchase, SAGA_STEPS, SagaStep, TheatreShow, TicketShopRequest};
 use settings::Settings;
 use shard::Shard;
 use sim::prelude::*;

@@ -44,17 +44,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("conservation", "Conservation of money and seats", "Total money or seats changed"),
     Name::guarantee("a step happens once", "Idempotence", "Step applied twice").with_alias("idempotence"),
     Name::guarantee("every order ends", "Termination", "Order never finished").with_alias("termination"),
-    Name::goal("an order is done", "An order completes").with_alias("order-completed"),
-    Name::goal("an order is undone", "An order is compensated").with_alias("order-compensated"),
-    Name::goal("an order is cancelled", "An order misses its deadline").with_alias("order-cancelled"),
-    Name::goal("an undoing overtakes its step", "A compensation overtakes its step")
+    Name::coverage("an order is done", "An order completes").with_alias("order-completed"),
+    Name::coverage("an order is undone", "An order is compensated").with_alias("order-compensated"),
+    Name::coverage("an order is cancelled", "An order misses its deadline").with_alias("order-cancelled"),
+    Name::coverage("an undoing overtakes its step", "A compensation overtakes its step")
         .with_alias("early-compensation"),
-    Name::goal("a step is known by its key", "A duplicate step is detected").with_alias("duplicate-step"),
-    Name::goal("a request is known by its number", "A duplicate request is detected")
+    Name::coverage("a step is known by its key", "A duplicate step is detected").with_alias("duplicate-step"),
+    Name::coverage("a request is known by its number", "A duplicate request is detected")
         .with_alias("duplicate-request"),
-    Name::goal("an order survives a crash", "An open order survives a crash"),
-    Name::goal("a show is sold out", "A show sells out"),
-    Name::goal("an audit misses money", "An audit misses money in transit"),
+    Name::coverage("an order survives a crash", "An open order survives a crash"),
+    Name::coverage("a show is sold out", "A show sells out"),
+    Name::coverage("an audit misses money", "An audit misses money in transit"),
     Name::measure("open_longest", "Longest order duration").with_alias("order_time_max"),
     Name::measure("undone", "Rolled-back orders").with_alias("rolled_back"),
     Name::measure("messages", "Messages per order"),

@@ -11,7 +11,7 @@ use super::StepOutcome::{Refused, Succeeded};
 use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
 use super::{Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage};
-use super::{OutboxMessage, OutboxPayload, Purchase, SagaLog, ShopRequest, StepOutcome, Timer};
+use super::{OutboxMessage, OutboxPayload, Purchase, SagaLog, StepOutcome, TicketShopRequest, Timer};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
@@ -69,7 +69,7 @@ impl Orchestrator {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Request { number, ask: ShopRequest::Seat { show, account }, .. } => {
+                Message::Request { number, ask: TicketShopRequest::Seat { show, account }, .. } => {
                     let item = Purchase { show, account, price: context.settings().price };
                     self.on_order(from, number, item, context);
                 }

@@ -54,7 +54,7 @@ impl Purchase {
 
 /// An operation that a client asks the ticket shop to perform: a purchase or an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
-pub enum ShopRequest {
+pub enum TicketShopRequest {
     /// Buys a seat for `show`, paid from `account`.
     #[named("buy")]
     #[says("{show} from {account}")]

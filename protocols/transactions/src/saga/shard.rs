@@ -22,7 +22,7 @@ pub struct Shard {
     id: ActorId,
     placement: AccountPlacement,
     /// How many theatre shows there are across all participants, and how many seats each show starts with.
-    show_count_and_capacity: (u8, u64),
+    theatre_shows_and_seats: (u8, u64),
     outbox: Outbox,
 }
 
@@ -33,7 +33,7 @@ impl Shard {
         let (settings, id) = (context.settings(), context.me());
         let (placement, shows) = (settings.account_placement(), (settings.shows, settings.seats));
         context.report_fact(Fact::Keeps { records: log.records().len() });
-        Self { id, placement, show_count_and_capacity: shows, outbox: Outbox::new(log, context) }
+        Self { id, placement, theatre_shows_and_seats: shows, outbox: Outbox::new(log, context) }
     }
 
     pub fn outbox(&self) -> &Outbox {
@@ -51,7 +51,7 @@ impl Shard {
 
     /// The number of free seats for each theatre show whose seats this participant sells.
     pub fn free_seats(&self) -> impl Iterator<Item = (TheatreShow, u64)> {
-        free_seats(self.id, &self.placement, self.show_count_and_capacity, self.log())
+        free_seats(self.id, &self.placement, self.theatre_shows_and_seats, self.log())
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -136,7 +136,7 @@ impl Shard {
         }
         let Purchase { show, account, price } = item;
         let balance = |account| self.log().balance(account, self.placement.opening);
-        let seats = || self.log().free_seats(show, self.show_count_and_capacity.1);
+        let seats = || self.log().free_seats(show, self.theatre_shows_and_seats.1);
         let change = match (key.step, key.undo) {
             (ChargeBuyer, false) if balance(account) < price => return (Refused(NotEnough(account)), None),
             (ChargeBuyer, false) => Balance(account, balance(account) - price),
@@ -199,9 +199,9 @@ pub(super) fn free_seats<'a>(
 impl Shard {
     /// Builds a participant with this log, without sending anything.
     pub(super) fn from_log(id: ActorId, settings: &super::settings::Settings, log: &SagaLog) -> Self {
-        let show_count_and_capacity = (settings.shows, settings.seats);
+        let theatre_shows_and_seats = (settings.shows, settings.seats);
         let placement = settings.account_placement();
-        Self { id, placement, show_count_and_capacity, outbox: Outbox::from_log(log) }
+        Self { id, placement, theatre_shows_and_seats, outbox: Outbox::from_log(log) }
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &SagaLog, 
         Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.label()),
         None if id.is_client() => {}
         None => {
-            for (account, coins) in log.written_balances() {
+            for (account, coins) in log.changed_balances() {
                 view.add_field(account.name(), account.name(), coins, "did");
             }
             view.add_field("open", "open orders on disk", log.open.len(), "begun");
@@ -32,7 +32,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &SagaLog, 
 }
 
 fn describe_orchestrator(orchestrator: &Orchestrator, view: &mut ActorView) {
-    view.introduce(ORCHESTRATOR_ROLE, "Orchestrator");
+    view.set_heading(ORCHESTRATOR_ROLE, "Orchestrator");
     let open = &orchestrator.log().open;
     let undoing = open.values().filter(|open| matches!(open.stage, OrderStage::Undoing(..))).count();
     view.subline = match (open.len(), undoing) {
@@ -51,7 +51,7 @@ fn describe_orchestrator(orchestrator: &Orchestrator, view: &mut ActorView) {
 }
 
 fn describe_participant(shard: &Shard, view: &mut ActorView) {
-    view.introduce(PARTICIPANT_ROLE, "Participant");
+    view.set_heading(PARTICIPANT_ROLE, "Participant");
     view.subline = "Stores accounts and seats".to_owned();
     for (account, coins) in shard.balances() {
         view.add_field(account.name(), account.name(), coins, "did");
@@ -108,7 +108,7 @@ fn step_status_table_cell(
     };
     let times = mark(false).map_or(0, |mark| mark.times);
     let text = if times > 1 { format!("{text}, {times} times") } else { text };
-    TableEntry::new(text).emphasised(if asked { Emphasis::InTransition } else { Emphasis::Plain })
+    TableEntry::new(text).with_emphasis(if asked { Emphasis::InTransition } else { Emphasis::Plain })
 }
 
 fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
@@ -120,7 +120,7 @@ fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let rows = shards.map(|(node, log)| {
         let tone = if cluster.actor_state(node).is_some() { Emphasis::Plain } else { Emphasis::Faint };
         let entry = |owner: ActorId, text: String| {
-            if owner == node { TableEntry::new(text).emphasised(tone) } else { TableEntry::default() }
+            if owner == node { TableEntry::new(text).with_emphasis(tone) } else { TableEntry::default() }
         };
         let balance = |account| log.balance(account, branches.opening).to_string();
         let free = |show| format!("{} free", log.free_seats(show, settings.seats));

@@ -96,7 +96,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let read = |id| OrderProgress::reconstruct(id, &facts, &logs);
     let oldest = logs.first().and_then(|(_, log)| read(*log.open.keys().next()?));
     let mut suspects: Vec<OrderId> = Vec::new();
-    let earlier = facts.iter().rev().filter(|(at, ..)| *at <= past.focus_time());
+    let earlier = facts.iter().rev().filter(|(at, ..)| *at <= past.time_in_view());
     for id in earlier.filter_map(|(.., fact)| order_id_mentioned_by(fact)) {
         if suspects.len() < MAX_ORDERS_SCANNED_FOR_VIOLATION && !suspects.contains(&id) {
             suspects.push(id);

@@ -47,13 +47,16 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
         .with_alias("stable-snapshots"),
     Name::guarantee("times rise", "Monotonic timestamps", "Timestamps out of order")
         .with_alias("monotonic-timestamps"),
-    Name::goal("a read waits for safe time", "A read waits for safe time"),
-    Name::goal("a prepared transaction outlives its leader", "A prepared transaction outlives its leader"),
-    Name::goal("an older transaction takes a lock away", "Wound-wait aborts a transaction")
+    Name::coverage("a read waits for safe time", "A read waits for safe time"),
+    Name::coverage(
+        "a prepared transaction outlives its leader",
+        "A prepared transaction outlives its leader",
+    ),
+    Name::coverage("an older transaction takes a lock away", "Wound-wait aborts a transaction")
         .with_alias("wound-wait-abort"),
-    Name::goal("a transaction is aborted in a group that was prepared", "A prepared transaction aborts")
+    Name::coverage("a transaction is aborted in a group that was prepared", "A prepared transaction aborts")
         .with_alias("abort-after-prepare"),
-    Name::goal("a group gets another leader", "A group elects a new leader").with_alias("leader-change"),
+    Name::coverage("a group gets another leader", "A group elects a new leader").with_alias("leader-change"),
     Name::measure("waited", "Mean commit wait").with_alias("commit_wait"),
     Name::measure("wounded", "Wound-wait aborts"),
     Name::measure("read_later", "Reads delayed by safe time").with_alias("delayed_reads"),

@@ -32,7 +32,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     let base = replica.core();
     let group = format!("group {}", replica.group + 1);
     if let Some(leader) = replica.as_leader() {
-        view.introduce(LEADER_ROLE, &format!("Leader of {group}"));
+        view.set_heading(LEADER_ROLE, &format!("Leader of {group}"));
         let open = leader.transaction_manager().open_transactions();
         let open: Vec<String> = open.map(|(txn, open)| describe_phase(txn, &open.phase)).collect();
         view.subline = join_or_fallback(&open, "; ", "No open transactions");
@@ -40,7 +40,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         view.add_field("last", "last timestamp", base.last, "stamps");
         view.add_field("lease", "lease expiry", leader.lease_expiry(), "leads");
     } else {
-        view.introduce(REPLICA_ROLE, &format!("Replica in {group}"));
+        view.set_heading(REPLICA_ROLE, &format!("Replica in {group}"));
         let leader = base.disk.accepted.leader();
         view.subline = leader.map_or("No known leader".to_owned(), |it| format!("Following {it}"));
     }
@@ -125,7 +125,7 @@ fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
         let writes = writes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
         let tone = if *at > cluster.now { Emphasis::InTransition } else { Emphasis::Plain };
         let entries =
-            [TableEntry::new(at.to_string()).emphasised(tone), TableEntry::new(join_with(writes, ", "))];
+            [TableEntry::new(at.to_string()).with_emphasis(tone), TableEntry::new(join_with(writes, ", "))];
         TableRow::with_label(Some(txn.client), &txn.what, entries)
     });
     let legend = "The newest transaction is first. A coloured timestamp is still in the future.";

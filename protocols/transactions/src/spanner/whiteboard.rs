@@ -25,7 +25,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
     let is_recent = past.shown_violation().is_some();
     let find_misplaced =
-        || find_misordered_write(&facts, past.focus_time()).or_else(|| find_duplicate_write(&facts));
+        || find_misordered_write(&facts, past.time_in_view()).or_else(|| find_duplicate_write(&facts));
     let misplaced = is_recent.then(find_misplaced).flatten();
     let suspect = misplaced.as_ref().map(|(account, ..)| *account);
     let mut selection = ShownTransactions::select(past, suspect, SHOWN_TRANSACTION_COUNT);
@@ -46,7 +46,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Whi
     add_violation_note(&mut timeline, diagnosis.as_deref(), past);
     let mut newest_first = selection.transactions.iter().rev();
     let read = newest_first.find_map(|it| Some((it.operation.client, snapshot_read_timestamp(it, &facts)?)));
-    let until = if is_recent { past.focus_time() } else { past.now() };
+    let until = if is_recent { past.time_in_view() } else { past.now() };
     Whiteboard { panels: vec![timeline, versions_panel(cluster, &accounts, until, read, wrong)] }
 }
 

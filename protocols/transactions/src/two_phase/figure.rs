@@ -2,11 +2,10 @@
 //! doubt.
 
 use super::measure::COMMIT_PROTOCOL_MESSAGE_KINDS;
-use sim::Lab;
 use sim::figure::{Axis, CurvePoint, CurveScenario, FigureReproductionMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::trace::EventKind;
-use sim::{ActorId, Span, bars};
+use sim::{ActorId, Lab, Span, bars};
 
 /// The kinds of transaction that the chart of two-phase commit's cost compares, as `(label, commands)`. The simulator commands
 /// run one transaction of that kind.

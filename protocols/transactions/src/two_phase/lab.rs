@@ -50,7 +50,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
     let safe = [Invariant::Atomicity, Invariant::MoneyConserved, Invariant::StrictSerializability];
     let mut claims = Vec::from(safe.map(always));
-    if settings.keeps_up_with_resends() {
+    if settings.nodes_can_keep_up() {
         claims.push(always(Invariant::InDoubtResolved));
     }
     // Allow for one retry, the execution timeout and the vote timeout. A client that gives up sooner may

@@ -87,7 +87,7 @@ pub enum Actor {
 
 impl Actor {
     /// A node's log and the number of its records that are durable, or `None` for a client.
-    pub fn log_and_durable_count(&self) -> Option<(&TransactionLog, u64)> {
+    pub fn log_with_durable_len(&self) -> Option<(&TransactionLog, u64)> {
         let disk = match self {
             Actor::Coordinator(coordinator) => coordinator.write_ahead_log(),
             Actor::Shard(shard) => shard.write_ahead_log(),

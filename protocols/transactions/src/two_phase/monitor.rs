@@ -145,7 +145,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
             MonitorEvent::Started => self.on_node_started(at, actor, state, report),
             _ => {}
         }
-        if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
+        if let Some((log, _)) = state.and_then(Actor::log_with_durable_len) {
             self.log_record_count_by_node.insert(actor, log.records().len());
         }
     }
@@ -401,7 +401,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
-        let found = state.and_then(Actor::log_and_durable_count).map_or(0, |(log, _)| log.records().len());
+        let found = state.and_then(Actor::log_with_durable_len).map_or(0, |(log, _)| log.records().len());
         report.goal_reached_if(found < written, SometimesUnsyncedRecordLoss);
         if let Some(Actor::Coordinator(coordinator)) = state {
             // These decisions became durable before the crash, but may not have been announced.

@@ -55,24 +55,25 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::guarantee("locks are held by the living", "No orphaned locks", "Orphaned lock")
         .with_alias("no-orphaned-locks"),
     Name::guarantee("doubt ends", "Termination", "Participant stuck in doubt").with_alias("termination"),
-    Name::goal(
+    Name::coverage(
         "a coordinator goes between the votes and the decision",
         "A coordinator crashes before deciding",
     )
     .with_alias("crash-before-decision"),
-    Name::goal("a request waits for an account in doubt", "An in-doubt transaction blocks another")
+    Name::coverage("a request waits for an account in doubt", "An in-doubt transaction blocks another")
         .with_alias("blocking"),
-    Name::goal("doubt survives a crash", "A participant restarts in doubt").with_alias("in-doubt-recovery"),
-    Name::goal("a decision survives a crash", "A commit decision survives a crash")
+    Name::coverage("doubt survives a crash", "A participant restarts in doubt")
+        .with_alias("in-doubt-recovery"),
+    Name::coverage("a decision survives a crash", "A commit decision survives a crash")
         .with_alias("decision-recovery"),
-    Name::goal("an abort is presumed", "A coordinator presumes abort").with_alias("presumed-abort"),
-    Name::goal("a shard hears the outcome from another", "A participant learns the outcome from a peer")
+    Name::coverage("an abort is presumed", "A coordinator presumes abort").with_alias("presumed-abort"),
+    Name::coverage("a shard hears the outcome from another", "A participant learns the outcome from a peer")
         .with_alias("cooperative-termination"),
-    Name::goal("a transaction dies", "Wait-die aborts a transaction").with_alias("wait-die-abort"),
-    Name::goal("a transaction waits", "A transaction waits for a lock").with_alias("lock-wait"),
-    Name::goal("a shard votes no", "A participant votes no").with_alias("vote-no"),
-    Name::goal("a retry is recognised", "A retry is recognised"),
-    Name::goal("an audit succeeds", "An audit succeeds"),
+    Name::coverage("a transaction dies", "Wait-die aborts a transaction").with_alias("wait-die-abort"),
+    Name::coverage("a transaction waits", "A transaction waits for a lock").with_alias("lock-wait"),
+    Name::coverage("a shard votes no", "A participant votes no").with_alias("vote-no"),
+    Name::coverage("a retry is recognised", "A retry is recognised"),
+    Name::coverage("an audit succeeds", "An audit succeeds"),
     Name::measure("doubt_longest", "Longest time in doubt").with_alias("in_doubt_max"),
     Name::measure("doubt", "Total time in doubt").with_alias("in_doubt_total"),
     Name::measure("messages", "Messages per commit"),

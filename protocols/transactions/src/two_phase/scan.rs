@@ -15,7 +15,7 @@ pub(super) fn money_totals(
 ) -> (Coins, Coins) {
     let branches = cluster.settings.account_placement();
     let (mut in_accounts, mut in_transit) = (Coins(0), Coins(0));
-    for (node, log, _) in node_logs(cluster, Actor::log_and_durable_count) {
+    for (node, log, _) in node_logs(cluster, Actor::log_with_durable_len) {
         in_accounts += branches.accounts_on(node).map(|it| log.balance(it, branches.opening)).sum();
         for (_, prepared) in log.prepared.iter().filter(|(id, _)| is_committed(id)) {
             in_transit += prepared.changes.iter().map(BalanceChange::delta).sum();
@@ -30,7 +30,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Inv
     let mut violations = Vec::new();
     let branches = cluster.settings.account_placement();
     let (mut committed, mut aborted, mut decided) = (SortedMap::new(), SortedMap::new(), SortedSet::new());
-    for (node, log, durable_count) in node_logs(cluster, Actor::log_and_durable_count) {
+    for (node, log, durable_count) in node_logs(cluster, Actor::log_with_durable_len) {
         if cluster.actor_state(node).is_none() {
             continue;
         }

@@ -190,7 +190,7 @@ impl Settings {
     }
 
     /// Whether nodes handle messages faster than they are resent. If not, queues grow and a shard can stay in doubt indefinitely.
-    pub fn keeps_up_with_resends(&self) -> bool {
+    pub fn nodes_can_keep_up(&self) -> bool {
         self.work * (8 * u64::from(self.clients) + 8) <= self.ask.min(self.resend)
     }
 

@@ -24,7 +24,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &Transacti
 }
 
 fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
-    view.introduce(COORDINATOR_ROLE, "Coordinator");
+    view.set_heading(COORDINATOR_ROLE, "Coordinator");
     let open = coordinator.open_transactions();
     let undecided = open.values().filter(|open| open.is_undecided()).count();
     let untold = open.values().filter(|open| matches!(open.phase, TransactionPhase::Telling(_))).count();
@@ -51,7 +51,7 @@ fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
 }
 
 fn describe_participant(shard: &Shard, view: &mut ActorView) {
-    view.introduce(PARTICIPANT_ROLE, "Participant");
+    view.set_heading(PARTICIPANT_ROLE, "Participant");
     let (in_doubt, waiting) = shard.blocked_transaction_counts();
     view.subline = match (in_doubt, waiting) {
         (0, 0) => "No blocked transactions".to_owned(),
@@ -101,7 +101,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<StatePa
 }
 
 fn money_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
-    let logs = || node_logs(cluster, Actor::log_and_durable_count);
+    let logs = || node_logs(cluster, Actor::log_with_durable_len);
     let known = |id: &TransactionId| {
         logs().any(|(_, it, _)| it.unfinished.contains_key(id) || it.committed.contains(id))
     };
@@ -112,7 +112,7 @@ fn money_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 }
 
 fn logs_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
-    let logs = node_logs(cluster, Actor::log_and_durable_count);
+    let logs = node_logs(cluster, Actor::log_with_durable_len);
     log_strip(logs.map(|(node, log, durable_count)| (node, log.records(), durable_count)), |record| {
         (record.transaction_id().map_or(0, TransactionId::log_record_colour_index), record.to_string())
     })
@@ -150,7 +150,7 @@ fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, o
         Some((after, true)) => format!("{balance} or {after}?"),
     };
     let tooltip = describe_lock(lock, after.is_some_and(|(_, in_doubt)| in_doubt));
-    TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
+    TableEntry::new(text).with_emphasis(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
@@ -168,9 +168,9 @@ fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
 fn crashed_account_cell(account: Account, log: &TransactionLog, balance: Coins) -> TableEntry {
     let mut prepared = log.prepared.iter().flat_map(|(id, it)| it.changes.iter().map(move |c| (id, c)));
     match prepared.find(|(_, change)| change.account == account) {
-        None => TableEntry::new(balance.to_string()).emphasised(Emphasis::Faint),
+        None => TableEntry::new(balance.to_string()).with_emphasis(Emphasis::Faint),
         Some((id, change)) => TableEntry::new(format!("{balance} or {}?", change.after))
-            .emphasised(Emphasis::InTransition)
+            .with_emphasis(Emphasis::InTransition)
             .with_tooltip(format!("transaction {id} is prepared, but the log has no outcome for it")),
     }
 }

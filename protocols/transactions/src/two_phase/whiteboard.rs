@@ -25,7 +25,7 @@ struct Anomaly {
 
 pub(super) fn draw(cluster: &Cluster<'_, TwoPhaseCommit>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<_> = past.facts::<Fact>(diagram_time_range(past)).collect();
-    let logs = views_and_metrics::node_logs(cluster, Actor::log_and_durable_count);
+    let logs = views_and_metrics::node_logs(cluster, Actor::log_with_durable_len);
     let logs: Vec<_> = logs.map(|(node, log, _)| (node, log)).collect();
     let votes = logs.iter().flat_map(|(node, log)| log.prepared.iter().map(|(id, it)| (it.age, *id, *node)));
     let in_doubt = votes.min().map(|(_, id, node)| (id, node));

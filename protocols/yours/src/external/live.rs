@@ -145,7 +145,7 @@ fn replay_steps(mut process: Box<dyn Process>, steps: Vec<&HistoryStep>) -> Resu
 fn describe_replay_divergence(step: &HistoryStep, replayed: &ProcessOutput) -> String {
     let actions = |output: &ProcessOutput| -> Vec<String> {
         let printed = output.stdout_lines.iter().map(|line| format!("printed {line}"));
-        let logged = output.log.iter().map(|line| format!("logged “{line}”"));
+        let logged = output.stderr.iter().map(|line| format!("logged “{line}”"));
         let failed = output.failure.iter().map(|reason| format!("failed ({reason})"));
         let slept = output.alarm_after_ns.map(|ns| format!("slept for {}", Time(ns)));
         printed.chain(logged).chain(failed).chain([slept.unwrap_or("waited for input".to_owned())]).collect()

@@ -61,7 +61,7 @@ pub fn register_program(
     let mut registered = lock_ignoring_poison(&REGISTERED_PROGRAMS);
     registered.retain(|(_, program)| program.strong_count() > 0);
     registered.push((text.clone(), Arc::downgrade(&live)));
-    let source = ProgramSource::external(&text, options, None);
+    let source = ProgramSource::for_external_program(&text, options, None);
     source.parse_cached(|_| ExternalProgram::new(description, OutputSource::Live(Arc::clone(&live))));
     source
 }
@@ -122,7 +122,7 @@ impl ExternalProgram {
     /// Gives `input` to the process whose past is `history`, and returns the history extended by that step. The output comes from
     /// the live program or from a recording. Fails with a reason if neither is available, or if the recording does not contain
     /// this step.
-    fn step(
+    fn feed_input(
         &self,
         node: ActorId,
         history: &ProcessHistory,
@@ -204,7 +204,7 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
 /// machine that does not have the program. Returns `None` if the recording would exceed [`MAX_RECORDING_BYTES`].
 pub fn with_recording(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<ProgramSource> {
     let recording = recording::encode_histories(incarnations.iter().map(|incarnation| &incarnation.history))?;
-    Some(ProgramSource::external(source.text(), Vec::new(), Some(&recording)))
+    Some(ProgramSource::for_external_program(source.text(), Vec::new(), Some(&recording)))
 }
 
 /// Checks that the program is deterministic by replaying each incarnation's inputs to a new process. Returns a description of the

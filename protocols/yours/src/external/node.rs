@@ -217,11 +217,11 @@ impl ExternalNode {
         let now_ns = context.monotonic_time().0;
         let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
         let input = ProcessInput { monotonic_ns: now_ns, wall_ns, stdin_line };
-        let stepped = self.program.step(context.me(), &self.history, input);
+        let stepped = self.program.feed_input(context.me(), &self.history, input);
         self.history = stepped.map_err(NodeHaltReason::OutputUnavailable)?;
         let Some(output) = self.history.latest().map(|step| Arc::clone(&step.output)) else { return Ok(()) };
         let budgets = RunBudgets::new(context.settings());
-        for text in &output.log {
+        for text in &output.stderr {
             // Verbose logging is no error in a real program, so lines beyond the budget are only dropped.
             if budgets.charge_log_line(text, context).is_ok() {
                 context.report_fact(Fact::Says { text: text.as_str().into(), line: 0 });
@@ -283,7 +283,7 @@ impl ExternalNode {
         let kind = self.intern_message_kind(&body);
         // Maelstrom lets a node forward a request under its original sender, who then gets the reply directly.
         let forwarded_from = self.actor_named(&source, context).filter(|sender| *sender != context.me());
-        let message = Message::with_kind(kind, body).mark_sent_by_external_program(forwarded_from);
+        let message = Message::new(kind, body).mark_sent_by_external_program(forwarded_from);
         if context.settings().is_workload_client(to) {
             budgets.charge_reply(message.heap_bytes().into(), context)?;
         }

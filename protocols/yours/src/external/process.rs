@@ -35,7 +35,7 @@ pub struct ProcessOutput {
     /// The lines on standard output, without their line endings.
     pub stdout_lines: Vec<String>,
     /// The lines on standard error, without their line endings.
-    pub log: Vec<String>,
+    pub stderr: Vec<String>,
     /// The nanoseconds until the process must be woken even if no input arrives, or `None` if it is only waiting for input.
     pub alarm_after_ns: Option<u64>,
     /// One line that says why the process has ended, if it has.
@@ -50,6 +50,6 @@ impl ProcessOutput {
 
     /// Estimates the memory that this output occupies.
     pub(super) fn size_bytes(&self) -> usize {
-        200 + self.stdout_lines.iter().chain(&self.log).map(|line| 32 + line.len()).sum::<usize>()
+        200 + self.stdout_lines.iter().chain(&self.stderr).map(|line| 32 + line.len()).sum::<usize>()
     }
 }

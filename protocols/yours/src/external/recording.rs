@@ -45,7 +45,7 @@ pub(super) fn encode_histories<'a>(histories: impl Iterator<Item = &'a ProcessHi
             lines.push(format!("S{}", step.input_history_hash & RECORDED_INPUT_HASH_MASK));
             lines.extend(step.output.alarm_after_ns.map(|ns| format!("A{ns}")));
             lines.extend(step.output.stdout_lines.iter().map(|line| format!("O{line}")));
-            lines.extend(step.output.log.iter().map(|line| format!("E{line}")));
+            lines.extend(step.output.stderr.iter().map(|line| format!("E{line}")));
             lines.extend(step.output.failure.iter().map(|reason| format!("F{reason}")));
         }
     }
@@ -81,7 +81,7 @@ impl Recording {
             match tag {
                 "A" => output.alarm_after_ns = Some(rest.parse().ok()?),
                 "O" => output.stdout_lines.push(rest.to_owned()),
-                "E" => output.log.push(rest.to_owned()),
+                "E" => output.stderr.push(rest.to_owned()),
                 "F" => output.failure = Some(rest.to_owned()),
                 _ => return None,
             }

@@ -99,7 +99,7 @@ impl<'a> Evaluator<'a> {
             let outcome = if mutates && is_in_root && self.is_modifiable_in_place(root, Some(name))? {
                 // Releasing this handle lets the method change the value in place.
                 drop(value);
-                self.modify_at_path(root, &steps[..link_index], false, &mut |machine, receiver| {
+                self.modify_variable_at(root, &steps[..link_index], false, &mut |machine, receiver| {
                     machine.call_method(receiver, name, std::mem::take(&mut arguments), link.position)
                 })
             } else {
@@ -148,13 +148,13 @@ impl<'a> Evaluator<'a> {
             Ok(Value::Unit)
         };
         if self.is_modifiable_in_place(root, None)? {
-            return self.modify_at_path(root, &steps, true, change);
+            return self.modify_variable_at(root, &steps, true, change);
         }
         // As in Rhai, assigning to a part of a global constant changes only a temporary copy.
         let mut copy = self.evaluate(root)?;
         match root.kind {
             ExprKind::Variable(name) if steps.is_empty() => self.constant_assignment_error(name),
-            _ => self.mutate_path(&mut copy, &steps, true, change),
+            _ => self.mutate_value_at(&mut copy, &steps, true, change),
         }
     }
 
@@ -184,12 +184,12 @@ impl<'a> Evaluator<'a> {
     /// Applies `change` to the whole value of `root`, which must be `this` or a mutable variable, and returns the result of
     /// `change`.
     pub(super) fn modify_variable(&mut self, root: &Expr, change: MutationFn<'_, 'a>) -> EvalResult {
-        self.modify_at_path(root, &[], false, change)
+        self.modify_variable_at(root, &[], false, change)
     }
 
     /// Applies `change` to the element at `path` inside `root`, which must be `this` or a mutable variable. The root's value is
     /// moved out during the change so that it need not be cloned. `inserts_key` allows a missing last key to be inserted.
-    fn modify_at_path(
+    fn modify_variable_at(
         &mut self,
         root: &Expr,
         path: &[EvaluatedChainLink<'a>],
@@ -208,9 +208,11 @@ impl<'a> Evaluator<'a> {
         };
         self.charge_deferred_copy(index)?;
         if let Value::CapturedVariable(cell) = self.variables[index].value {
-            let Some(mut value) = self.captured_cells[cell].take() else { return self.data_race_error(name) };
+            let Some(mut value) = self.captured_values[cell].take() else {
+                return self.data_race_error(name);
+            };
             let outcome = self.mutate_path_within_limits(&mut value, path, inserts_key, change);
-            self.captured_cells[cell] = Some(value);
+            self.captured_values[cell] = Some(value);
             return outcome;
         }
         let mut value = std::mem::take(&mut self.variables[index].value);
@@ -228,7 +230,7 @@ impl<'a> Evaluator<'a> {
         inserts_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
-        let outcome = self.mutate_path(root, path, inserts_key, change);
+        let outcome = self.mutate_value_at(root, path, inserts_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
             self.meter.check_value_limits(root)?;
         }
@@ -237,7 +239,7 @@ impl<'a> Evaluator<'a> {
 
     /// Follows `path` from `value`, applies `change` to the element that it reaches, and returns the result of `change`. If
     /// `inserts_key` is set, a missing map key at the end of the path is inserted first.
-    fn mutate_path(
+    fn mutate_value_at(
         &mut self,
         value: &mut Value,
         path: &[EvaluatedChainLink<'a>],
@@ -260,11 +262,11 @@ impl<'a> Evaluator<'a> {
                         index
                     }
                     Err(_) => {
-                        return machine.mutate_path(&mut Value::Unit, rest, inserts_key, change);
+                        return machine.mutate_value_at(&mut Value::Unit, rest, inserts_key, change);
                     }
                 };
                 Arc::make_mut(map)
-                    .update_value_at(index, |item| machine.mutate_path(item, rest, inserts_key, change))
+                    .update_value_at(index, |item| machine.mutate_value_at(item, rest, inserts_key, change))
             }
             (_, ChainAccess::Property(name)) if inserts_key && rest.is_empty() => {
                 let (name, type_name) = (truncate_name(name), value.type_name());
@@ -273,17 +275,17 @@ impl<'a> Evaluator<'a> {
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
-                machine.mutate_path(&mut copy, rest, inserts_key, change)
+                machine.mutate_value_at(&mut copy, rest, inserts_key, change)
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
                 Arc::make_mut(array)
-                    .update_item_at(index, |item| machine.mutate_path(item, rest, inserts_key, change))
+                    .update_item_at(index, |item| machine.mutate_value_at(item, rest, inserts_key, change))
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
                 let mut part = rhai_builtins::read_element_via_rhai(value, &step.index, machine.meter)?;
-                let result = machine.mutate_path(&mut part, rest, inserts_key, change)?;
+                let result = machine.mutate_value_at(&mut part, rest, inserts_key, change)?;
                 *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }

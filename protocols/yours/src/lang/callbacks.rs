@@ -11,7 +11,7 @@ use std::sync::Arc;
 const BUILTINS_ACCEPTING_CALLBACK_NAMES: &[&str] =
     &["map", "filter", "index_of", "some", "all", "dedup", "reduce", "reduce_rev", "sort", "drain", "retain"];
 
-pub(super) fn is_bool_true(value: &Value) -> bool {
+pub(super) fn is_true(value: &Value) -> bool {
     matches!(value, Value::Bool(true))
 }
 
@@ -110,7 +110,7 @@ impl Evaluator<'_> {
             ("filter" | "drain" | "retain", []) => {
                 let (mut accepted, mut rejected) = (Vec::new(), Vec::new());
                 for index in 0..length {
-                    let passes = is_bool_true(&self.invoke_callback_at_index(array, index, callback, None)?);
+                    let passes = is_true(&self.invoke_callback_at_index(array, index, callback, None)?);
                     if passes { &mut accepted } else { &mut rejected }.push(array[index].clone());
                 }
                 let (result, remaining) =
@@ -133,7 +133,7 @@ impl Evaluator<'_> {
                 total
             }
             ("dedup", []) => {
-                let is_repeat = |a: &_, b: &_| Ok(is_bool_true(&self.call_comparator(callback, a, b)?));
+                let is_repeat = |a: &_, b: &_| Ok(is_true(&self.call_comparator(callback, a, b)?));
                 *receiver = dedup_consecutive(array, is_repeat)?.into();
                 Value::Unit
             }
@@ -179,7 +179,7 @@ impl Evaluator<'_> {
     ) -> EvalResult {
         for index in start..array.len() {
             let verdict = self.invoke_callback_at_index(array, index, callback, None)?;
-            match (name, is_bool_true(&verdict)) {
+            match (name, is_true(&verdict)) {
                 ("some", true) | ("all", false) => return Ok(Value::Bool(name == "some")),
                 ("index_of", true) => return Ok(Value::from_usize(index)),
                 ("find", true) => return Ok(array[index].clone()),

@@ -236,7 +236,7 @@ impl<'a> Evaluator<'a> {
             self.meter.charge_steps(1)?;
             all.push(match value {
                 Value::CapturedVariable(cell) if definition.is_none() => {
-                    self.captured_cells[*cell].clone().unwrap_or_default()
+                    self.captured_values[*cell].clone().unwrap_or_default()
                 }
                 value => value.clone(),
             });

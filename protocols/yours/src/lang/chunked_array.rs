@@ -93,7 +93,7 @@ impl Array {
     }
 
     pub fn push(&mut self, item: Value) {
-        self.contents_size.add(item.size());
+        self.contents_size.add_item(item.size());
         self.tail.push(item);
     }
 
@@ -113,9 +113,9 @@ impl Array {
             self.tail = tail;
         }
         let offset = self.shared_prefix_len();
-        new.iter().for_each(|item| self.contents_size.add(item.size()));
+        new.iter().for_each(|item| self.contents_size.add_item(item.size()));
         let old: Vec<Value> = self.tail.splice(range.start - offset..range.end - offset, new).collect();
-        old.iter().for_each(|item| self.contents_size.remove(item.size()));
+        old.iter().for_each(|item| self.contents_size.remove_item(item.size()));
         release_spare_capacity(&mut self.tail);
         old
     }

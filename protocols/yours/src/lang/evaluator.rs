@@ -57,7 +57,7 @@ pub struct Globals {
     variables: Vec<Variable>,
     /// The values of the variables that top-level closures have captured, indexed by [`Value::CapturedVariable`]. Each event
     /// starts with a fresh copy, so nodes cannot communicate through them.
-    captured_cells: Vec<Option<Value>>,
+    captured_values: Vec<Option<Value>>,
 }
 
 impl Globals {
@@ -78,7 +78,7 @@ pub struct Evaluator<'a> {
     pub(super) frame_start_index: usize,
     /// The values of the variables that closures have captured, indexed by [`Value::CapturedVariable`]. An entry is `None` while
     /// its value is taken out to be modified.
-    pub(super) captured_cells: Vec<Option<Value>>,
+    pub(super) captured_values: Vec<Option<Value>>,
     pub(super) this: Option<Value>,
     pub(super) call_depth: u32,
     /// The source position of the current function call, which is passed to [`Host::call`].
@@ -102,7 +102,7 @@ impl<'a> Evaluator<'a> {
             meter,
             variables: Vec::new(),
             frame_start_index: 0,
-            captured_cells: Vec::new(),
+            captured_values: Vec::new(),
             this: None,
             call_depth: 0,
             call_position: Position::NONE,
@@ -130,7 +130,7 @@ impl<'a> Evaluator<'a> {
     pub fn run_top_level(mut self) -> EvalResult<Globals> {
         match self.run_statements(&self.script.top_level_statements) {
             Err(error) if !matches!(*error, EvalInterrupt::Return(_) | EvalInterrupt::Exit) => Err(error),
-            _ => Ok(Globals { variables: self.variables, captured_cells: self.captured_cells }),
+            _ => Ok(Globals { variables: self.variables, captured_values: self.captured_values }),
         }
     }
 
@@ -140,10 +140,10 @@ impl<'a> Evaluator<'a> {
         let script = self.script;
         let with_arity = |arity| script.find_function(script.lookup_name(name)?, arity, Some(state));
         let Some(handler) = with_arity(1).or_else(|| with_arity(0)) else { return Ok(()) };
-        let cells = &self.globals.captured_cells;
+        let cells = &self.globals.captured_values;
         self.meter.charge_steps(cells.len() as u64)?;
         self.meter.charge_allocation(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
-        self.captured_cells = cells.clone();
+        self.captured_values = cells.clone();
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
         match self.call_script_fn(handler, Some(state), arguments, PassingMode::ByCopy) {
             Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Exit) => Err(interrupt),
@@ -251,7 +251,7 @@ impl<'a> Evaluator<'a> {
         let info = &self.script.names[name.0];
         match self.lookup_variable(name) {
             Some(Variable { value: Value::CapturedVariable(cell), .. }) => {
-                self.captured_cells[*cell].clone().map_or_else(|| self.data_race_error(name), Ok)
+                self.captured_values[*cell].clone().map_or_else(|| self.data_race_error(name), Ok)
             }
             Some(variable) => Ok(variable.value.clone()),
             None if info.overload_indices.is_empty() => rhai_runtime_error(
@@ -311,8 +311,8 @@ impl<'a> Evaluator<'a> {
             let variable = &mut self.variables[index].value;
             if !matches!(variable, Value::CapturedVariable(_)) {
                 self.meter.charge_allocation(SCALAR_SIZE_BYTES)?;
-                let value = std::mem::replace(variable, Value::CapturedVariable(self.captured_cells.len()));
-                self.captured_cells.push(Some(value));
+                let value = std::mem::replace(variable, Value::CapturedVariable(self.captured_values.len()));
+                self.captured_values.push(Some(value));
             }
         }
         Ok(Value::Unit)
@@ -478,7 +478,7 @@ impl<'a> Evaluator<'a> {
                 let values = [item, Value::Int(count)];
                 for (variable, value) in evaluator.variables[first..].iter_mut().zip(values) {
                     match variable.value {
-                        Value::CapturedVariable(cell) => evaluator.captured_cells[cell] = Some(value),
+                        Value::CapturedVariable(cell) => evaluator.captured_values[cell] = Some(value),
                         _ => variable.value = value,
                     }
                 }

@@ -1,6 +1,6 @@
 //! The map built-ins.
 
-use super::callbacks::is_bool_true;
+use super::callbacks::is_true;
 use super::error::{BuiltinResult, EvalResult};
 use super::evaluator::Evaluator;
 use super::meter::check_string_length;
@@ -107,7 +107,7 @@ impl Evaluator<'_> {
                 self.meter.check_value_bytes(bytes)?;
                 accepted.push((key, result));
             } else {
-                let entries = if is_bool_true(&result) { &mut accepted } else { &mut rejected };
+                let entries = if is_true(&result) { &mut accepted } else { &mut rejected };
                 entries.push((key, map.values()[index].clone()));
             }
         }

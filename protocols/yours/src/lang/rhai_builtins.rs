@@ -227,7 +227,7 @@ pub(super) enum ForLoopItems {
     LazyBatches {
         source: Value,
         fetched_items: Arc<Array>,
-        requested_count: usize,
+        requested_item_count: usize,
         next_index: usize,
     },
 }
@@ -249,7 +249,12 @@ impl ForLoopItems {
             }
             _ => {}
         }
-        Ok(Self::LazyBatches { source, fetched_items: Arc::default(), requested_count: 0, next_index: 0 })
+        Ok(Self::LazyBatches {
+            source,
+            fetched_items: Arc::default(),
+            requested_item_count: 0,
+            next_index: 0,
+        })
     }
 
     pub fn next(&mut self, meter: &mut ResourceMeter) -> EvalResult<Option<Value>> {
@@ -257,10 +262,10 @@ impl ForLoopItems {
             Self::ExclusiveRange(range) => return Ok(range.next().map(Value::Int)),
             Self::InclusiveRange(range) => return Ok(range.next().map(Value::Int)),
             Self::Array(array, next_index) => (array, next_index),
-            Self::LazyBatches { source, fetched_items, requested_count, next_index } => {
-                if *next_index == *requested_count {
-                    *requested_count = (*requested_count * 2).max(32);
-                    let count = Value::from_usize(*requested_count);
+            Self::LazyBatches { source, fetched_items, requested_item_count, next_index } => {
+                if *next_index == *requested_item_count {
+                    *requested_item_count = (*requested_item_count * 2).max(32);
+                    let count = Value::from_usize(*requested_item_count);
                     if let Value::Array(batch) = call_syntax_wrapper("first_items", &[source, &count], meter)?
                     {
                         meter.charge_steps(8 * batch.len() as u64)?;

@@ -82,7 +82,7 @@ pub(super) enum ExprKind {
     Continue,
     Return(Box<Expr>),
     Throw(Box<Expr>),
-    /// Moves these variables into the evaluator's `captured_cells`, so that the closure created next can share them.
+    /// Moves these variables into the evaluator's `captured_values`, so that the closure created next can share them.
     CaptureVariables(Vec<NameId>),
     /// Syntax that this interpreter does not know, such as a construct from a later version of Rhai. Evaluating it is an error.
     Unsupported,

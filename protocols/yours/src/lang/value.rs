@@ -25,7 +25,7 @@ pub enum Value {
     Array(Arc<Array>),
     Map(Arc<Map>),
     Function(Arc<FnPointer>),
-    /// A reference to a variable that a closure has captured, as an index into the evaluator's `captured_cells`. It replaces the
+    /// A reference to a variable that a closure has captured, as an index into the evaluator's `captured_values`. It replaces the
     /// variable's own value and is stored in the closure's bound arguments, so that both share one value. It occurs nowhere else.
     CapturedVariable(usize),
     /// A range, a blob or an iterator, which only Rhai's built-ins look into.
@@ -49,7 +49,7 @@ pub struct ValueSize {
 impl ValueSize {
     pub(super) fn sum_of(items: &[Value]) -> ValueSize {
         let mut total = ValueSize::default();
-        items.iter().for_each(|item| total.add(item.size()));
+        items.iter().for_each(|item| total.add_item(item.size()));
         total
     }
 
@@ -59,20 +59,20 @@ impl ValueSize {
         item: &mut Value,
         change: impl FnOnce(&mut Value) -> T,
     ) -> T {
-        self.remove(item.size());
+        self.remove_item(item.size());
         let result = change(item);
-        self.add(item.size());
+        self.add_item(item.size());
         result
     }
 
-    pub(super) fn add(&mut self, item_size: ValueSize) {
+    pub(super) fn add_item(&mut self, item_size: ValueSize) {
         self.bytes += item_size.bytes;
         self.unserializable_count += item_size.unserializable_count;
         self.char_typed_value_count += item_size.char_typed_value_count;
         self.depth = self.depth.max(item_size.depth);
     }
 
-    pub(super) fn remove(&mut self, item_size: ValueSize) {
+    pub(super) fn remove_item(&mut self, item_size: ValueSize) {
         self.bytes -= item_size.bytes;
         self.unserializable_count -= item_size.unserializable_count;
         self.char_typed_value_count -= item_size.char_typed_value_count;
@@ -365,7 +365,7 @@ impl Map {
     pub fn insert_at(&mut self, index: usize, key: ImmutableString, value: Value) {
         self.total_key_bytes += key_size_bytes(&key);
         Arc::make_mut(&mut self.keys).insert(index, key);
-        self.contents_size.add(value.size());
+        self.contents_size.add_item(value.size());
         self.values.insert(index, value);
     }
 
@@ -374,7 +374,7 @@ impl Map {
         self.total_key_bytes -= key_size_bytes(&keys.remove(index));
         release_spare_capacity(keys);
         let value = self.values.remove(index);
-        self.contents_size.remove(value.size());
+        self.contents_size.remove_item(value.size());
         release_spare_capacity(&mut self.values);
         value
     }

@@ -73,7 +73,7 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         Some(file) => Executable::read(file)?,
         None => Executable::build(workspace, &metadata, commit.as_ref())?,
     };
-    let credits = third_party_notices::third_party_notices(&metadata)?;
+    let credits = third_party_notices::format_third_party_notices(&metadata)?;
     let parts = tree::PackageInputs {
         workspace,
         executable: &program,

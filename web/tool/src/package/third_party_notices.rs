@@ -30,7 +30,7 @@ pub fn cargo_metadata(root: &Path) -> Result<Value> {
 
 /// Returns the text of the third-party notices: the libraries that the app depends on, followed by each distinct licence text.
 /// `metadata` is the output of `cargo metadata`.
-pub fn third_party_notices(metadata: &Value) -> Result<String> {
+pub fn format_third_party_notices(metadata: &Value) -> Result<String> {
     let used = runtime_dependency_ids(metadata);
     let packages = metadata["packages"].as_array().map(Vec::as_slice).unwrap_or_default();
     let mut list = String::from("Potholes includes the following libraries, under the licences shown.\n\n");
@@ -118,6 +118,9 @@ mod tests {
             ] },
         });
         assert_eq!(runtime_dependency_ids(&metadata), ["a", "b", "p"].into());
-        assert!(third_party_notices(&metadata).is_err(), "a program without libraries is a mistake of ours");
+        assert!(
+            format_third_party_notices(&metadata).is_err(),
+            "a program without libraries is a mistake of ours"
+        );
     }
 }

@@ -36,7 +36,7 @@ enum LearnerAction {
     /// Presses a key while the app has the focus.
     PressKey(&'static str),
     /// Clicks the element on the canvas that has this accessible name.
-    ClickOnCanvas(&'static str),
+    ClickCanvasElement(&'static str),
     /// Types into the focused field and presses Enter.
     TypeAndEnter(&'static str),
 }
@@ -69,7 +69,7 @@ fn complete_lesson_step(
                 page.click_on(button)?;
             }
             LearnerAction::PressKey(key) => page.press_key(key, 0)?,
-            LearnerAction::ClickOnCanvas(thing) => page.click_on(thing)?,
+            LearnerAction::ClickCanvasElement(thing) => page.click_on(thing)?,
             LearnerAction::TypeAndEnter(text) => {
                 page.type_text(text)?;
                 page.press_key("Enter", 0)?;
@@ -130,7 +130,7 @@ fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> 
         env,
         &page,
         &[
-            &[LearnerAction::ClickOnCanvas("Node n1"), LearnerAction::PressKey("x")],
+            &[LearnerAction::ClickCanvasElement("Node n1"), LearnerAction::PressKey("x")],
             &[LearnerAction::ChooseAnswer("n1 and another node both act as the leader")],
             &[LearnerAction::ChooseAnswer("No response"), LearnerAction::PressButton("Read from n1")],
             &[

@@ -118,7 +118,7 @@ impl Tracer {
         let is_select = matches!(call.number, libc::SYS_select | libc::SYS_pselect6);
         let is_signal_wait = call.number == libc::SYS_rt_sigtimedwait;
         let timed_out = if is_signal_wait { negated_errno(Errno::EAGAIN) } else { 0 };
-        let time_left = deadline.map(|deadline| deadline.saturating_sub(self.clock.now()));
+        let time_left = deadline.map(|deadline| deadline.saturating_sub(self.clock.now_ns()));
 
         let default_return_value = match self.try_without_blocking(call, args)? {
             NonblockingSyscallResult::Finished(default_return_value) => default_return_value,

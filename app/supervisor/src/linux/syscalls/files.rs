@@ -34,7 +34,7 @@ impl Tracer {
 
     /// Handles `close`, `dup2` and `dup3`, which close `fd` or make it refer to another file.
     pub(super) fn handle_close(&mut self, call: &Syscall, fd: i32) -> Result<SyscallOutcome> {
-        match self.descriptors.forget(call.process, fd) {
+        match self.descriptors.remove_cached(call.process, fd) {
             Some(DescriptorKind::File) => return Ok(SyscallOutcome::PassToKernel),
             Some(DescriptorKind::Pipe { inode }) => self.timers.retain(|timer| {
                 !(timer.notifies_timerfd_pipe(inode)

@@ -8,7 +8,7 @@ use nix::libc;
 use super::processes::write_zeroed_rusage;
 use super::{Syscall, SyscallOutcome};
 use crate::Error;
-use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, SECOND};
+use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, NANOS_PER_MILLISECOND, NANOS_PER_SECOND};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
@@ -80,7 +80,10 @@ impl Tracer {
     pub(super) fn handle_sysinfo(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let mut info = [0; SYSINFO_BYTES];
         for (offset, value) in [
-            (offset_of!(libc::sysinfo, uptime), self.clock.read(ClockKind::Monotonic) / SECOND),
+            (
+                offset_of!(libc::sysinfo, uptime),
+                self.clock.advance_and_read_ns(ClockKind::Monotonic) / NANOS_PER_SECOND,
+            ),
             (offset_of!(libc::sysinfo, totalram), REPORTED_MEMORY_BYTES),
             (offset_of!(libc::sysinfo, freeram), REPORTED_MEMORY_BYTES),
             (offset_of!(libc::sysinfo, mem_unit), 1),
@@ -98,11 +101,11 @@ impl Tracer {
 
     pub(super) fn handle_times_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if call.args[0] != 0 {
-            let user_ticks = self.clock.read(ClockKind::CpuTime) / TIMES_SYSCALL_TICK_NS;
+            let user_ticks = self.clock.advance_and_read_ns(ClockKind::CpuTime) / TIMES_SYSCALL_TICK_NS;
             call.tracee.write(call.args[0], [user_ticks, 0, 0, 0].map(u64::to_le_bytes).as_flattened())?;
         }
         Ok(SyscallOutcome::ReturnAndCountAsPolling(
-            (self.clock.read(ClockKind::Monotonic) / TIMES_SYSCALL_TICK_NS) as i64,
+            (self.clock.advance_and_read_ns(ClockKind::Monotonic) / TIMES_SYSCALL_TICK_NS) as i64,
         ))
     }
 }

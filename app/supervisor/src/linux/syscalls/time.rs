@@ -6,7 +6,7 @@ use nix::errno::Errno;
 use nix::libc;
 
 use super::{Syscall, SyscallOutcome};
-use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, SECOND};
+use crate::linux::clock::{ClockKind, NANOS_PER_MICROSECOND, NANOS_PER_SECOND};
 use crate::linux::descriptors::DescriptorKind;
 use crate::linux::streams::Pipe;
 use crate::linux::thread::ThreadState;
@@ -29,12 +29,16 @@ impl Tracer {
         address: u64,
         subsecond_unit_ns: u64,
     ) -> Result<SyscallOutcome> {
-        call.tracee.write_timespec_or_timeval(address, subsecond_unit_ns, self.clock.read(kind))?;
+        call.tracee.write_timespec_or_timeval(
+            address,
+            subsecond_unit_ns,
+            self.clock.advance_and_read_ns(kind),
+        )?;
         Ok(SyscallOutcome::ReturnAndCountAsPolling(0))
     }
 
     pub(super) fn handle_time_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        let seconds = self.clock.read(ClockKind::Wall) / SECOND;
+        let seconds = self.clock.advance_and_read_ns(ClockKind::Wall) / NANOS_PER_SECOND;
         if call.args[0] != 0 {
             call.tracee.write(call.args[0], &seconds.to_le_bytes())?;
         }
@@ -142,9 +146,10 @@ impl Tracer {
     pub(super) fn handle_alarm(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let seconds = u64::from(call.args[0] as u32);
         let index = self.find_or_add_sigalrm_timer(call);
-        let remaining = self.timers[index].remaining(self.clock.now());
-        self.timers[index].set((seconds > 0).then(|| self.clock.deadline_after(seconds * SECOND)), 0);
-        Ok(SyscallOutcome::Return(remaining.div_ceil(SECOND) as i64))
+        let remaining = self.timers[index].remaining(self.clock.now_ns());
+        self.timers[index]
+            .set((seconds > 0).then(|| self.clock.deadline_after(seconds * NANOS_PER_SECOND)), 0);
+        Ok(SyscallOutcome::Return(remaining.div_ceil(NANOS_PER_SECOND) as i64))
     }
 
     /// Sets `self.timers[index]` from the structure at `new_address`, and writes its previous setting to `old_address`. Either
@@ -161,7 +166,7 @@ impl Tracer {
         subsecond_unit_ns: u64,
     ) -> Result<SyscallOutcome> {
         let timer = &self.timers[index];
-        let (old_interval, old_value) = (timer.interval, timer.remaining(self.clock.now()));
+        let (old_interval, old_value) = (timer.interval, timer.remaining(self.clock.now_ns()));
         if new_address != 0 {
             let interval = call.tracee.read_timespec_or_timeval_ns(new_address, subsecond_unit_ns)?;
             let value = call.tracee.read_timespec_or_timeval_ns(

@@ -40,7 +40,7 @@ pub(super) enum OrderSearchStatus {
 const DEFAULT_SEARCH_MEMORY_BYTES: u64 = 1_000_000_000;
 
 /// A resumable search for a legal order of a history's operations. Call `work` until `answer` is no longer `Running`.
-pub(super) trait Decider: Send {
+pub(super) trait ResumableOrderSearch: Send {
     /// The result of the check, or `Running` if it needs more work.
     fn answer(&self) -> &OrderSearchStatus;
 
@@ -55,7 +55,7 @@ pub(super) fn choose_sequential_consistency_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
-) -> Box<dyn Decider> {
+) -> Box<dyn ResumableOrderSearch> {
     if model.is_register_like() {
         // Most sequentially consistent histories are also linearizable.
         if let Some(order) = linearize_without_search(history) {
@@ -78,7 +78,7 @@ pub(super) fn new_depth_first_order_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
-) -> Box<dyn Decider> {
+) -> Box<dyn ResumableOrderSearch> {
     // Cells have had their initial writes removed by `rename`.
     let initial_writes = if model.is_register_like() { 0 } else { options.made_up };
     let model = match Any::from_name(model, options.accounts.clone()) {
@@ -101,10 +101,10 @@ pub(super) fn new_depth_first_order_search(
     }
 }
 
-/// A [`Decider`] that does no work, because its answer was known when it was created.
+/// A [`ResumableOrderSearch`] that does no work, because its answer was known when it was created.
 struct AlreadyDecidedOrderSearch(OrderSearchStatus);
 
-impl Decider for AlreadyDecidedOrderSearch {
+impl ResumableOrderSearch for AlreadyDecidedOrderSearch {
     fn answer(&self) -> &OrderSearchStatus {
         &self.0
     }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{Decider, OrderSearchStatus};
+use super::{OrderSearchStatus, ResumableOrderSearch};
 use crate::history::{History, Operation, Outcome};
 use crate::intern::InternMap;
 use crate::isolation::{
@@ -42,7 +42,7 @@ impl RegisterSequentialConsistencyCheck {
     }
 }
 
-impl Decider for RegisterSequentialConsistencyCheck {
+impl ResumableOrderSearch for RegisterSequentialConsistencyCheck {
     fn answer(&self) -> &OrderSearchStatus {
         &self.status
     }

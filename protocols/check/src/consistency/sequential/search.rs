@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Decider, OrderSearchStatus};
+use super::{OrderSearchStatus, ResumableOrderSearch};
 use crate::history::{History, Outcome};
 use crate::intern::InternSet;
 use crate::models::{Model, to_call_ignoring_outcome, to_call_unless_failed};
@@ -228,7 +228,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
     }
 }
 
-impl<M: Model> Decider for SequentialConsistencySearch<M> {
+impl<M: Model> ResumableOrderSearch for SequentialConsistencySearch<M> {
     fn answer(&self) -> &OrderSearchStatus {
         &self.status
     }

@@ -122,7 +122,7 @@ struct KeyVersion {
 #[derive(Clone, Debug)]
 pub struct TransactionHistory {
     data_type: KeyDataType,
-    conventions: HistoryFormatAssumptions,
+    format_assumptions: HistoryFormatAssumptions,
     transactions: Vec<Transaction>,
     /// The end of each transaction's range in `micro_ops`, which is also the start of the next one's.
     micro_op_end_offsets: Vec<u32>,
@@ -147,7 +147,7 @@ impl TransactionHistory {
     pub fn new(data_type: KeyDataType, conventions: HistoryFormatAssumptions) -> Self {
         Self {
             data_type,
-            conventions,
+            format_assumptions: conventions,
             transactions: Vec::new(),
             micro_op_end_offsets: Vec::new(),
             micro_ops: Vec::new(),
@@ -168,7 +168,7 @@ impl TransactionHistory {
 
     /// What the history's format assumes about initial values and session order.
     pub fn conventions(&self) -> &HistoryFormatAssumptions {
-        &self.conventions
+        &self.format_assumptions
     }
 
     /// The number of transactions.

@@ -257,7 +257,7 @@ impl Model {
     }
 
     /// Whether this model applies to histories of transactions or of single operations.
-    pub fn history_kind(self) -> OperationGranularity {
+    pub fn operation_granularity(self) -> OperationGranularity {
         match self {
             Linearizable | Sequential | Causal | WritesFollowReads | Pram | MonotonicReads
             | MonotonicWrites | ReadYourWrites | Regular | BoundedStaleness | NoLostWrite | Convergent

@@ -50,7 +50,7 @@ pub(crate) enum TargetIsolationLevel {
 impl TargetIsolationLevel {
     /// The [`Model`] for this level, in the plain, strong session or real-time variant that `order` selects. Levels with no
     /// real-time variant use the strong session one.
-    pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
+    pub(crate) fn to_consistency_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (TargetIsolationLevel::Serializable, ExtraOrderingEdges::DataDependenciesOnly) => {
                 Model::Serializable
@@ -97,7 +97,7 @@ impl TargetIsolationLevel {
 /// commit node, depending on the level. The dependency graph's auxiliary nodes come after those.
 #[derive(Clone, Copy, Debug)]
 struct EventNumbering {
-    target_level: TargetIsolationLevel,
+    isolation_level: TargetIsolationLevel,
     transaction_count: u32,
 }
 
@@ -105,17 +105,17 @@ impl EventNumbering {
     /// The graph node for the moment at which `transaction` takes its snapshot. At levels without snapshots, this is the
     /// transaction's only node.
     fn snapshot_event_of(self, transaction: u32) -> u32 {
-        if self.target_level.has_separate_snapshot_event() { 2 * transaction } else { transaction }
+        if self.isolation_level.has_separate_snapshot_event() { 2 * transaction } else { transaction }
     }
 
     /// The graph node for the moment at which `transaction` commits. At levels without snapshots, this is the transaction's only
     /// node.
     fn commit_event_of(self, transaction: u32) -> u32 {
-        if self.target_level.has_separate_snapshot_event() { 2 * transaction + 1 } else { transaction }
+        if self.isolation_level.has_separate_snapshot_event() { 2 * transaction + 1 } else { transaction }
     }
 
     fn event_count(self) -> u32 {
-        if self.target_level.has_separate_snapshot_event() {
+        if self.isolation_level.has_separate_snapshot_event() {
             2 * self.transaction_count
         } else {
             self.transaction_count
@@ -124,7 +124,7 @@ impl EventNumbering {
 
     /// The transaction of an event, or `None` for an auxiliary node.
     fn transaction_of_event(self, event: u32) -> Option<u32> {
-        (event < self.event_count()).then_some(if self.target_level.has_separate_snapshot_event() {
+        (event < self.event_count()).then_some(if self.isolation_level.has_separate_snapshot_event() {
             event / 2
         } else {
             event
@@ -142,7 +142,7 @@ impl EventNumbering {
         let enters = match kind {
             EdgeKind::ReadWrite => self.commit_event_of(to),
             EdgeKind::WriteWrite | EdgeKind::InferredCommitOrder
-                if self.target_level == TargetIsolationLevel::PrefixConsistency =>
+                if self.isolation_level == TargetIsolationLevel::PrefixConsistency =>
             {
                 self.commit_event_of(to)
             }
@@ -152,7 +152,7 @@ impl EventNumbering {
     }
 
     /// Converts the graph of dependencies between transactions into a graph of their snapshot and commit events. It keeps only
-    /// the edges that `target_level` and `order` require. In `dependencies`, a helper node (one that is not a transaction)
+    /// the edges that `isolation_level` and `order` require. In `dependencies`, a helper node (one that is not a transaction)
     /// carries anti-dependencies if its number is below `first_real_time_node`, and real-time order otherwise.
     fn event_graph_from_dependencies(
         self,
@@ -164,7 +164,7 @@ impl EventNumbering {
         let mut edges = EdgeList::default();
         for (from, kind, to) in dependencies.all_edges() {
             let stays = match kind {
-                EdgeKind::ReadWrite => self.target_level.is_constrained_by_anti_dependencies(),
+                EdgeKind::ReadWrite => self.isolation_level.is_constrained_by_anti_dependencies(),
                 EdgeKind::SessionOrder => order != ExtraOrderingEdges::DataDependenciesOnly,
                 EdgeKind::RealTime => order == ExtraOrderingEdges::RealTime,
                 _ => true,
@@ -183,7 +183,7 @@ impl EventNumbering {
             };
             edges.push(leaves, kind, enters);
         }
-        if self.target_level.has_separate_snapshot_event() {
+        if self.isolation_level.has_separate_snapshot_event() {
             for transaction in 0..self.transaction_count {
                 edges.push(
                     self.snapshot_event_of(transaction),
@@ -258,7 +258,7 @@ enum VersionOrderConflict {
 }
 
 impl VersionOrderSearch {
-    /// Sets up the search for a version order that satisfies `target_level`. Call it only if no forbidden dependency cycle has
+    /// Sets up the search for a version order that satisfies `isolation_level`. Call it only if no forbidden dependency cycle has
     /// been found yet. It fails if the known dependencies already form a cycle of snapshot and commit events; the error is that
     /// cycle, as (edge kind, target event) pairs.
     pub(crate) fn new(
@@ -266,10 +266,10 @@ impl VersionOrderSearch {
         facts: &ReadWriteIndex,
         dependencies: &Graph,
         first_real_time_node: u32,
-        target_level: TargetIsolationLevel,
+        isolation_level: TargetIsolationLevel,
         order: ExtraOrderingEdges,
     ) -> Result<Self, Vec<(EdgeKind, u32)>> {
-        let event_numbering = EventNumbering { target_level, transaction_count: history.len() };
+        let event_numbering = EventNumbering { isolation_level, transaction_count: history.len() };
         let graph = event_numbering.event_graph_from_dependencies(dependencies, first_real_time_node, order);
         let keys = initial_event_sort_keys(history, event_numbering);
         let Some(sorted) = graph.topological_order_by(|event| keys.get(event as usize).copied().unwrap_or(0))
@@ -339,7 +339,7 @@ impl VersionOrderSearch {
         let row = writers_by_key.row_mut(key_id);
         row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_of(*writer)));
         *steps_left = steps_left.saturating_sub(1 + row.len() as u64);
-        if event_numbering.target_level == TargetIsolationLevel::SnapshotIsolation {
+        if event_numbering.isolation_level == TargetIsolationLevel::SnapshotIsolation {
             let overlap = |pair: &&[u32]| {
                 position(event_numbering.snapshot_event_of(pair[1]))
                     < position(event_numbering.commit_event_of(pair[0]))
@@ -373,7 +373,7 @@ impl VersionOrderSearch {
                 writer_of_version_read: writer_of_read(facts, read),
                 competing_writer: NO_INDEX,
             };
-            if self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation {
+            if self.event_numbering.isolation_level == TargetIsolationLevel::ParallelSnapshotIsolation {
                 self.check_for_missed_writer(facts, read, steps_left);
             } else {
                 self.check_read_against_order(read);
@@ -608,7 +608,7 @@ fn initial_event_sort_keys(history: &TransactionHistory, events: EventNumbering)
         } else {
             (2 * *place, 2 * *place + 1)
         };
-        if events.target_level.has_separate_snapshot_event() {
+        if events.isolation_level.has_separate_snapshot_event() {
             keys.push(spots.0);
         }
         keys.push(spots.1);
@@ -651,13 +651,13 @@ impl EventNumbering {
 }
 
 /// Converts a cycle of snapshot and commit events into dependencies between transactions, each with its reason. `path` is the
-/// error that [`VersionOrderSearch::new`] returns for `target_level` when the known dependencies are already cyclic.
+/// error that [`VersionOrderSearch::new`] returns for `isolation_level` when the known dependencies are already cyclic.
 pub(crate) fn explain_event_cycle(
     explainer: EdgeExplainer<'_>,
-    target_level: TargetIsolationLevel,
+    isolation_level: TargetIsolationLevel,
     path: &[(EdgeKind, u32)],
 ) -> Vec<super::evidence::Dependency> {
-    let events = EventNumbering { target_level, transaction_count: explainer.history.len() };
+    let events = EventNumbering { isolation_level, transaction_count: explainer.history.len() };
     explainer.explain_cycle_as_dependencies(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 

@@ -19,7 +19,7 @@ pub(crate) struct DynamicTopologicalOrder {
     /// The position of each node in the order.
     position_by_node: Vec<u32>,
     /// For each node, its index in `conditional_edge_lists`, or [`NO_CONDITIONAL_EDGES`] if it has never had a conditional edge.
-    edge_list_index_by_node: Vec<u32>,
+    conditional_edge_list_by_node: Vec<u32>,
     conditional_edge_lists: Vec<ConditionalEdges>,
     /// The conditional edges as (source, target), in insertion order, so that the latest can be removed on backtracking.
     conditional_edge_stack: Vec<(u32, u32)>,
@@ -51,7 +51,7 @@ impl DynamicTopologicalOrder {
             predecessors: graph.reversed(),
             successors: graph,
             position_by_node,
-            edge_list_index_by_node: vec![NO_CONDITIONAL_EDGES; nodes],
+            conditional_edge_list_by_node: vec![NO_CONDITIONAL_EDGES; nodes],
             conditional_edge_lists: Vec::new(),
             conditional_edge_stack: Vec::new(),
             visit_generation_by_node: vec![0; nodes],
@@ -69,7 +69,7 @@ impl DynamicTopologicalOrder {
         self.successors.grow_to(node_count);
         self.predecessors.grow_to(node_count);
         self.position_by_node.extend(self.position_by_node.len() as u32..node_count);
-        self.edge_list_index_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
+        self.conditional_edge_list_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
         self.visit_generation_by_node.resize(node_count as usize, 0);
         self.search_parent_by_node.resize(node_count as usize, (0, 0));
     }
@@ -98,10 +98,10 @@ impl DynamicTopologicalOrder {
     pub(super) fn truncate_conditional_edges(&mut self, edge_count: usize) {
         while self.conditional_edge_stack.len() > edge_count {
             let Some((from, to)) = self.conditional_edge_stack.pop() else { return };
-            self.conditional_edge_lists[self.edge_list_index_by_node[from as usize] as usize]
+            self.conditional_edge_lists[self.conditional_edge_list_by_node[from as usize] as usize]
                 .successors_with_literals
                 .pop();
-            self.conditional_edge_lists[self.edge_list_index_by_node[to as usize] as usize]
+            self.conditional_edge_lists[self.conditional_edge_list_by_node[to as usize] as usize]
                 .predecessors_with_literals
                 .pop();
         }
@@ -136,7 +136,7 @@ impl DynamicTopologicalOrder {
     }
 
     fn get_or_create_edge_list(&mut self, node: u32) -> usize {
-        let slot = &mut self.edge_list_index_by_node[node as usize];
+        let slot = &mut self.conditional_edge_list_by_node[node as usize];
         if *slot == NO_CONDITIONAL_EDGES {
             *slot = self.conditional_edge_lists.len() as u32;
             self.conditional_edge_lists.push(ConditionalEdges::default());
@@ -161,7 +161,8 @@ impl DynamicTopologicalOrder {
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_forward_search.push(node);
             let fixed = self.successors.outgoing_edges(node).map(|(_, to)| (to, UNCONDITIONAL_EDGE_LITERAL));
-            let row = self.conditional_edge_lists.get(self.edge_list_index_by_node[node as usize] as usize);
+            let row =
+                self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
             let chosen = row.into_iter().flat_map(|row| row.successors_with_literals.iter().copied());
             for (to, literal) in fixed.chain(chosen) {
                 *steps_left = steps_left.saturating_sub(1);
@@ -192,7 +193,8 @@ impl DynamicTopologicalOrder {
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_backward_search.push(node);
             let fixed = self.predecessors.outgoing_edges(node).map(|(_, from)| from);
-            let row = self.conditional_edge_lists.get(self.edge_list_index_by_node[node as usize] as usize);
+            let row =
+                self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
             let chosen =
                 row.into_iter().flat_map(|row| row.predecessors_with_literals.iter().map(|(from, _)| *from));
             for from in fixed.chain(chosen) {

@@ -53,14 +53,14 @@ type RefutationCycleEdge = (u32, EdgeKind, u32, Option<PolygraphConstraint>);
 /// A dependency cycle, with the assumed write orders (as SAT literals) that create it. Those orders cannot all hold together.
 struct RefutingCycle {
     dependencies: Vec<Dependency>,
-    assumed_literals: BTreeSet<u32>,
+    assumed_write_orders: BTreeSet<u32>,
 }
 
-/// A proof by cases that the write orders in `assumed_literals` (SAT literals) cannot all hold together. Each case orders further
+/// A proof by cases that the write orders in `assumed_write_orders` (SAT literals) cannot all hold together. Each case orders further
 /// pairs of writers and ends in a dependency cycle.
 struct Subproof {
     case_analysis: VersionOrderCaseAnalysis,
-    assumed_literals: BTreeSet<u32>,
+    assumed_write_orders: BTreeSet<u32>,
 }
 
 /// The write orders assumed in the current case of the proof, as SAT literals, and the edges that they imply.
@@ -185,7 +185,7 @@ impl RefutationBuilder {
             Some(part) => part,
             None => self.refute_assuming_literal(explainer, assumed, literal, max_cycles - 1)?,
         };
-        if !one.assumed_literals.contains(&literal) {
+        if !one.assumed_write_orders.contains(&literal) {
             return Some(one);
         }
         let other = self.refute_assuming_literal(
@@ -194,7 +194,7 @@ impl RefutationBuilder {
             literal ^ 1,
             max_cycles - one.case_analysis.cycle_count(),
         )?;
-        if !other.assumed_literals.contains(&(literal ^ 1)) {
+        if !other.assumed_write_orders.contains(&(literal ^ 1)) {
             return Some(other);
         }
         let (if_first, if_second) = if literal & 1 == 0 { (one, other) } else { (other, one) };
@@ -234,7 +234,7 @@ impl RefutationBuilder {
         let WriteOrderChoice { first_writer, second_writer, key_written_by_both } =
             self.write_order_choices[variable as usize];
         let mut assumed_literals: BTreeSet<u32> =
-            if_first.assumed_literals.union(&if_second.assumed_literals).copied().collect();
+            if_first.assumed_write_orders.union(&if_second.assumed_write_orders).copied().collect();
         assumed_literals.remove(&(2 * variable));
         assumed_literals.remove(&(2 * variable + 1));
         let case_analysis = VersionOrderCaseAnalysis::Either {
@@ -244,7 +244,7 @@ impl RefutationBuilder {
             if_first: Box::new(if_first.case_analysis),
             if_second: Box::new(if_second.case_analysis),
         };
-        Subproof { case_analysis, assumed_literals }
+        Subproof { case_analysis, assumed_write_orders: assumed_literals }
     }
 
     /// Returns the edges that hold if `sat_literal` is true, each with its source node. The literal orders two writers, so these
@@ -267,7 +267,7 @@ impl RefutationBuilder {
             }
         };
         push(first_writer, EdgeKind::InferredCommitOrder, second_writer, None);
-        if self.event_numbering.target_level.is_constrained_by_anti_dependencies() {
+        if self.event_numbering.isolation_level.is_constrained_by_anti_dependencies() {
             for constraint in self.read_constraints.iter().filter(|constraint| {
                 (constraint.writer_of_version_read, constraint.competing_writer)
                     == (first_writer, second_writer)
@@ -298,7 +298,7 @@ impl RefutationBuilder {
             }
         }
         if best.is_none()
-            && self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation
+            && self.event_numbering.isolation_level == TargetIsolationLevel::ParallelSnapshotIsolation
         {
             for constraint in self.read_constraints.clone() {
                 // The initial version is always first, so it needs no assumption.
@@ -429,7 +429,7 @@ impl RefutationBuilder {
         RefutingCycle {
             dependencies: explainer
                 .explain_cycle_as_dependencies(self.event_numbering.to_transaction_cycle(steps)),
-            assumed_literals,
+            assumed_write_orders: assumed_literals,
         }
     }
 }
@@ -438,7 +438,7 @@ impl From<RefutingCycle> for Subproof {
     fn from(cycle: RefutingCycle) -> Self {
         Subproof {
             case_analysis: VersionOrderCaseAnalysis::Circle(cycle.dependencies),
-            assumed_literals: cycle.assumed_literals,
+            assumed_write_orders: cycle.assumed_write_orders,
         }
     }
 }

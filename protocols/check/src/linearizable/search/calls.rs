@@ -96,7 +96,7 @@ pub(super) struct InternedCallTable<M: Model> {
     providers_of_any_precondition: PreconditionUsage,
     /// The sorted invocation times of the completed operations that may remove or overwrite part of the state. A time is the
     /// number of responses so far.
-    non_additive_invocation_times: Vec<u32>,
+    destructive_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
     read_response_indexes: Vec<u32>,
     /// How many operations dequeued an element whose value is unknown.
@@ -123,7 +123,7 @@ impl<M: Model> InternedCallTable<M> {
             usage_by_precondition: InternMap::default(),
             classes_with_indeterminate_ops: Vec::new(),
             providers_of_any_precondition: PreconditionUsage::default(),
-            non_additive_invocation_times: Vec::new(),
+            destructive_invocation_times: Vec::new(),
             read_response_indexes: Vec::new(),
             unknown_element_dequeue_count: 0,
             interned_states: InternSet::default(),
@@ -308,8 +308,8 @@ impl<M: Model> InternedCallTable<M> {
 
     /// Whether a completed operation that may remove or overwrite part of the state was invoked after time `after` and no later
     /// than `before`. A time is the number of responses so far.
-    pub(super) fn has_non_additive_op_between(&self, after: u32, before: u32) -> bool {
-        contains_time_in_range(&self.non_additive_invocation_times, after, before)
+    pub(super) fn has_destructive_op_between(&self, after: u32, before: u32) -> bool {
+        contains_time_in_range(&self.destructive_invocation_times, after, before)
     }
 
     /// Returns the first response index at or after `response_index` that belongs to a read-only operation.
@@ -412,7 +412,7 @@ impl<M: Model> InternedCallTable<M> {
         let insert =
             |list: &mut Vec<u32>| list.insert(list.partition_point(|other| *other <= invoked_at), invoked_at);
         if !self.properties_by_call_class[class as usize].only_adds_to_state {
-            insert(&mut self.non_additive_invocation_times);
+            insert(&mut self.destructive_invocation_times);
         }
         if let Some(token) = self.provided_precondition_usage_mut(class) {
             insert(&mut token.provider_invocation_times);

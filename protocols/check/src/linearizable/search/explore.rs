@@ -47,11 +47,11 @@ impl<M: Model> LinearizabilitySearch<M> {
             pending_ops_cursor: PendingOpsCursor { passed_response_count, pending_reads, pending_updates },
             responses,
             first_response_by_invocation_time,
-            call_classes,
+            call_table,
             ..
         } = self;
         let is_pure = |response_index: u32| {
-            call_classes.class_properties(responses[response_index as usize].call_class).is_read_only
+            call_table.class_properties(responses[response_index as usize].call_class).is_read_only
         };
         while *passed_response_count < response_count {
             for list in [&mut *pending_reads, &mut *pending_updates] {
@@ -123,7 +123,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             let most_frugal = self
                 .frontier_by_linearized_prefix
                 .iter()
-                .map(|(_, node_id)| (self.penalized_progress(*node_id), *node_id));
+                .map(|(_, node_id)| (self.exploration_priority(*node_id), *node_id));
             self.frontier_preferring_determinate_ops = Some(most_frugal.collect());
         }
         let next = self.next_configuration_or_backtrack(frugal)?;
@@ -172,8 +172,8 @@ impl<M: Model> LinearizabilitySearch<M> {
             response_index: goal,
             is_treated_as_overwritten: false,
         };
-        let known = self.call_classes.class_properties(call_class);
-        if known.is_read_only || self.call_classes.is_fifo_queue || self.is_redundant_successor(&next, node) {
+        let known = self.call_table.class_properties(call_class);
+        if known.is_read_only || self.call_table.is_fifo_queue || self.is_redundant_successor(&next, node) {
             return false;
         }
         let over = known.is_blind_write
@@ -185,7 +185,7 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Scores configuration `node_id`: the number of responses that it has got past, minus a penalty for each indeterminate
     /// operation that it has linearized.
-    fn penalized_progress(&self, node_id: u32) -> i64 {
+    fn exploration_priority(&self, node_id: u32) -> i64 {
         let node = self.configuration_tree.node(node_id);
         i64::from(node.first_unlinearized_response)
             - PROGRESS_PENALTY_PER_INDETERMINATE_OP
@@ -198,7 +198,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     pub(super) fn push_to_frontier(&mut self, node_id: u32) {
         self.frontier_by_linearized_prefix
             .push((self.configuration_tree.node(node_id).first_unlinearized_response, node_id));
-        let thrift = self.penalized_progress(node_id);
+        let thrift = self.exploration_priority(node_id);
         self.frontier_preferring_determinate_ops
             .iter_mut()
             .for_each(|most_frugal| most_frugal.push((thrift, node_id)));
@@ -210,7 +210,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.move_cursor_to_response(self.configuration_tree.node(node_id).first_unlinearized_response + 1);
         let node = self.configuration_tree.node(node_id);
         let linearized_ahead = self.configuration_tree.responses_linearized_out_of_order(node);
-        let Self { pending_ops_cursor, responses, call_classes, .. } = &*self;
+        let Self { pending_ops_cursor, responses, call_table, .. } = &*self;
         let goal = &responses[node.first_unlinearized_response as usize];
         let is_left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let class_of = |response_index: &u32| responses[*response_index as usize].call_class;
@@ -226,15 +226,15 @@ impl<M: Model> LinearizabilitySearch<M> {
         // An operation that is always legal can be postponed until it matters.
         let matters = |one: u32| {
             let mut others = reads.iter().chain(&update_classes).chain(&helping);
-            others.any(|other| call_classes.is_call_order_significant(one, *other))
+            others.any(|other| call_table.is_call_order_significant(one, *other))
         };
-        let due = |call_class: u32| match call_classes.class_properties(call_class) {
+        let due = |call_class: u32| match call_table.class_properties(call_class) {
             known if known.commutes_with_itself => matters(call_class),
             known => {
                 !known.is_blind_write
                     || wanted
                         .iter()
-                        .any(|(token, now)| *now && call_classes.may_provide_precondition(call_class, *token))
+                        .any(|(token, now)| *now && call_table.may_provide_precondition(call_class, *token))
             }
         };
         let answered = updates.iter().map(|response_index| {
@@ -247,11 +247,11 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         });
         let can_come = |call_class: &&u32| {
-            call_classes.class_properties(**call_class).is_blind_write
-                || call_classes.is_call_legal(node.state_id, **call_class)
+            call_table.class_properties(**call_class).is_blind_write
+                || call_table.is_call_legal(node.state_id, **call_class)
         };
         let lost = helping.iter().filter(can_come).filter_map(|call_class| {
-            let op_number = *call_classes.class_properties(*call_class).indeterminate_ops.get(
+            let op_number = *call_table.class_properties(*call_class).indeterminate_ops.get(
                 self.configuration_tree
                     .count_occurrences_in_multiset(*call_class, node.linearized_indeterminate_ops_id),
             )?;
@@ -277,14 +277,14 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         };
         let is_goal = |one: &&LinearizationCandidate| one.response_index == node.first_unlinearized_response;
-        let needed = call_classes.class_properties(goal.call_class).required_precondition_id;
+        let needed = call_table.class_properties(goal.call_class).required_precondition_id;
         let helps =
-            |one: &&LinearizationCandidate| call_classes.may_provide_precondition(one.call_class, needed);
+            |one: &&LinearizationCandidate| call_table.may_provide_precondition(one.call_class, needed);
         // A write may have been visible to its readers only until the last blind write overwrote it.
-        let seen = call_classes.class_properties(goal.call_class).is_read_only
+        let seen = call_table.class_properties(goal.call_class).is_read_only
             && goal.invoked_at < node.last_blind_write_time;
         for one in all.iter().filter(|one| is_goal(one) || seen && helps(one)) {
-            if call_classes.class_properties(one.call_class).is_blind_write
+            if call_table.class_properties(one.call_class).is_blind_write
                 && self.invoked_ops[one.op_number as usize].invoked_at < node.last_blind_write_time
             {
                 add(LinearizationCandidate { is_treated_as_overwritten: true, ..*one });
@@ -296,7 +296,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             .partition(|one| is_goal(one) || helps(one));
         next.into_iter().chain(others).for_each(|one| add(*one));
         found.retain(|one| one.is_treated_as_overwritten || !self.is_redundant_successor(one, node));
-        if call_classes.is_fifo_queue {
+        if call_table.is_fifo_queue {
             // Enqueue first the element that is dequeued first.
             found.sort_by_key(|one| {
                 match self.dequeue_window_if_enqueued(one.call_class, node, linearized_ahead) {
@@ -329,7 +329,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         update_classes: &[u32],
         read_classes: &[u32],
     ) -> (Vec<(u32, bool)>, Vec<u32>) {
-        let calls = &self.call_classes;
+        let calls = &self.call_table;
         let mut wanted: Vec<(u32, bool)> = Vec::new();
         let want = |wanted: &mut Vec<(u32, bool)>, class: u32, now: bool| {
             let class = calls.class_properties(class);
@@ -369,11 +369,11 @@ impl<M: Model> LinearizabilitySearch<M> {
     fn is_redundant_successor(&self, candidate: &LinearizationCandidate, node: &SearchConfiguration) -> bool {
         let Some(last) = self.invoked_ops.get(node.last_op_not_yet_read as usize) else {
             return node.last_op_not_yet_read == LAST_OP_ANY_BLIND_WRITE
-                && self.call_classes.class_properties(candidate.call_class).is_blind_write;
+                && self.call_table.class_properties(candidate.call_class).is_blind_write;
         };
         let before = self.configuration_tree.node(node.parent_node_id).state_id;
         (candidate.response_index, candidate.call_class) < (last.response_index, last.completed_call_class)
-            && self.call_classes.calls_commute_in_state(
+            && self.call_table.calls_commute_in_state(
                 (before, node.state_id),
                 last.completed_call_class,
                 candidate.call_class,
@@ -386,7 +386,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     fn is_observed_by_upcoming_read(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
-        let after = self.call_classes.apply_call(state_id, class);
+        let after = self.call_table.apply_call(state_id, class);
         let linearized_ahead =
             self.configuration_tree.responses_linearized_out_of_order(self.configuration_tree.node(node_id));
         let next = self
@@ -396,15 +396,15 @@ impl<M: Model> LinearizabilitySearch<M> {
             .skip(first_unlinearized_response as usize)
             .take(LOOKAHEAD_RESPONSE_COUNT);
         for (place, response_index) in next {
-            if !self.call_classes.class_properties(response_index.call_class).is_read_only
+            if !self.call_table.class_properties(response_index.call_class).is_read_only
                 || linearized_ahead.binary_search(&(place as u32)).is_ok()
             {
                 continue;
             }
-            if self.call_classes.is_call_legal(state_id, response_index.call_class) {
+            if self.call_table.is_call_legal(state_id, response_index.call_class) {
                 return false;
             }
-            if after.is_some_and(|after| self.call_classes.is_call_legal(after, response_index.call_class)) {
+            if after.is_some_and(|after| self.call_table.is_call_legal(after, response_index.call_class)) {
                 return true;
             }
         }
@@ -428,11 +428,11 @@ impl<M: Model> LinearizabilitySearch<M> {
             expansion_state: SuccessorExpansionState::Unexpanded,
             ..self.configuration_tree.node(node_id).clone()
         };
-        let after = self.call_classes.apply_call(old, call_class)?;
+        let after = self.call_table.apply_call(old, call_class)?;
         let before = self.configuration_tree.node(node_id);
         if is_treated_as_overwritten {
             if response_index != first_unlinearized_response_at_enqueue
-                && !self.call_classes.is_call_legal(
+                && !self.call_table.is_call_legal(
                     after,
                     self.responses[first_unlinearized_response_at_enqueue as usize].call_class,
                 )
@@ -440,7 +440,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 return None;
             }
         } else {
-            let call_class = self.call_classes.class_properties(call_class);
+            let call_class = self.call_table.class_properties(call_class);
             if after == old && response_index == NO_INDEX && !call_class.is_blind_write {
                 return None;
             }
@@ -461,7 +461,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             if call_class.is_blind_write {
                 node.last_blind_write_time = first_unlinearized_response_at_enqueue + 1;
             }
-            if self.call_classes.dequeues_unknown_element(candidate.call_class) {
+            if self.call_table.dequeues_unknown_element(candidate.call_class) {
                 // It may have dequeued the last element.
                 node.last_enqueued = None;
             }
@@ -470,7 +470,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 before,
                 self.configuration_tree.responses_linearized_out_of_order(before),
             ) {
-                if turn.latest_dequeue_response < node.earliest_dequeue_time {
+                if turn.latest_dequeue_response < node.next_element_earliest_dequeue {
                     self.furthest_response_pruned_by_lookahead =
                         self.furthest_response_pruned_by_lookahead.max(turn.latest_dequeue_response);
                     return None;
@@ -483,7 +483,8 @@ impl<M: Model> LinearizabilitySearch<M> {
                 ) {
                     return None;
                 }
-                node.earliest_dequeue_time = node.earliest_dequeue_time.max(turn.earliest_dequeue_time);
+                node.next_element_earliest_dequeue =
+                    node.next_element_earliest_dequeue.max(turn.earliest_dequeue_time);
                 let DequeueTimeWindow {
                     latest_dequeue_response: dequeue_response_index,
                     is_element_unique,
@@ -579,12 +580,12 @@ impl<M: Model> LinearizabilitySearch<M> {
                 if indeterminate_class != NO_INDEX {
                     node.linearized_indeterminate_ops_id = self
                         .configuration_tree
-                        .multiset_insert(indeterminate_class, node.linearized_indeterminate_ops_id);
+                        .with_indeterminate_op(indeterminate_class, node.linearized_indeterminate_ops_id);
                 }
                 self.configuration_tree.add_unless_dominated(
                     node,
                     &linearized_ahead,
-                    &self.call_classes,
+                    &self.call_table,
                     &self.responses,
                 )
             }
@@ -610,7 +611,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             let CompletedOperation { call_class, invoked_at, .. } = self.responses[*response_index as usize];
             if invoked_at < invoked_before
                 && linearized_ahead[..known].binary_search(response_index).is_err()
-                && self.call_classes.is_call_legal(state, call_class)
+                && self.call_table.is_call_legal(state, call_class)
             {
                 linearized_ahead.push(*response_index);
             }
@@ -626,7 +627,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         linearized_ahead: &[u32],
     ) -> Option<u32> {
         let too_much = || {
-            self.call_classes
+            self.call_table
                 .has_add_only_updates
                 .then(|| self.find_response_lacking_added_elements(node, linearized_ahead))
                 .flatten()
@@ -643,27 +644,27 @@ impl<M: Model> LinearizabilitySearch<M> {
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<u32> {
-        let Self { call_classes, responses, pending_ops_cursor, .. } = self;
+        let Self { call_table, responses, pending_ops_cursor, .. } = self;
         let class = |response_index: &u32| responses[*response_index as usize].call_class;
         let left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let updates = pending_ops_cursor.pending_updates.iter().filter(left);
         let needy_doers =
-            if call_classes.has_updates_with_preconditions { Some(updates.clone()) } else { None };
+            if call_table.has_updates_with_preconditions { Some(updates.clone()) } else { None };
         let mut needy =
             pending_ops_cursor.pending_reads.iter().filter(left).chain(needy_doers.into_iter().flatten());
         let found = needy.find(|response_index| {
-            let needed = call_classes.class_properties(class(response_index)).required_precondition_id;
+            let needed = call_table.class_properties(class(response_index)).required_precondition_id;
             needed != NO_INDEX
-                && !call_classes.has_precondition_provider_between(
+                && !call_table.has_precondition_provider_between(
                     needed,
                     node.first_unlinearized_response,
                     **response_index,
                 )
                 && !updates.clone().any(|other| {
-                    other != *response_index && call_classes.may_provide_precondition(class(other), needed)
+                    other != *response_index && call_table.may_provide_precondition(class(other), needed)
                 })
-                && call_classes.indeterminate_providers_of_precondition(needed).next().is_none()
-                && !call_classes.is_call_legal(node.state_id, class(response_index))
+                && call_table.indeterminate_providers_of_precondition(needed).next().is_none()
+                && !call_table.is_call_legal(node.state_id, class(response_index))
         });
         found.copied()
     }
@@ -676,11 +677,11 @@ impl<M: Model> LinearizabilitySearch<M> {
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<u32> {
-        let Self { call_classes, responses, pending_ops_cursor, .. } = self;
+        let Self { call_table, responses, pending_ops_cursor, .. } = self;
         let class = |response_index: u32| responses[response_index as usize].call_class;
         let left = |response_index: &u32| linearized_ahead.binary_search(response_index).is_err();
         if pending_ops_cursor.pending_updates.iter().any(|response_index| {
-            !call_classes.class_properties(class(*response_index)).only_adds_to_state && left(response_index)
+            !call_table.class_properties(class(*response_index)).only_adds_to_state && left(response_index)
         }) {
             return None;
         }
@@ -692,17 +693,17 @@ impl<M: Model> LinearizabilitySearch<M> {
             .map_or(0, |last| last + 1)
             .max(node.first_unlinearized_response + LOOKAHEAD_RESPONSE_COUNT as u32)
             .min(self.response_count_to_linearize());
-        let looks = if call_classes.order_of_adds_affects_state {
-            call_classes.next_read_response_index(last)
+        let looks = if call_table.order_of_adds_affects_state {
+            call_table.next_read_response_index(last)
         } else {
             None
         };
         (node.first_unlinearized_response..last)
             .chain(looks.filter(|next| *next < self.response_count_to_linearize()))
             .take_while(|next| {
-                self.first_non_additive_invocation_time > *next
-                    && !call_classes.has_non_additive_op_between(node.first_unlinearized_response, *next)
+                self.first_destructive_invocation_time > *next
+                    && !call_table.has_destructive_op_between(node.first_unlinearized_response, *next)
             })
-            .find(|next| left(next) && !call_classes.may_become_legal_by_adding(node.state_id, class(*next)))
+            .find(|next| left(next) && !call_table.may_become_legal_by_adding(node.state_id, class(*next)))
     }
 }

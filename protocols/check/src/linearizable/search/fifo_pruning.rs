@@ -41,7 +41,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<DequeueTimeWindow> {
-        let calls = &self.call_classes;
+        let calls = &self.call_table;
         let offers = |class: u32| calls.class_properties(class).provided_precondition_id;
         let token = offers(class);
         if !calls.is_fifo_queue || !calls.is_specific_precondition(token) {
@@ -82,10 +82,10 @@ impl<M: Model> LinearizabilitySearch<M> {
                 .latest_dequeue_response,
             )
         };
-        if node.earliest_dequeue_time == 0 {
+        if node.next_element_earliest_dequeue == 0 {
             None
         } else {
-            left.filter_map(taken).find(|taken| *taken < node.earliest_dequeue_time)
+            left.filter_map(taken).find(|taken| *taken < node.next_element_earliest_dequeue)
         }
     }
 }

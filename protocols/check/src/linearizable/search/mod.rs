@@ -101,7 +101,7 @@ struct CompletedOperation {
 /// The linearizability search for one object. Operations are numbered from 0 in invocation order.
 #[derive(Clone, Debug)]
 pub struct LinearizabilitySearch<M: Model> {
-    call_classes: InternedCallTable<M>,
+    call_table: InternedCallTable<M>,
     events: Vec<InvocationOrCompletion>,
     /// How many events the search has processed.
     processed_event_count: u32,
@@ -117,7 +117,7 @@ pub struct LinearizabilitySearch<M: Model> {
     first_response_by_invocation_time: Vec<u32>,
     /// The earliest invocation time of an indeterminate operation that may remove or overwrite part of the state, or [`NO_INDEX`]
     /// if there is none. A time is the number of responses so far.
-    first_non_additive_invocation_time: u32,
+    first_destructive_invocation_time: u32,
     /// The possible initial states.
     initial_state_ids: Vec<u32>,
     /// The index of the first response with an impossible result, or [`NO_INDEX`] if there is none. A result is impossible if
@@ -157,10 +157,10 @@ pub struct LinearizabilitySearch<M: Model> {
 impl<M: Model> LinearizabilitySearch<M> {
     /// A search over an empty history.
     pub fn new(model: M) -> Self {
-        let mut call_classes = InternedCallTable::new(model);
+        let mut call_table = InternedCallTable::new(model);
         Self {
-            initial_state_ids: vec![call_classes.intern_initial_state()],
-            call_classes,
+            initial_state_ids: vec![call_table.intern_initial_state()],
+            call_table,
             events: Vec::new(),
             processed_event_count: 0,
             linearizable_event_count: 0,
@@ -169,7 +169,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             invoked_ops: Vec::new(),
             responses: Vec::new(),
             first_response_by_invocation_time: vec![NO_INDEX],
-            first_non_additive_invocation_time: NO_INDEX,
+            first_destructive_invocation_time: NO_INDEX,
             first_thin_air_response: NO_INDEX,
             pending_ops_cursor: PendingOpsCursor::default(),
             configuration_tree: ConfigurationTree::default(),
@@ -217,13 +217,13 @@ impl<M: Model> LinearizabilitySearch<M> {
     #[must_use]
     pub fn with_initial_states(mut self, states: Vec<M::State>) -> Self {
         self.initial_state_ids =
-            states.into_iter().map(|state| self.call_classes.intern_state(state)).collect();
+            states.into_iter().map(|state| self.call_table.intern_state(state)).collect();
         self
     }
 
     /// Records an invocation and returns the operation's number. Pass `None` for an operation that is irrelevant to this search.
     pub fn record_invocation(&mut self, call: Option<M::Call>) -> u32 {
-        let call_class = self.call_classes.intern_call(call);
+        let call_class = self.call_table.intern_call(call);
         self.events.push(InvocationOrCompletion::Invocation { call_class });
         self.invocation_count += 1;
         self.invocation_count - 1
@@ -238,7 +238,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         outcome: Outcome,
         call: Option<M::Call>,
     ) {
-        let call_class = self.call_classes.intern_call(call);
+        let call_class = self.call_table.intern_call(call);
         self.events.push(InvocationOrCompletion::Completion { op_number, position, outcome, call_class });
         self.first_undecided_completion_position = self.first_undecided_completion_position.min(position);
     }
@@ -279,7 +279,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let each = size_of::<InvokedOperation>() + size_of::<CompletedOperation>() + size_of::<u32>();
         let events = self.events.len() * size_of::<InvocationOrCompletion>() + self.invoked_ops.len() * each;
         let exact = self.prefix_search.as_ref().map_or(0, |exact| exact.used_bytes());
-        events as u64 + self.call_classes.used_bytes() + self.configuration_tree.used_bytes() + exact
+        events as u64 + self.call_table.used_bytes() + self.configuration_tree.used_bytes() + exact
     }
 
     /// Continues the search for about `steps` steps and returns its status. A step is roughly one attempt to linearize an
@@ -329,7 +329,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 overwritten.push(node.last_linearized_op);
             } else if node.last_linearized_op != NO_INDEX {
                 if self
-                    .call_classes
+                    .call_table
                     .class_properties(self.invoked_ops[node.last_linearized_op as usize].completed_call_class)
                     .is_blind_write
                 {
@@ -338,10 +338,10 @@ impl<M: Model> LinearizabilitySearch<M> {
                 order.push(node.last_linearized_op);
             }
             for answer in
-                self.configuration_tree.newly_linearized_reads(*number, &self.call_classes, &self.responses)
+                self.configuration_tree.newly_linearized_reads(*number, &self.call_table, &self.responses)
             {
                 let CompletedOperation { op_number, call_class, .. } = self.responses[answer as usize];
-                let list = if self.call_classes.is_call_legal(node.state_id, call_class) {
+                let list = if self.call_table.is_call_legal(node.state_id, call_class) {
                     &mut order
                 } else {
                     &mut overwritten
@@ -365,7 +365,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             match self.events[number as usize] {
                 InvocationOrCompletion::Invocation { call_class } => {
                     if call_class != NO_INDEX {
-                        self.call_classes.record_invocation(call_class);
+                        self.call_table.record_invocation(call_class);
                     }
                     self.invoked_ops.push(InvokedOperation {
                         invoked_call_class: call_class,
@@ -383,7 +383,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                     let InvokedOperation { invoked_call_class, invoked_at, .. } =
                         self.invoked_ops[op_number as usize];
                     if op_number < known && invoked_call_class != NO_INDEX {
-                        self.call_classes.remove_indeterminate_op(invoked_call_class, op_number);
+                        self.call_table.remove_indeterminate_op(invoked_call_class, op_number);
                     }
                     changed_response = changed_response.min(invoked_at);
                     self.invoked_ops[op_number as usize].completed_call_class = call_class;
@@ -399,18 +399,18 @@ impl<M: Model> LinearizabilitySearch<M> {
             self.invoked_ops.iter().enumerate().skip(known as usize)
         {
             if *response_index == NO_INDEX && *call_class != NO_INDEX {
-                self.call_classes.add_indeterminate_op(*call_class, op_number as u32);
+                self.call_table.add_indeterminate_op(*call_class, op_number as u32);
             }
         }
         let non_additive = self
-            .call_classes
+            .call_table
             .indeterminate_providers_of_precondition(NO_INDEX)
-            .map(|call_class| self.call_classes.class_properties(call_class))
+            .map(|call_class| self.call_table.class_properties(call_class))
             .filter(|call_class| !call_class.only_adds_to_state);
         let invoked_at = non_additive
             .filter_map(|call_class| call_class.indeterminate_ops.first())
             .map(|op_number| self.invoked_ops[*op_number as usize].invoked_at);
-        self.first_non_additive_invocation_time = invoked_at.min().unwrap_or(NO_INDEX);
+        self.first_destructive_invocation_time = invoked_at.min().unwrap_or(NO_INDEX);
         self.resume_search_before_changed_response(changed_response);
     }
 
@@ -421,7 +421,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let next_with_same_invocation_time =
             std::mem::replace(&mut self.first_response_by_invocation_time[invoked_at as usize], number);
         self.invoked_ops[op_number as usize].response_index = number;
-        self.call_classes.record_response(completed_call_class, invoked_at, number);
+        self.call_table.record_response(completed_call_class, invoked_at, number);
         self.responses.push(CompletedOperation {
             op_number,
             call_class: completed_call_class,
@@ -430,7 +430,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             completion_event_index,
         });
         if self.first_thin_air_response == NO_INDEX
-            && self.call_classes.is_thin_air_result(completed_call_class, &self.initial_state_ids)
+            && self.call_table.is_thin_air_result(completed_call_class, &self.initial_state_ids)
         {
             self.first_thin_air_response = number;
         }
@@ -478,10 +478,9 @@ impl<M: Model> LinearizabilitySearch<M> {
             let number = self.last_linearization_path[self.path_len_left_to_backtrack];
             let node = &mut self.configuration_tree.nodes[number as usize];
             // New dequeues may have been invoked in the meantime.
-            (node.expansion_state, node.earliest_dequeue_time, node.last_enqueued) =
+            (node.expansion_state, node.next_element_earliest_dequeue, node.last_enqueued) =
                 (SuccessorExpansionState::Unexpanded, 0, None);
-            if self.configuration_tree.try_memoize_configuration(number, &self.call_classes, &self.responses)
-            {
+            if self.configuration_tree.try_memoize_configuration(number, &self.call_table, &self.responses) {
                 self.push_to_frontier(number);
             }
         }

@@ -45,7 +45,7 @@ pub(super) struct SearchConfiguration {
     pub last_op_not_yet_read: u32,
     /// For a FIFO queue, the earliest time at which the next element to be enqueued can be dequeued. That element must wait for
     /// all those that this configuration has already enqueued. A time is the number of responses so far.
-    pub earliest_dequeue_time: u32,
+    pub next_element_earliest_dequeue: u32,
     /// For a FIFO queue, the element enqueued last.
     pub last_enqueued: Option<LastEnqueuedElement>,
     /// Which successors have been tried.
@@ -92,7 +92,7 @@ impl SearchConfiguration {
             linearized_indeterminate_ops_id: NO_INDEX,
             last_blind_write_time: 0,
             last_op_not_yet_read: NO_INDEX,
-            earliest_dequeue_time: 0,
+            next_element_earliest_dequeue: 0,
             last_enqueued: None,
             expansion_state: SuccessorExpansionState::Unexpanded,
             next_with_same_memo_key: NO_INDEX,
@@ -142,10 +142,10 @@ impl ConfigurationTree {
 
     /// Returns the ID of the multiset made by adding one indeterminate operation to the multiset with ID `multiset`. `class` is
     /// the ID of that operation's call in the [`InternedCallTable`].
-    pub(super) fn multiset_insert(&mut self, class: u32, multiset: u32) -> u32 {
+    pub(super) fn with_indeterminate_op(&mut self, class: u32, multiset: u32) -> u32 {
         let others = match self.indeterminate_op_multisets.get_index(multiset as usize).copied() {
             Some(last) if last.head_call_class > class => {
-                let others = self.multiset_insert(class, last.tail_multiset_id);
+                let others = self.with_indeterminate_op(class, last.tail_multiset_id);
                 return self.prepend_to_multiset(last.head_call_class, others);
             }
             _ => multiset,

@@ -36,9 +36,9 @@ impl<M: Model> ViolatingPrefixSearch<M> {
 impl<M: Model> LinearizabilitySearch<M> {
     /// Creates a new search over only the first `event_count` events.
     fn new_search_over_prefix(&self, event_count: u32) -> LinearizabilitySearch<M> {
-        let mut search = LinearizabilitySearch::new_offline(self.call_classes.model().clone());
+        let mut search = LinearizabilitySearch::new_offline(self.call_table.model().clone());
         let call = |call_class: u32| {
-            (call_class != NO_INDEX).then(|| self.call_classes.call_of_class(call_class).clone())
+            (call_class != NO_INDEX).then(|| self.call_table.call_of_class(call_class).clone())
         };
         for event in &self.events[..event_count as usize] {
             match *event {
@@ -94,7 +94,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 let early = self.invoked_ops[op_number as usize].invoked_at <= self.furthest_response_reached;
                 !early
                     || call_class == asked
-                    || asked != NO_INDEX && self.call_classes.class_properties(asked).is_read_only
+                    || asked != NO_INDEX && self.call_table.class_properties(asked).is_read_only
             }
             InvocationOrCompletion::Invocation { .. } => true,
         })

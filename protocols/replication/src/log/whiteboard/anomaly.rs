@@ -32,7 +32,7 @@ impl WhiteboardScene<'_> {
     /// highlight it. Once the diagram has moved on from that violation, finds any recently lost or reprocessed record instead.
     /// Returns `None` if there has been no violation.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
-        let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.focus_time();
+        let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.time_in_view();
         let is = |invariant: Invariant| is_showing_violation_of(self.trace_so_far, invariant.name());
         if is(Invariant::NoRecordSkipped) {
             self.find_skipped_record()
@@ -52,7 +52,7 @@ impl WhiteboardScene<'_> {
             let end = ends.get_mut(usize::from(*partition))?;
             let is_same = |other: &Fact| matches!(other, Fact::Done { value: v, partition: p, offset: o, .. } if (v, p, o) == (value, partition, offset));
             if *offset < *end
-                && *at <= self.trace_so_far.focus_time()
+                && *at <= self.trace_so_far.time_in_view()
                 && let Some((_, first, _)) =
                     self.recent_facts[..index].iter().rfind(|(.., other)| is_same(other))
             {
