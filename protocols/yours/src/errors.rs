@@ -8,13 +8,13 @@ mod runtime;
 mod syntax;
 
 use sim::code::ProgramError;
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 use std::borrow::Cow;
 
 /// Rewords an internal error `text` for users, and appends a hint on fixing it if there is one. A text that is not a known error,
 /// such as one that a program has thrown, is returned unchanged.
 pub(super) fn reword_error_with_hint(text: &str) -> Cow<'_, str> {
-    let wording = DisplayNames::new(ERROR_REWORDINGS).current_wording(text);
+    let wording = ERROR_REWORDINGS.reword(text);
     let Some(hint) = runtime::hint_for_error(text) else { return wording };
     // A specific hint replaces the general advice about variables and unset values.
     let general = [". Declare it with", ". Provide a default"].iter().find_map(|advice| wording.find(advice));

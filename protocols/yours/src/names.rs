@@ -1,12 +1,12 @@
 //! Display titles and aliases for the IDs of this lab. Programs invent their own messages and fields, so those have no aliases.
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 use std::borrow::Cow;
 
 /// Translates text recorded in a run, such as a request's label, to the wording that users see. The recorded text itself cannot
 /// be reworded, because it is hashed.
 pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
+    DISPLAY_NAMES.reword(text)
 }
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[

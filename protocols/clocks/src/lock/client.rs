@@ -9,7 +9,7 @@
 
 use self::ClientPhase::{AcquiringLock, EditingList, Idle, ReadingList, WritingList};
 use super::message::StoreResponse;
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::shopping_list::{DayIndex, day_name};
 use super::{
     Caveat, Context, DistributedLock, Fact, LockAlgorithm, LockCredential, Message, RejectionReason,
@@ -209,7 +209,7 @@ impl Requests for LockClient {
         let input = operation.put.as_ref().map(|value| value.to_value());
         let text = operation.to_string();
         context.report_fact(Fact::Asked { text: text.as_str().into() });
-        let label = current_wording(&text).into_owned();
+        let label = DISPLAY_NAMES.reword(&text).into_owned();
         (context.invoke_operation(function, day_name(operation.day), input, label), ActorId::node(2))
     }
 

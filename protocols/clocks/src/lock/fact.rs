@@ -2,7 +2,7 @@
 //! read them.
 
 use super::RejectionReason;
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);
@@ -22,7 +22,7 @@ fn describe_outcome(text: &str, answer: &str) -> String {
         "ok" => format!("request to {action} succeeds"),
         "nothing" => format!("request to {action} finds no value"),
         reason if reason.contains(' ') => {
-            format!("request to {action} fails because {}", current_wording(reason))
+            format!("request to {action} fails because {}", DISPLAY_NAMES.reword(reason))
         }
         value => format!("request to {action} returns “{value}”"),
     }
@@ -88,7 +88,7 @@ pub enum Fact {
     #[says("{client}'s write overwrites newer data and erases {}", describe_list_entries(text))]
     #[matters]
     Undone { client: ActorId, text: String },
-    #[says("{me} rejects {client}'s request because {}", current_wording(&why.to_string()))]
+    #[says("{me} rejects {client}'s request because {}", DISPLAY_NAMES.reword(&why.to_string()))]
     #[values(client, why.to_string())]
     #[matters]
     Refused { client: ActorId, why: RejectionReason },
@@ -115,7 +115,7 @@ pub enum Fact {
     #[role(CLIENT_ROLE)]
     #[named("ran-out")]
     LeaseExpiryNoticed,
-    #[says("{me} starts over because {}", current_wording(why))]
+    #[says("{me} starts over because {}", DISPLAY_NAMES.reword(why))]
     StartsOver { why: String },
     #[says("{me} starts a request to {}", describe_request(text))]
     Asked { text: Arc<str> },

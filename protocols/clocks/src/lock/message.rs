@@ -1,7 +1,7 @@
 //! The messages between clients and the lock nodes, and between clients and the store.
 
 use super::ShoppingList;
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::shopping_list::{DayIndex, day_name};
 use super::token::Macaroon;
 use sim::prelude::*;
@@ -70,7 +70,7 @@ pub enum StoreResponse {
     #[says("ok")]
     Stored,
     #[says("rejected")]
-    #[detail("rejected because {}", current_wording(&it.to_string()))]
+    #[detail("rejected because {}", DISPLAY_NAMES.reword(&it.to_string()))]
     Refused(RejectionReason),
 }
 

@@ -1,13 +1,6 @@
 //! Display titles and aliases for the IDs of this lab.
 
-use sim::names::{DisplayNames, Name};
-use std::borrow::Cow;
-
-/// Returns the wording that users see for `text`, a string produced by the protocol code. Such strings are translated for
-/// display, because editing them would change the recorded trace hashes.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
-}
+use sim::names::Name;
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings

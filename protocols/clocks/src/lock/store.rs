@@ -189,7 +189,7 @@ impl Store {
             }
             FencingDecision::Refuse(refusal) => {
                 context.rule("fence", || {
-                    let reason = super::names::current_wording(&refusal.to_string()).into_owned();
+                    let reason = super::names::DISPLAY_NAMES.reword(&refusal.to_string()).into_owned();
                     format!("rejects {client}'s request with token {lock}, because {reason}")
                 });
                 context.report_fact(Fact::Refused { client, why: refusal });

@@ -65,7 +65,7 @@ fn describe_wait_queue(service: &LockService) -> String {
 }
 
 fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
-    client.fill_view(view, |wish| super::names::current_wording(&wish.to_string()).into_owned());
+    client.fill_view(view, |wish| super::names::DISPLAY_NAMES.reword(&wish.to_string()).into_owned());
     let Some(lease) = &client.memory.lease else { return };
     let lock = lease.pass.fencing_token();
     view.set_heading(fact::lock_holder_role(lock), "Believes that it holds the lock");

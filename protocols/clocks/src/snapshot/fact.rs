@@ -2,7 +2,7 @@
 //! read them.
 
 use super::SnapshotId;
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);
@@ -52,7 +52,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}” at {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives “{}” from {node} in response to “{text}”", current_wording(answer))]
+    #[says("{me} receives “{}” from {node} in response to “{text}”", DISPLAY_NAMES.reword(answer))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing its outcome")]

@@ -1,6 +1,6 @@
 //! The messages on the channels between nodes, and between clients and nodes.
 
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.
@@ -82,8 +82,8 @@ pub enum Message {
     #[detail("request {number}: {}", ask.label())]
     #[asks]
     Request { number: u64, ask: ClientRequest },
-    #[says("{}", current_wording(&answer.label()))]
-    #[detail("response to request {number}: {}", current_wording(&answer.label()))]
+    #[says("{}", DISPLAY_NAMES.reword(&answer.label()))]
+    #[detail("response to request {number}: {}", DISPLAY_NAMES.reword(&answer.label()))]
     Reply { number: u64, answer: Response },
 }
 

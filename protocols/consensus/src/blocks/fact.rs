@@ -89,7 +89,7 @@ pub enum Fact {
     Asked { text: Arc<str> },
     #[says("{me} retries its order for {text}")]
     Retried { text: Arc<str> },
-    #[says("{me} receives the response “{}” to its order for {text}", DisplayNames::new(DISPLAY_NAMES).current_wording(answer))]
+    #[says("{me} receives the response “{}” to its order for {text}", DISPLAY_NAMES.reword(answer))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its order for {text}")]

@@ -2,7 +2,6 @@
 
 use super::names::DISPLAY_NAMES;
 use super::{Ballot, Slot, SlotValue};
-use sim::names::DisplayNames;
 use sim::prelude::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -59,7 +58,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DISPLAY_NAMES.reword(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]

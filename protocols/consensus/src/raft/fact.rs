@@ -3,7 +3,6 @@
 use super::names::DISPLAY_NAMES;
 use super::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
-use sim::names::DisplayNames;
 use sim::prelude::*;
 
 /// Why a node became a follower.
@@ -162,7 +161,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DISPLAY_NAMES.reword(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// The client was told that `node` is not the leader. `text` is the label of its request, and `leader` is the node suggested
@@ -186,7 +185,7 @@ pub enum Fact {
 /// Rewords the reason why an operator command was refused for display, as in "cannot add n5, because …". `reason` has the wording
 /// recorded in the trace, which cannot change because it is part of the trace's hash.
 pub(super) fn describe_admin_command_refusal(reason: &str) -> String {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(reason).into_owned()
+    DISPLAY_NAMES.reword(reason).into_owned()
 }
 
 /// Returns a phrase saying that a node responds to a read from `client`. `text` is the read as recorded in the trace, in the form

@@ -1,7 +1,6 @@
 //! Facts that servers, the manager and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{ChainConfig, ReplicaRole, WriteId};
-use sim::names::DisplayNames;
 use sim::prelude::*;
 
 pub(super) fn manager_role(config_number: u64) -> Role {
@@ -71,7 +70,7 @@ pub enum Fact {
     #[matters]
     GaveUp { text: Arc<str> },
     /// The manager rejected a `promote` command, for the given `reason`.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::DISPLAY_NAMES).current_wording(reason))]
+    #[says("{me} rejects the command: {}", super::names::DISPLAY_NAMES.reword(reason))]
     #[matters]
     Declined { reason: Arc<str> },
 }

@@ -1,7 +1,7 @@
 //! Facts that devices and users report. They feed monitors, measures and lesson conditions.
 
 use super::Change;
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -30,18 +30,18 @@ pub enum Fact {
     #[says("{me} recognises request {number} as a duplicate")]
     Recognised { number: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", current_wording(text))]
+    #[says("{me} sends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", current_wording(text))]
+    #[says("{me} resends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{me} receives {} from {node} in response to “{}”",
         quote_client_result(answer),
-        current_wording(text)
+        DISPLAY_NAMES.reword(text)
     )]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", DISPLAY_NAMES.reword(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }

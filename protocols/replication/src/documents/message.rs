@@ -38,7 +38,7 @@ impl UserRequest {
     /// Returns the request's label in the wording that users see. It can differ from `label()`, whose text must not change
     /// because it is part of the hash that identifies a run's trace.
     pub(super) fn display_label(&self) -> String {
-        super::names::current_wording(&self.label()).into_owned()
+        super::names::DISPLAY_NAMES.reword(&self.label()).into_owned()
     }
 }
 

@@ -1,8 +1,6 @@
 //! Display titles and aliases for this lab's IDs.
 
-use std::borrow::Cow;
-
-use sim::names::{DisplayNames, Name};
+use sim::names::Name;
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
@@ -96,9 +94,3 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Legends of figures and charts.
     Name::reworded("letters torn apart", "adjacent letters split by interleaving"),
 ];
-
-/// Translates a label into the wording that users see, or returns it unchanged if it was never reworded. The original labels must
-/// not change, because they are part of the hash that identifies a run's trace.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
-}

@@ -1,7 +1,6 @@
 //! Facts that nodes and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
 use super::{Dot, Key, VectorClock};
-use sim::names::DisplayNames;
 use sim::prelude::*;
 use smallvec::SmallVec;
 
@@ -69,7 +68,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::DISPLAY_NAMES).current_wording(reason))]
+    #[says("{me} rejects the command: {}", super::names::DISPLAY_NAMES.reword(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]

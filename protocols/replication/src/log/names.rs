@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
@@ -226,5 +226,5 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 /// changing it would change the trace hashes of saved runs. A single word is returned unchanged, because it may be a record's
 /// value.
 pub(super) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(text) } else { text.into() }
+    if text.contains(' ') { DISPLAY_NAMES.reword(text) } else { text.into() }
 }

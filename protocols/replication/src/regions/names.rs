@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
@@ -130,5 +130,5 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
 /// trace cannot change, because that would change the trace hashes of saved runs. A label without a space is returned unchanged,
 /// because it may be the value that a read returned.
 pub(super) fn reword_response_label(label: &str) -> Cow<'_, str> {
-    if label.contains(' ') { DisplayNames::new(DISPLAY_NAMES).current_wording(label) } else { label.into() }
+    if label.contains(' ') { DISPLAY_NAMES.reword(label) } else { label.into() }
 }

@@ -1,11 +1,11 @@
 //! Display titles and aliases for the IDs of this lab.
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 
 /// Converts a request's label to the wording that users see. The label itself is hashed into the trace, so changing it
 /// would change recorded runs.
 pub(super) fn request_label_for_display(label: &str) -> String {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(label).into_owned()
+    DISPLAY_NAMES.reword(label).into_owned()
 }
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[

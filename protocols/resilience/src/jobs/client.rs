@@ -2,7 +2,7 @@
 
 use super::job::{JobId, LedgerPage, WorkflowOutcome};
 use super::message::{describe_outcome, describe_payments};
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::{Context, Fact, JobsLab, Message, Settings, Timer, WORKFLOW_SERVICE_NODE};
 use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
@@ -72,7 +72,7 @@ impl Requests for ClientState {
             }
             JobsClientRequest::Books(page) => {
                 let page = self.page_or_latest(*page).to_string();
-                let label = current_wording(&self.request_label(*request)).into_owned();
+                let label = DISPLAY_NAMES.reword(&self.request_label(*request)).into_owned();
                 let id = context.invoke_operation("read", &page, None, label);
                 (id, context.settings().external_service_node(true))
             }

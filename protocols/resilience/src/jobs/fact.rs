@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use sim::kit::ordinal;
 use sim::prelude::*;
 
@@ -82,9 +82,9 @@ pub enum Fact {
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", current_wording(what))]
+    #[says("{me} retries the request “{}”", DISPLAY_NAMES.reword(what))]
     AsksAgain { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", current_wording(what))]
+    #[says("{me} gives up on the request “{}”", DISPLAY_NAMES.reword(what))]
     #[matters]
     GivesUp { what: Arc<str> },
 

@@ -1,14 +1,6 @@
 //! Display titles and aliases for the IDs of this lab.
 
-use std::borrow::Cow;
-
-use sim::names::{DisplayNames, Name};
-
-/// Converts text from the trace to the wording that users see. The original text is hashed into the trace, so editing it at its
-/// source would change recorded runs.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
-}
+use sim::names::Name;
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings

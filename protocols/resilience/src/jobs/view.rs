@@ -4,7 +4,7 @@ use super::client::JobsClientRequest;
 use super::fact::*;
 use super::job::{Activity, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome, format_activities};
 use super::message::{activity_label, format_job_names, task_label};
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::service::TaskState;
 use super::{Actor, DurableJobStore, JobsLab, WORKFLOW_SERVICE_NODE, Worker};
 use sim::kit::inspector::*;
@@ -33,7 +33,7 @@ pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJob
             client.fill_view(view, |request| match (client.outstanding_request(), request) {
                 // An order has no name until it has been placed.
                 (None, JobsClientRequest::PlaceOrder) => "place an order".to_owned(),
-                _ => current_wording(&client.memory.request_label(*request)).into_owned(),
+                _ => DISPLAY_NAMES.reword(&client.memory.request_label(*request)).into_owned(),
             })
         }
         None if disk.ledger_pages().next().is_some() => add_ledger_to_view(disk, "", view),

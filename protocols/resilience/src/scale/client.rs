@@ -1,7 +1,7 @@
 //! The clients' requests: placing an order, and looking up a customer's latest order. Orders go to the first node. If any server
 //! may serve reads, clients are spread across the servers.
 
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::order::{CATALOGUE_ITEM_COUNT, EXTERNALLY_SUPPLIED_ITEM, Order, OrderStep};
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::{ClientResponse, Context, Fact, Message, ScalingLab, ServerSet, Timer};
@@ -120,7 +120,7 @@ impl Requests for ClientState {
 
     fn begin(&mut self, request: &ShopClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         self.request_started_at = context.monotonic_time();
-        let (me, label) = (context.me(), current_wording(&request.label()).into_owned());
+        let (me, label) = (context.me(), DISPLAY_NAMES.reword(&request.label()).into_owned());
         match request {
             Buy(order) => {
                 self.placed_order_count += 1;
@@ -152,7 +152,7 @@ impl Requests for ClientState {
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
             let verb = if is_retry { "times out and resends" } else { "sends" };
-            format!("{verb} request {number}, “{}”, to {node}", current_wording(&open.request.label()))
+            format!("{verb} request {number}, “{}”, to {node}", DISPLAY_NAMES.reword(&open.request.label()))
         });
         let message = match open.request {
             Buy(order) => Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } },

@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
 use super::OrderStep;
-use super::names::{DISPLAY_NAMES, current_wording};
+use super::names::DISPLAY_NAMES;
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
 
@@ -81,9 +81,9 @@ pub enum Fact {
     Ends { client: ActorId, number: u64, pieces: u32, done: bool },
 
     // Clients
-    #[says("{me} sends the request “{}” to {node}", current_wording(text))]
+    #[says("{me} sends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}” at {node}", current_wording(text))]
+    #[says("{me} retries the request “{}” at {node}", DISPLAY_NAMES.reword(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
@@ -97,7 +97,7 @@ pub enum Fact {
     #[values(took.0 / 1_000_000)]
     #[matters]
     Refused { took: Span, partner: bool },
-    #[says("{me} gives up on the request “{}”", current_wording(text))]
+    #[says("{me} gives up on the request “{}”", DISPLAY_NAMES.reword(text))]
     #[values(text)]
     #[matters]
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },

@@ -1,14 +1,6 @@
 //! Display titles and aliases for the IDs of this lab.
 
-use std::borrow::Cow;
-
-use sim::names::{DisplayNames, Name};
-
-/// Returns the wording to display for a string from the trace, such as `lookup` for `look`. The recorded strings cannot be
-/// changed, because they contribute to the trace hash.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
-}
+use sim::names::Name;
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings

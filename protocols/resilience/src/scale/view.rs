@@ -5,7 +5,7 @@
 //! front end has `open` and `line`. A client has `took` and `looked`, the latencies of its latest order and lookup in
 //! milliseconds.
 
-use super::names::current_wording;
+use super::names::DISPLAY_NAMES;
 use super::{Actor, DurableState, FrontEnd, NodeRole, OrderStep, ScalingLab, Server};
 use sim::kit::inspector::*;
 use sim::view::{Bar, Gauge};
@@ -13,7 +13,7 @@ use sim::view::{Bar, Gauge};
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState, view: &mut ActorView) {
     let Some(actor) = state else { return };
     if let Actor::Client(client) = actor {
-        client.fill_view(view, |request| current_wording(&request.label()).into_owned());
+        client.fill_view(view, |request| DISPLAY_NAMES.reword(&request.label()).into_owned());
         let latencies = [client.memory.last_order_latency, client.memory.last_lookup_latency];
         let [order, lookup] = latencies.map(|latency| latency.map(|latency| latency.0 / 1_000_000));
         view.add_field_if_some("took", "latest order latency (ms)", order, "bought");

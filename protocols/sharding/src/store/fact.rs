@@ -2,7 +2,6 @@
 
 use super::ShardId;
 use super::names::DISPLAY_NAMES;
-use sim::names::DisplayNames;
 use sim::prelude::*;
 
 /// A shard's ID with its display name, which is its range, such as `k0–k3`.
@@ -59,7 +58,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId, moves: u64, needless: u64 },
     /// The metadata service rejected a user command.
-    #[says("metadata service {me} rejects the command because {}", DisplayNames::new(DISPLAY_NAMES).current_wording(reason))]
+    #[says("metadata service {me} rejects the command because {}", DISPLAY_NAMES.reword(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]

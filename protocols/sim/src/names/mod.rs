@@ -28,6 +28,19 @@ pub use name::{Name, NameKind};
 
 use crate::lab::pothole::Pothole;
 
+/// Lets a lab reword a text directly from its list of names, as in `DISPLAY_NAMES.reword(text)`.
+pub trait Reword {
+    /// Returns the wording to display for a text that must stay as it is because it is hashed. See
+    /// [`DisplayNames::current_wording`].
+    fn reword<'t>(&'static self, text: &'t str) -> Cow<'t, str>;
+}
+
+impl Reword for [Name] {
+    fn reword<'t>(&'static self, text: &'t str) -> Cow<'t, str> {
+        DisplayNames::new(self).current_wording(text)
+    }
+}
+
 /// A lookup table from one lab's IDs to their display titles and aliases. It also covers the IDs that all labs share, such as
 /// `latency_min`.
 #[derive(Clone, Copy, Debug, Default)]

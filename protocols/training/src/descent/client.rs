@@ -47,7 +47,7 @@ impl Requests for TrainingClient {
             ClientRequest::Train { steps } => ("add", Some(Value::from(*steps))),
             ClientRequest::ReadTrainingProgress => ("read", None),
         };
-        let label = super::fact::current_wording(&ask.label()).into_owned();
+        let label = super::names::DISPLAY_NAMES.reword(&ask.label()).into_owned();
         (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 

@@ -3,9 +3,7 @@
 use super::Model;
 use super::message::format_step_count;
 use super::names::DISPLAY_NAMES;
-use sim::names::DisplayNames;
 use sim::prelude::*;
-use std::borrow::Cow;
 
 pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Leader, "server", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);
@@ -67,27 +65,21 @@ pub enum Fact {
     #[matters]
     Finds { node: ActorId, step: u64 },
 
-    #[says("{me} sends the request “{}”", current_wording(text))]
+    #[says("{me} sends the request “{}”", DISPLAY_NAMES.reword(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”", current_wording(text))]
+    #[says("{me} retries the request “{}”", DISPLAY_NAMES.reword(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{node} responds to {me}'s request “{}” with “{}”",
-        current_wording(text),
-        current_wording(answer)
+        DISPLAY_NAMES.reword(text),
+        DISPLAY_NAMES.reword(answer)
     )]
     #[values(text, answer, step)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
-    #[says("{me} gives up on the request “{}” without knowing whether it took effect", current_wording(text))]
+    #[says("{me} gives up on the request “{}” without knowing whether it took effect", DISPLAY_NAMES.reword(text))]
     #[matters]
     GaveUp { text: Arc<str> },
-}
-
-/// Converts the text that the trace records for a request or response, such as `how far?`, into the wording that users see, such
-/// as `get progress`. The two differ because rewording the recorded text would change trace hashes.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
 fn describe_sample_count(count: u32) -> String {

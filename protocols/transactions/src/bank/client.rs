@@ -4,7 +4,6 @@
 use super::names::{recorded_request_to_display_text, recorded_response_to_display_text};
 use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
-use sim::names::DisplayNames;
 use sim::prelude::*;
 use sim::{Context, Message};
 use std::marker::PhantomData;
@@ -102,7 +101,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
     fn begin(&mut self, request: &Self::Request, context: &mut Context<'_, B>) -> (OperationId, ActorId) {
         let ask = &request.ask;
         let node = request.node.unwrap_or_else(|| B::server(context.settings(), context.me()));
-        let label = DisplayNames::new(B::NAMES).current_wording(&ask.label()).into_owned();
+        let label = B::NAMES.reword(&ask.label()).into_owned();
         let id = context.invoke_operation(ask.kind(), "", B::input(ask), label);
         context.report_fact(B::FACT(ClientFact::Asked { text: ask.label().into(), node }));
         (id, node)

@@ -1,6 +1,6 @@
 //! Titles and aliases that the transaction labs share.
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{DisplayNames, Name, Reword};
 
 /// The display names shared by all four transaction labs: two-phase commit, sagas, Percolator and Spanner.
 pub(crate) const TRANSACTION_DISPLAY_NAMES: &[Name] = &[
@@ -111,9 +111,9 @@ pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
 /// Rewords a response or failure reason from the trace for display, in any transaction lab. For example, "it took too long"
 /// becomes "the deadline passed".
 pub(crate) fn recorded_response_to_display_text(text: &str) -> String {
-    let household = DisplayNames::new(TRANSACTION_FAILURE_DISPLAY_TEXTS).current_wording(text);
+    let household = TRANSACTION_FAILURE_DISPLAY_TEXTS.reword(text);
     if household == text {
-        DisplayNames::new(BANK_RESPONSE_DISPLAY_TEXTS).current_wording(text).into_owned()
+        BANK_RESPONSE_DISPLAY_TEXTS.reword(text).into_owned()
     } else {
         household.into_owned()
     }

@@ -1,6 +1,6 @@
 //! Titles and aliases that the Percolator and Spanner labs share.
 
-use sim::names::{DisplayNames, Name};
+use sim::names::{Name, Reword};
 
 pub(crate) const HOUSEHOLD_DISPLAY_NAMES: &[Name] = &[
     Name::setting("households", "Active households"),
@@ -34,7 +34,7 @@ pub(crate) const OPERATION_LABELS: &[Name] = &[
 /// Expands a request's shorthand, such as "ann -20", into its label on the timeline, "withdraw 20 from ann". The shorthand cannot
 /// change, because recorded runs are verified by a hash that includes it.
 pub(crate) fn operation_label(request: &str) -> String {
-    DisplayNames::new(OPERATION_LABELS).current_wording(request).into_owned()
+    OPERATION_LABELS.reword(request).into_owned()
 }
 
 /// The titles of the account fields in the app's node inspector. Each title is the account's name, such as "ann".
