@@ -461,7 +461,7 @@ macro_rules! aliases {
             fn overlaps(&self) -> bool => advertises_quorum_overlap;
             fn promises_fresh(&self) -> bool => guarantees_fresh_reads;
             fn promises_monotonic(&self) -> bool => guarantees_monotonic_reads;
-            fn promises_siblings(&self) -> bool => guarantees_concurrent_writes_survive;
+            fn promises_siblings(&self) -> bool => keeps_concurrent_writes;
             fn promises_deletions(&self) -> bool => guarantees_no_resurrection;
             fn promises_convergence(&self) -> bool => guarantees_convergence;
             fn hands_over(&self) -> Option<Span> => handoff_interval;

@@ -130,7 +130,7 @@ macro_rules! aliases {
         impl BreakerTransition { Stays => Unchanged; }
         impl CalleeOverloadGuard {
             fn state(&self) -> BreakerState => breaker_state;
-            fn throttled(&self) -> u32 => throttle_probability_basis_points;
+            fn throttled(&self) -> u32 => throttle_basis_points;
             fn admits(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> => try_admit;
             fn outcome(&mut self, generation: Option<u32>, is_success: bool, now: Time, settings: &Settings) -> BreakerTransition => record_outcome;
         }

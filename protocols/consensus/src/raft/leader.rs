@@ -166,7 +166,7 @@ impl RaftNode {
                 Probe { .. } | Pipelining => self.send_append(peer, started, context),
             }
         }
-        self.process_acknowledged_heartbeat_round(context);
+        self.on_heartbeat_round_acked(context);
         round
     }
 
@@ -242,7 +242,7 @@ impl RaftNode {
             ReplicationMode::Snapshot { .. } if grown => progress.flow = Probe { waiting: false },
             _ => {}
         }
-        self.process_acknowledged_heartbeat_round(context);
+        self.on_heartbeat_round_acked(context);
         self.advance_commit(context);
         if context.settings().eager {
             self.replicate_to(by, context);
@@ -282,12 +282,12 @@ impl RaftNode {
             });
             self.replicate_to(from, context);
         }
-        self.process_acknowledged_heartbeat_round(context);
+        self.on_heartbeat_round_acked(context);
     }
 
     /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
     /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
-    fn process_acknowledged_heartbeat_round(&mut self, context: &mut Context<'_>) {
+    fn on_heartbeat_round_acked(&mut self, context: &mut Context<'_>) {
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };

@@ -31,7 +31,7 @@ struct UserSession {
     pending_request_id: u64,
     /// The change that the device made for the pending request, and a flag that is true if a crash has since rolled it back. It
     /// is not set for a change that deletes an item or removes a tag.
-    pending_change_with_rollback_flag: Option<(Arc<Change>, bool)>,
+    pending_change: Option<(Arc<Change>, bool)>,
     /// The latest change, other than a removal, that the device has acknowledged to its user.
     last_acked_change: Option<Arc<Change>>,
 }
@@ -99,8 +99,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             (Fact::Takes { change, .. }, _) => self.on_remote_change(id, change, report),
             (Fact::Asked { node, .. }, Some(Actor::Person(user))) => {
                 let session = self.sessions.entry(*node).or_default();
-                (session.pending_request_id, session.pending_change_with_rollback_flag) =
-                    (user.last_request_number(), None);
+                (session.pending_request_id, session.pending_change) = (user.last_request_number(), None);
             }
             (Fact::Answered { answer, node, .. }, _) => self.on_user_response(*node, answer, report),
             _ => {}
@@ -163,7 +162,7 @@ impl Monitor {
         let formatted_document = device.replica().document.format_contents().into();
         self.device_states.insert(actor, ObservedDeviceState { applied_changes, formatted_document });
         let session = self.sessions.entry(actor).or_default();
-        if let Some((change, undone)) = &mut session.pending_change_with_rollback_flag {
+        if let Some((change, undone)) = &mut session.pending_change {
             *undone |= is_rolled_back(change.id);
         }
         if let Some(change) = session.last_acked_change.take_if(|change| is_rolled_back(change.id)) {
@@ -176,7 +175,7 @@ impl Monitor {
     fn on_user_response(&mut self, device: ActorId, answer: &str, report: &mut MonitorReport) {
         let session = self.sessions.entry(device).or_default();
         let is_done = answer == DeviceResponse::Done { list: Arc::default() }.label();
-        match session.pending_change_with_rollback_flag.take().filter(|_| is_done) {
+        match session.pending_change.take().filter(|_| is_done) {
             Some((change, true)) => self.report_if_lost_in_restart(&change, report),
             Some((change, false)) => session.last_acked_change = Some(change),
             None => {}
@@ -199,7 +198,7 @@ impl Monitor {
         // A removal that is retried after a crash may find nothing to remove, and is then acknowledged without a change.
         let is_removal = matches!(change.edit, Edit::Delete { .. } | Edit::Untag { .. });
         if change.request == session.pending_request_id && !is_removal {
-            session.pending_change_with_rollback_flag = Some((Arc::clone(change), false));
+            session.pending_change = Some((Arc::clone(change), false));
         }
         let heard = |id: ChangeId| {
             self.device_states.len() >= self.settings.nodes.into()

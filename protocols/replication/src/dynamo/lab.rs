@@ -67,7 +67,7 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let clock_faults = [FaultClass::ClockDrift { limit_ppb: 100_000_000 }, FaultClass::ClockStep];
     ToleratedFaults::standard()
         .without_clock_faults()
-        .with(if settings.guarantees_concurrent_writes_survive() { &clock_faults } else { &[] })
+        .with(if settings.keeps_concurrent_writes() { &clock_faults } else { &[] })
         .with(if settings.guarantees_fresh_reads() { &[] } else { &[NODE_LEAVE_FAULT, NODE_JOIN_FAULT] })
 }
 
@@ -90,7 +90,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     tolerated.extend([NODE_JOIN_FAULT, NODE_LEAVE_FAULT].into_iter().filter(|order| !faults.contains(order)));
     // Once its tombstone is purged, a read can miss an acknowledged deletion.
     let keeps_tombstones = settings.grace == Span::ZERO;
-    let overlaps = settings.advertises_quorum_overlap() && settings.guarantees_concurrent_writes_survive();
+    let overlaps = settings.advertises_quorum_overlap() && settings.keeps_concurrent_writes();
     let candidates: [(_, _, &[FaultClass]); _] = [
         (AckedWriteSurvives, true, &tolerated),
         (NoResurrectedVersion, settings.guarantees_no_resurrection(), &tolerated),
@@ -218,7 +218,7 @@ mod tests {
         ] {
             parameters.assign(&format!("conflicts={word}")).unwrap();
             let settings = Settings::of(&parameters);
-            assert!(settings.conflicts == conflicts && !settings.guarantees_concurrent_writes_survive());
+            assert!(settings.conflicts == conflicts && !settings.keeps_concurrent_writes());
             assert!(!fault_model(&settings).contains(&FaultClass::ClockStep));
         }
         parameters.assign("newest_wins=on").unwrap();

@@ -141,7 +141,7 @@ impl sim::Monitor<DynamoLab> for Monitor {
             replication_factor: settings.n,
             tokens_per_node: settings.points,
             guarantees,
-            uses_last_write_wins: !settings.guarantees_concurrent_writes_survive(),
+            uses_last_write_wins: !settings.keeps_concurrent_writes(),
             reads_return_only_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
             guarantees_permanent_deletions: settings.guarantees_no_resurrection(),
             is_fault_free: true,

@@ -9,7 +9,7 @@ use sim::prelude::*;
 use std::collections::BTreeMap;
 
 /// How many of a key's most recently replaced values are remembered.
-const MAX_REMEMBERED_OVERWRITTEN_VALUES: usize = 400;
+const MAX_OVERWRITTEN_VALUES: usize = 400;
 
 /// The acknowledged write that replaced a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -74,7 +74,7 @@ impl OverwrittenValueTracker {
                 overwritten.push_back(value);
             }
         }
-        let excess = overwritten.len().saturating_sub(MAX_REMEMBERED_OVERWRITTEN_VALUES);
+        let excess = overwritten.len().saturating_sub(MAX_OVERWRITTEN_VALUES);
         for oldest in overwritten.drain(..excess) {
             self.status_by_value.remove(&oldest);
         }
@@ -163,8 +163,8 @@ mod tests {
             tracker.on_write_acked(C1, name(at), Time::millis(at));
         }
         assert!(
-            tracker.status_by_value.len() <= MAX_REMEMBERED_OVERWRITTEN_VALUES + 1
-                && tracker.overwritten_values_oldest_first.len() == MAX_REMEMBERED_OVERWRITTEN_VALUES
+            tracker.status_by_value.len() <= MAX_OVERWRITTEN_VALUES + 1
+                && tracker.overwritten_values_oldest_first.len() == MAX_OVERWRITTEN_VALUES
         );
         assert_eq!(tracker.seen_values_by_client.get(&C1).map(Vec::len), Some(1));
     }

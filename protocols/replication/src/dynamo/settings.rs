@@ -275,7 +275,7 @@ impl Settings {
     pub fn guarantees_fresh_reads(&self) -> bool {
         self.quorum == QuorumMode::Strict
             && self.advertises_quorum_overlap()
-            && self.guarantees_concurrent_writes_survive()
+            && self.keeps_concurrent_writes()
     }
 
     /// Returns true if a read is guaranteed to reflect every write that an earlier read returned. This requires guaranteed fresh
@@ -285,7 +285,7 @@ impl Settings {
     }
 
     /// Returns true if concurrent writes are guaranteed to survive as siblings.
-    pub fn guarantees_concurrent_writes_survive(&self) -> bool {
+    pub fn keeps_concurrent_writes(&self) -> bool {
         self.conflicts == ConflictResolution::KeepSiblings || self.potholes.newest_wins
     }
 
@@ -355,8 +355,7 @@ fn linkedin_ssd_latency() -> LatencyModel {
 
 impl QuorumGuarantees {
     pub fn from_settings(settings: &Settings) -> Self {
-        let overlaps =
-            settings.advertises_quorum_overlap() && settings.guarantees_concurrent_writes_survive();
+        let overlaps = settings.advertises_quorum_overlap() && settings.keeps_concurrent_writes();
         let (fresh, forward) = (settings.guarantees_fresh_reads(), settings.guarantees_monotonic_reads());
         Self { overlaps, fresh, forward }
     }
@@ -390,7 +389,7 @@ mod tests {
         assert!(strict.guarantees_fresh_reads() && !strict.counts_fallbacks_in_quorum());
         assert!(!settings(&["quorum=strict", "r=1"]).guarantees_fresh_reads());
         assert!(!settings(&["quorum=strict", "conflicts=newest"]).guarantees_fresh_reads());
-        assert!(settings(&["newest_wins=on"]).guarantees_concurrent_writes_survive());
+        assert!(settings(&["newest_wins=on"]).keeps_concurrent_writes());
         assert!(settings(&["no_repair=on"]).guarantees_convergence());
         assert!(!settings(&["compare=0s"]).guarantees_convergence());
     }

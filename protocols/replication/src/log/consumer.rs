@@ -45,7 +45,7 @@ pub struct Consumer {
     /// True if the consumer will rejoin the group once it has no record in progress.
     must_rejoin_group: bool,
     /// The number of consecutive unanswered heartbeats.
-    consecutive_unanswered_heartbeats: u64,
+    missed_heartbeats: u64,
     pub tasks: SortedMap<u16, ConsumerPartitionProgress>,
 }
 
@@ -122,9 +122,9 @@ impl Consumer {
         if self.generation == 0 || self.pending_requests.contains_key(&COORDINATOR_PARTITION) {
             return;
         }
-        self.consecutive_unanswered_heartbeats += 1;
-        if self.consecutive_unanswered_heartbeats > context.settings().timeout.0 / heartbeat.max(1) {
-            self.consecutive_unanswered_heartbeats = 0;
+        self.missed_heartbeats += 1;
+        if self.missed_heartbeats > context.settings().timeout.0 / heartbeat.max(1) {
+            self.missed_heartbeats = 0;
             self.guess_next_leader(COORDINATOR_PARTITION, context);
         }
         let ask = BrokerRequest::Alive { generation: self.generation };
@@ -138,14 +138,14 @@ impl Consumer {
         let subject_partition = pending.map(|(partition, _)| *partition);
         match (answer, subject_partition) {
             (BrokerResponse::NoChanges, Some(partition)) => self.poll_partition(partition, context),
-            (BrokerResponse::NoChanges, None) => self.consecutive_unanswered_heartbeats = 0,
+            (BrokerResponse::NoChanges, None) => self.missed_heartbeats = 0,
             (BrokerResponse::Over { generation }, subject_partition) => {
                 // The record in progress now belongs to another consumer.
                 if let Some(partition) = subject_partition {
                     self.release_partition(partition, context);
                 }
                 if generation == self.generation {
-                    self.consecutive_unanswered_heartbeats = 0;
+                    self.missed_heartbeats = 0;
                     self.prepare_to_rejoin(context);
                 }
             }
@@ -205,8 +205,7 @@ impl Consumer {
 
     fn on_joined(&mut self, generation: u64, assignment: &[(u16, u64)], context: &mut Context<'_>) {
         self.clear_pending_request(COORDINATOR_PARTITION, context);
-        (self.generation, self.must_rejoin_group, self.consecutive_unanswered_heartbeats) =
-            (generation, false, 0);
+        (self.generation, self.must_rejoin_group, self.missed_heartbeats) = (generation, false, 0);
         let idle_at = |next| ConsumerPartitionProgress { next, record: None };
         self.tasks = assignment.iter().map(|&(partition, next)| (partition, idle_at(next))).collect();
         let label = super::message::format_assignment(assignment);

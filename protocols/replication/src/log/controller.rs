@@ -40,7 +40,7 @@ impl Controller {
             Event::Message { from, message: Message::Propose { partition, version, in_sync } } => {
                 let mut metadata = ClusterMetadata::clone(&self.metadata);
                 if metadata.apply_isr_proposal(from, partition, version, &in_sync) {
-                    self.publish_metadata_with_elected_leaders(metadata, context);
+                    self.elect_and_publish_metadata(metadata, context);
                 } else {
                     context.rule("isr", || {
                         format!(
@@ -72,7 +72,7 @@ impl Controller {
         }
         let mut metadata = ClusterMetadata::clone(&self.metadata);
         metadata.elect_preferred_leader(broker);
-        self.publish_metadata_with_elected_leaders(metadata, context);
+        self.elect_and_publish_metadata(metadata, context);
     }
 
     /// Handles a broker's heartbeat, which renews its session or registers it again. A broker that has restarted has lost its
@@ -93,7 +93,7 @@ impl Controller {
             }
             metadata.brokers.insert(from, BrokerRegistration { life: incarnation, fenced: false });
             context.report_fact(Fact::Registered { node: from });
-            self.publish_metadata_with_elected_leaders(metadata, context);
+            self.elect_and_publish_metadata(metadata, context);
         } else if version < self.metadata.version && now.since(self.last_broadcast_at) > settle_time {
             // The metadata update was probably lost, so resend it.
             self.send_metadata(from, context);
@@ -110,15 +110,11 @@ impl Controller {
                 metadata.fence_broker(*broker);
             }
         }
-        self.publish_metadata_with_elected_leaders(metadata, context);
+        self.elect_and_publish_metadata(metadata, context);
     }
 
     /// Elects leaders for leaderless partitions, persists the new metadata, and broadcasts it once it is durable.
-    fn publish_metadata_with_elected_leaders(
-        &mut self,
-        mut metadata: ClusterMetadata,
-        context: &mut Context<'_>,
-    ) {
+    fn elect_and_publish_metadata(&mut self, mut metadata: ClusterMetadata, context: &mut Context<'_>) {
         metadata.elect_missing_leaders(context.settings().potholes.unclean_election);
         if metadata == *self.metadata {
             return;

@@ -40,7 +40,7 @@ struct PartitionHistory {
     open_transaction_records: SortedMap<ActorId, Vec<(RequestKey, u64)>>,
     /// Each producer's last transaction whose commit or abort marker is committed in this partition. A transaction is identified
     /// by the ID of the request that began it.
-    last_ended_transaction_by_producer: SortedMap<ActorId, u64>,
+    last_transaction_by_producer: SortedMap<ActorId, u64>,
     processing_checker: ConsumerProcessingChecker,
 }
 
@@ -346,13 +346,13 @@ impl PartitionHistory {
                 self.is_offset_visible.set(*at, committed);
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
                 report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
-                self.last_ended_transaction_by_producer.insert(producer, transaction);
+                self.last_transaction_by_producer.insert(producer, transaction);
                 let (key, observer) = ((producer, transaction), format!("partition p{partition}"));
                 transactions.check_transaction_outcome_consistent(key, committed, &observer, report);
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
-            let ended = self.last_ended_transaction_by_producer.get(&client);
+            let ended = self.last_transaction_by_producer.get(&client);
             if transaction.is_some() && transaction <= ended {
                 let sentence = format!(
                     "{client}'s record {} reached offset {offset} of partition p{partition} after its \

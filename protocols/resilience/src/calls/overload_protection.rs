@@ -133,7 +133,7 @@ impl CalleeOverloadGuard {
 
     /// Returns the probability, from 0 to 10,000 (100 %), that the adaptive throttle blocks the next attempt. It is max(0,
     /// (requests - K × accepts) / (requests + 1)), where K is `THROTTLE_MAX_REQUESTS_PER_ACCEPT`.
-    pub fn throttle_probability_basis_points(&self) -> u32 {
+    pub fn throttle_basis_points(&self) -> u32 {
         let (requests, accepts) = (self.throttle_request_count, self.throttle_callee_accepted_count);
         let over = requests.saturating_sub(THROTTLE_MAX_REQUESTS_PER_ACCEPT * accepts);
         u32::try_from(over * 10_000 / (requests + 1)).unwrap_or(10_000)
@@ -146,7 +146,7 @@ impl CalleeOverloadGuard {
         let is_admitted = match settings.effective_overload_guard() {
             OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
-                let refused = rng.chance_in_basis_points(self.throttle_probability_basis_points());
+                let refused = rng.chance_in_basis_points(self.throttle_basis_points());
                 self.throttle_request_count += 1;
                 if self.throttle_request_count > THROTTLE_REQUESTS_BEFORE_HALVING {
                     self.throttle_request_count /= 2;
@@ -341,9 +341,9 @@ mod tests {
             throttle_callee_accepted_count,
             ..CalleeOverloadGuard::default()
         };
-        assert_eq!(gate(30, 30).throttle_probability_basis_points(), 0);
-        assert_eq!(gate(30, 15).throttle_probability_basis_points(), 0);
-        assert_eq!(gate(30, 14).throttle_probability_basis_points(), 2 * 10_000 / 31);
-        assert_eq!(gate(30, 0).throttle_probability_basis_points(), 30 * 10_000 / 31);
+        assert_eq!(gate(30, 30).throttle_basis_points(), 0);
+        assert_eq!(gate(30, 15).throttle_basis_points(), 0);
+        assert_eq!(gate(30, 14).throttle_basis_points(), 2 * 10_000 / 31);
+        assert_eq!(gate(30, 0).throttle_basis_points(), 30 * 10_000 / 31);
     }
 }

@@ -206,7 +206,7 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
                 (_, OverloadGuardKind::AdaptiveThrottle) => {
                     let gate =
                         caller.and_then(|it| it.callee_overload_guards().find(|(to, _)| *to == callee));
-                    let percent = gate.map_or(0, |(_, gate)| gate.throttle_probability_basis_points() / 100);
+                    let percent = gate.map_or(0, |(_, gate)| gate.throttle_basis_points() / 100);
                     let style = if percent > 0 { ItemStyle::InTransition } else { ItemStyle::Plain };
                     DiagramItem::new(&format!("drops {percent} %"), style)
                 }

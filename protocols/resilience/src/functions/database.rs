@@ -36,7 +36,7 @@ pub struct Database {
     order_store: InMemoryOrderStore,
     /// The number of connections that each function instance keeps open for itself. Instances do that only when the
     /// `pool_per_instance` bug is injected.
-    dedicated_connections_by_instance: SortedMap<ActorId, u32>,
+    connections_by_instance: SortedMap<ActorId, u32>,
     executing_queries_by_id: SortedMap<u64, QueryRequest>,
     /// Queries from instances that are waiting for a pooled connection.
     queries_awaiting_connection: VecDeque<QueryRequest>,
@@ -59,7 +59,7 @@ impl Database {
 
     /// The number of connections that `instance` keeps open for itself under the `pool_per_instance` bug, or 0 if none.
     fn dedicated_connection_count(&self, instance: ActorId) -> u32 {
-        self.dedicated_connections_by_instance.get(&instance).copied().unwrap_or(0)
+        self.connections_by_instance.get(&instance).copied().unwrap_or(0)
     }
 
     /// The instance or client that sent each query that the database is executing.
@@ -77,16 +77,14 @@ impl Database {
 
     /// The number of running queries that have borrowed a connection from the pool that all function instances share.
     fn shared_connections_in_use(&self) -> u32 {
-        let is_pooled =
-            |from: &ActorId| from.is_node() && !self.dedicated_connections_by_instance.contains_key(from);
+        let is_pooled = |from: &ActorId| from.is_node() && !self.connections_by_instance.contains_key(from);
         saturating_u32(self.running_query_senders().filter(is_pooled).count())
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
     pub fn connection_counts(&self) -> (InstanceConnectionCount, ClientConnectionCount) {
         let others = SortedSet::from_iter(self.running_query_senders().filter(|from| from.is_client()));
-        let functions =
-            self.dedicated_connections_by_instance.values().sum::<u32>() + self.shared_connections_in_use();
+        let functions = self.connections_by_instance.values().sum::<u32>() + self.shared_connections_in_use();
         (functions, saturating_u32(others.len()))
     }
 
@@ -108,7 +106,7 @@ impl Database {
             }
             Event::Timer(Timer::Unheard(number)) => {
                 let instance = ActorId::node(number);
-                if let Some(held) = self.dedicated_connections_by_instance.remove(&instance) {
+                if let Some(held) = self.connections_by_instance.remove(&instance) {
                     context.rule("connect", || {
                         let connections = pluralize(held.into(), "connection");
                         format!("closes {instance}'s {connections}, unused for {CONNECTION_IDLE_TIMEOUT}")
@@ -131,7 +129,7 @@ impl Database {
         let (slots, pool) = (context.settings().slots, context.settings().pool);
         let free = slots.saturating_sub(functions + others);
         if from.is_node() && !context.settings().potholes.pool_per_instance {
-            self.dedicated_connections_by_instance.remove(&from);
+            self.connections_by_instance.remove(&from);
             let used = self.shared_connections_in_use();
             if used >= pool {
                 context.rule("connect", || {
@@ -147,7 +145,7 @@ impl Database {
         } else if from.is_node() {
             if self.dedicated_connection_count(from) == 0 && free > 0 {
                 let size = INSTANCE_POOL_SIZE.min(free);
-                self.dedicated_connections_by_instance.insert(from, size);
+                self.connections_by_instance.insert(from, size);
                 context.rule("connect", || {
                     let (left, size) = (free - size, pluralize(size.into(), "connection"));
                     format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")

@@ -45,7 +45,7 @@ struct JobSideEffects {
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// Whether the settings let every job end within `max_job_completion_time`.
-    is_completion_deadline_achievable: bool,
+    can_jobs_finish_in_time: bool,
     max_job_completion_time: Span,
     max_deliveries: u32,
     emails_per_job: u8,
@@ -67,7 +67,7 @@ fn email_recipient_bit(call: Activity) -> u8 {
 impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
-            is_completion_deadline_achievable: settings.can_guarantee_completion(),
+            can_jobs_finish_in_time: settings.can_guarantee_completion(),
             max_job_completion_time: settings.max_client_recovery_time(),
             max_deliveries: settings.deliveries,
             emails_per_job: settings.mails,
@@ -172,7 +172,7 @@ impl sim::Monitor<JobsLab> for Monitor {
 
     /// Keeps the most lenient bounds, because open workflows may have started under the previous settings.
     fn set(&mut self, settings: &Settings) {
-        self.is_completion_deadline_achievable &= settings.can_guarantee_completion();
+        self.can_jobs_finish_in_time &= settings.can_guarantee_completion();
         self.max_job_completion_time = self.max_job_completion_time.max(settings.max_client_recovery_time());
         self.max_deliveries = self.max_deliveries.max(settings.deliveries);
     }
@@ -289,7 +289,7 @@ impl Monitor {
             );
             report.violation(Invariant::EveryWorkflowEnds, sentence);
         }
-        if self.is_completion_deadline_achievable && self.side_effects_of(job).is_paid {
+        if self.can_jobs_finish_in_time && self.side_effects_of(job).is_paid {
             self.report_missing_email(job, "got stuck after charging the customer", report);
         }
         self.open_jobs.remove(&job);

@@ -1,7 +1,7 @@
 //! The bank's clients, built on [`sim::client`]. A request is always retried at the server that it was first
 //! sent to, because only that server knows whether it has already been executed.
 
-use super::names::{recorded_request_to_display_text, recorded_response_to_display_text};
+use super::names::{recorded_request_to_display_text, response_display_text};
 use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
 use sim::prelude::*;
@@ -15,7 +15,7 @@ pub enum ClientFact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("client {me} retries, asking {node} to {}", recorded_request_to_display_text(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("client {me} receives “{}” from {node} in response to its request to {}", recorded_response_to_display_text(answer).replace('“', "‘").replace('”', "’"), recorded_request_to_display_text(text))]
+    #[says("client {me} receives “{}” from {node} in response to its request to {}", response_display_text(answer).replace('“', "‘").replace('”', "’"), recorded_request_to_display_text(text))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says(

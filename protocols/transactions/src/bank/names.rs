@@ -64,7 +64,7 @@ pub(crate) const BANK_RESPONSE_DISPLAY_TEXTS: &[Name] = &[
 
 /// Patterns that reword the failure reasons in Percolator and Spanner traces for display. The trace's own text cannot change,
 /// because recorded runs are verified by a hash that includes it.
-pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
+pub(crate) const FAILURE_DISPLAY_TEXTS: &[Name] = &[
     Name::reworded(
         "no, there are only {} coins in both accounts together",
         "declined because the household's balance is only {}",
@@ -110,8 +110,8 @@ pub(crate) const TRANSACTION_FAILURE_DISPLAY_TEXTS: &[Name] = &[
 
 /// Rewords a response or failure reason from the trace for display, in any transaction lab. For example, "it took too long"
 /// becomes "the deadline passed".
-pub(crate) fn recorded_response_to_display_text(text: &str) -> String {
-    let household = TRANSACTION_FAILURE_DISPLAY_TEXTS.reword(text);
+pub(crate) fn response_display_text(text: &str) -> String {
+    let household = FAILURE_DISPLAY_TEXTS.reword(text);
     if household == text {
         BANK_RESPONSE_DISPLAY_TEXTS.reword(text).into_owned()
     } else {
@@ -181,7 +181,7 @@ mod tests {
             hashed.extend([why.to_string(), message::WorkerResponse::Beaten { why }.detail()]);
         }
         for text in hashed {
-            let shown = recorded_response_to_display_text(&text);
+            let shown = response_display_text(&text);
             assert!(shown != text && !shown.contains("no, "), "{text}");
         }
     }

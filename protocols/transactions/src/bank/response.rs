@@ -64,14 +64,14 @@ impl BankResponse {
     /// Describes the response for display. It rewords the text of `detail()`, which cannot change because recorded runs are
     /// verified by a hash that includes it.
     pub(crate) fn describe(&self) -> String {
-        super::names::recorded_response_to_display_text(&self.detail())
+        super::names::response_display_text(&self.detail())
     }
 }
 
 impl RejectionReason {
     /// The reason as a clause: "account rent is locked".
     pub(crate) fn describe(&self) -> String {
-        super::names::recorded_response_to_display_text(&self.detail())
+        super::names::response_display_text(&self.detail())
     }
 }
 

@@ -52,7 +52,7 @@ impl AbortReason {
     /// Returns the abort reason as a clause for users, to follow "because". It rewords the `Display` text, which cannot change
     /// because recorded runs are verified by a hash that includes it.
     pub(super) fn describe(self) -> String {
-        crate::bank::names::recorded_response_to_display_text(&self.to_string())
+        crate::bank::names::response_display_text(&self.to_string())
     }
 }
 
@@ -78,7 +78,7 @@ pub enum Message {
     #[asks]
     Request { number: u64, life: u32, what: Arc<str>, order: TransactionRequest },
     #[says("{}", answer.label())]
-    #[detail("response to request {number}: {}", crate::bank::names::recorded_response_to_display_text(&answer.detail()))]
+    #[detail("response to request {number}: {}", crate::bank::names::response_display_text(&answer.detail()))]
     Reply { number: u64, answer: WorkerResponse },
     /// A worker tells every client that it has restarted. `life` is its new incarnation number. The message is not resent, so a
     /// client that misses it finds out when the worker refuses its next transaction that writes.

@@ -1,6 +1,6 @@
 //! Titles and aliases for the IDs of this lab.
 
-use crate::bank::names::TRANSACTION_FAILURE_DISPLAY_TEXTS;
+use crate::bank::names::FAILURE_DISPLAY_TEXTS;
 use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
@@ -13,7 +13,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    TRANSACTION_FAILURE_DISPLAY_TEXTS,
+    FAILURE_DISPLAY_TEXTS,
     OPERATION_LABELS,
 ];
 
