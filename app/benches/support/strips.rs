@@ -18,16 +18,13 @@ fn strip(title: &'static str, legend: &'static str, body: StatePanelBody) -> Sta
 
 /// The replicas of a key-value store, including stale values and a value held for hinted handoff.
 pub fn keys() -> StatePanel {
-    let old =
-        |text: &str, version| TableEntry::new(text).with_version(version).with_emphasis(Emphasis::Faint);
+    let old = |text: &str, version| TableEntry::new(text).with_version(version).emphasised(Emphasis::Faint);
     let now = |text: &str, version| TableEntry::new(text).with_version(version);
     let rows = vec![
         row(
             1,
             vec![
-                now("milk", 3)
-                    .with_emphasis(Emphasis::Leader)
-                    .with_tooltip("milk, written by c1, version n1:3"),
+                now("milk", 3).emphasised(Emphasis::Leader).with_tooltip("milk, written by c1, version n1:3"),
                 now("12", 1),
                 now("rice", 2),
                 TableEntry::default(),
@@ -38,7 +35,7 @@ pub fn keys() -> StatePanel {
             vec![
                 now("milk", 3),
                 now("12", 1),
-                now("rice", 2).with_emphasis(Emphasis::Divergent),
+                now("rice", 2).emphasised(Emphasis::Divergent),
                 now("salt", 4),
             ],
         ),
@@ -47,7 +44,7 @@ pub fn keys() -> StatePanel {
             vec![
                 old("tea", 2).with_tooltip("tea, written by c2, version n1:2: older than what n1 has"),
                 now("14", 2)
-                    .with_emphasis(Emphasis::InTransition)
+                    .emphasised(Emphasis::InTransition)
                     .with_tooltip("14, held for n4 until it is back"),
                 old("figs", 1),
                 now("salt", 4),
@@ -57,7 +54,7 @@ pub fn keys() -> StatePanel {
             4,
             vec![
                 TableEntry::default(),
-                TableEntry::new("gone").with_emphasis(Emphasis::Faint),
+                TableEntry::new("gone").emphasised(Emphasis::Faint),
                 now("rice", 2),
                 now("salt", 4),
             ],
@@ -75,12 +72,12 @@ pub fn keys() -> StatePanel {
 pub fn accounts() -> StatePanel {
     let amount = |text: &str| TableEntry::new(text);
     let rows = vec![
-        row(1, vec![amount("120"), amount("-40").with_emphasis(Emphasis::Divergent), amount("3")]),
+        row(1, vec![amount("120"), amount("-40").emphasised(Emphasis::Divergent), amount("3")]),
         row(
             2,
             vec![
                 amount("80"),
-                amount("1240").with_emphasis(Emphasis::InTransition).with_tooltip("1240, locked by t7 of c1"),
+                amount("1240").emphasised(Emphasis::InTransition).with_tooltip("1240, locked by t7 of c1"),
                 amount("77"),
             ],
         ),
@@ -88,8 +85,8 @@ pub fn accounts() -> StatePanel {
             3,
             vec![
                 amount("9"),
-                amount("0").with_emphasis(Emphasis::Faint),
-                amount("500").with_emphasis(Emphasis::Leader),
+                amount("0").emphasised(Emphasis::Faint),
+                amount("500").emphasised(Emphasis::Leader),
             ],
         ),
         TableRow {
@@ -110,7 +107,7 @@ pub fn accounts() -> StatePanel {
 pub fn wide_table(rows: u16, columns: u16) -> StatePanel {
     let entry = |row: u16, column: u16| match (row + column) % 7 {
         0 => TableEntry::default(),
-        1 => TableEntry::new("in doubt").with_emphasis(Emphasis::InTransition),
+        1 => TableEntry::new("in doubt").emphasised(Emphasis::InTransition),
         2 => TableEntry::new(format!("{}", u32::from(row) * 37 + u32::from(column)))
             .with_version(u64::from(row % 4)),
         _ => TableEntry::new("w17"),

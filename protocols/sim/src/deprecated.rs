@@ -414,7 +414,7 @@ macro_rules! aliases {
         impl StatePanel { fn entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> => table_entry; }
         impl Emphasis { Leading => Leader; Changing => InTransition; Odd => Divergent; }
         impl TableEntry {
-            fn tone(self, tone: Emphasis) -> Self => with_emphasis;
+            fn tone(self, tone: Emphasis) -> Self => emphasised;
             fn version(self, version: u64) -> Self => with_version;
             fn detail(self, detail: impl Into<Arc<str>>) -> Self => with_tooltip;
         }

@@ -360,7 +360,7 @@ impl TableEntry {
 
     /// Sets the emphasis.
     #[must_use]
-    pub fn with_emphasis(mut self, emphasis: Emphasis) -> Self {
+    pub fn emphasised(mut self, emphasis: Emphasis) -> Self {
         self.tone = emphasis;
         self
     }

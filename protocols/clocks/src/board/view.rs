@@ -124,7 +124,7 @@ pub(super) fn describe_offset(nanos: i64) -> String {
 fn clock_readings_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let rows = clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
-        let doubt = time.map_or(TableEntry::new("not synced").with_emphasis(Emphasis::Faint), |time| {
+        let doubt = time.map_or(TableEntry::new("not synced").emphasised(Emphasis::Faint), |time| {
             let doubt = format_nanos(fact::to_signed_nanos(time.uncertainty()));
             TableEntry::new(format!("± {doubt}")).with_tooltip(time.to_string())
         });
@@ -169,7 +169,7 @@ fn timestamp_entries(post: &Post, others: &[Arc<Post>]) -> Vec<TableEntry> {
     let earlier = || others.iter().filter(|other| other.stamps.vector < mine.vector);
     let before = || earlier().map(|other| &other.stamps);
     let entry = |text: String, inverted: bool| {
-        TableEntry::new(text).with_emphasis(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
+        TableEntry::new(text).emphasised(if inverted { Emphasis::Divergent } else { Emphasis::Plain })
     };
     let knew = match earlier().next() {
         None => "none of the posts shown happened before this post".to_owned(),

@@ -104,7 +104,7 @@ fn format_time_left(until: Time, now: Time) -> Option<String> {
 /// A table of the lock holder according to each lock node, and of the clients that believe they hold the
 /// lock.
 fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
-    let free = || [TableEntry::new("free").with_emphasis(Faint), TableEntry::default()];
+    let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
         let (monotonic, wall) = cluster.clock_readings(*id)?;
@@ -114,7 +114,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };
             match format_time_left(until, now) {
                 Some(left) => [entry, TableEntry::new(left)],
-                None => [entry.with_emphasis(Divergent), TableEntry::new("expired").with_emphasis(Divergent)],
+                None => [entry.emphasised(Divergent), TableEntry::new("expired").emphasised(Divergent)],
             }
         };
         let ([lock, left], status) = match actor.as_ref()? {
@@ -133,13 +133,13 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
             Actor::Client(client) => {
                 let phase = client.outstanding_request().map_or("", |_| phase_label(client.memory.step));
                 let Some(lease) = &client.memory.lease else {
-                    let (empty, status) = (TableEntry::default, TableEntry::new(phase).with_emphasis(Faint));
+                    let (empty, status) = (TableEntry::default, TableEntry::new(phase).emphasised(Faint));
                     return Some(TableRow::for_actor(*id, [empty(), empty(), status]));
                 };
                 let number = lease.pass.fencing_token();
                 let [lock, left] = of(number, *id, lease.until, monotonic);
                 let is_over = newest.is_some_and(|given| given.lock > number);
-                ([if is_over { lock.with_emphasis(Divergent) } else { lock }, left], TableEntry::new(phase))
+                ([if is_over { lock.emphasised(Divergent) } else { lock }, left], TableEntry::new(phase))
             }
         };
         Some(TableRow::for_actor(*id, [lock, left, status]))
@@ -153,12 +153,8 @@ fn shopping_lists_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let cell = |list: &ShoppingList, day| {
         let line = list.get(day);
-        let entry = line.cloned().map_or_else(|| TableEntry::new("–").with_emphasis(Faint), TableEntry::new);
-        if stored.is_some_and(|stored| stored.get(day) != line) {
-            entry.with_emphasis(Divergent)
-        } else {
-            entry
-        }
+        let entry = line.cloned().map_or_else(|| TableEntry::new("–").emphasised(Faint), TableEntry::new);
+        if stored.is_some_and(|stored| stored.get(day) != line) { entry.emphasised(Divergent) } else { entry }
     };
     let days = 0..SHOPPING_LIST_DAYS.len() as u8;
     let row = |id, list: &ShoppingList| TableRow::for_actor(id, days.clone().map(|day| cell(list, day)));

@@ -59,8 +59,7 @@ fn balances_panel(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
             let recording = branch.recordings.get(&running.id);
             let recorded = recording.map(|recording| (recording.account, recording.channels.values().sum()));
             let part = running.parts.get(&id).copied().or(recorded);
-            part.map(|part| recorded_state_cell(part).with_emphasis(Emphasis::InTransition))
-                .unwrap_or_default()
+            part.map(|part| recorded_state_cell(part).emphasised(Emphasis::InTransition)).unwrap_or_default()
         }));
         let parts = taken.iter().map(|taken| taken.parts.get(&id).copied());
         entries.extend(parts.map(|part| part.map(recorded_state_cell).unwrap_or_default()));

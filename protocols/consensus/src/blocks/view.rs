@@ -185,9 +185,9 @@ fn orders_table(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|spend| spend.payee != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
-            (true, true) => TableEntry::new("delivered, not paid").with_emphasis(Emphasis::Divergent),
-            (false, true) => TableEntry::new("not paid").with_emphasis(Emphasis::Divergent),
-            (false, false) => TableEntry::new("pending").with_emphasis(Emphasis::InTransition),
+            (true, true) => TableEntry::new("delivered, not paid").emphasised(Emphasis::Divergent),
+            (false, true) => TableEntry::new("not paid").emphasised(Emphasis::Divergent),
+            (false, false) => TableEntry::new("pending").emphasised(Emphasis::InTransition),
         };
         let (position, depth) = spend.map(|spend| (spend.ledger_position, spend.confirmations)).unzip();
         let buyer = payment.coin.owner;

@@ -219,7 +219,7 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, labels: &RequestLabels) -> Vec<TableRo
             let detail = format!(
                 "{id} has a {vote} from {of} for “{text}” at sequence number {number} (digest {digest})"
             );
-            TableEntry::new(format!("{text}, {phase}")).with_emphasis(tone).with_tooltip(detail)
+            TableEntry::new(format!("{text}, {phase}")).emphasised(tone).with_tooltip(detail)
         });
         TableRow::with_label(Some(*id), format!("{id}, seq {number}"), entries)
     });

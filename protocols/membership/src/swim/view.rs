@@ -75,7 +75,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
         };
         let subject = if actor == about { "itself".to_owned() } else { about.to_string() };
         let tooltip = format!("{actor} lists {subject} as {word}, with incarnation {number}");
-        TableEntry::new(format!("{word} {number}")).with_emphasis(tone).with_tooltip(tooltip)
+        TableEntry::new(format!("{word} {number}")).emphasised(tone).with_tooltip(tooltip)
     };
     let entries = |actor| all.iter().zip(&majority).map(move |(about, common)| entry(actor, *about, *common));
     let rows = all.iter().map(|actor| TableRow::for_actor(*actor, entries(*actor)));

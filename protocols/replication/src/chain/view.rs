@@ -112,8 +112,7 @@ fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> 
         let behind = leader_position.saturating_sub(has);
         let tone = if behind > 0 { Emphasis::InTransition } else { Emphasis::Plain };
         let count = |writes: u64| TableEntry::new(writes.to_string());
-        let entries =
-            [TableEntry::new(role), count(has), count(behind).with_emphasis(tone), count(committed)];
+        let entries = [TableEntry::new(role), count(has), count(behind).emphasised(tone), count(committed)];
         Some(TableRow::for_actor(*id, entries))
     };
     let legend = "Lag is the number of writes that a replica is behind the head or primary. The last column counts \

@@ -110,8 +110,8 @@ fn document_copies_table(cluster: &ClusterState<'_>) -> StatePanel {
         let entry = |document: DocumentId| {
             let Some(row) = row_held_by(cluster, kind, document) else {
                 return match cache.is_some_and(|cache| cache.has_outstanding_lease(document)) {
-                    true => TableEntry::new("fetching…").with_emphasis(Emphasis::InTransition),
-                    false => TableEntry::new("–").with_emphasis(Emphasis::Faint),
+                    true => TableEntry::new("fetching…").emphasised(Emphasis::InTransition),
+                    false => TableEntry::new("–").emphasised(Emphasis::Faint),
                 };
             };
             let tone = match row.text == row_in_store(cluster, document).text {
@@ -120,7 +120,7 @@ fn document_copies_table(cluster: &ClusterState<'_>) -> StatePanel {
                 true => Emphasis::Plain,
             };
             let tooltip = super::message::describe_document_version(document, &row);
-            TableEntry::new(row.to_string()).with_emphasis(tone).with_tooltip(tooltip)
+            TableEntry::new(row.to_string()).emphasised(tone).with_tooltip(tooltip)
         };
         let mut entries: Vec<TableEntry> = all.iter().copied().map(entry).collect();
         entries.push(TableEntry::new(format_staleness(cluster, kind)));
@@ -159,7 +159,7 @@ fn cached_answers_table(assistant: Option<&RetrievalAugmentedAssistant>) -> Stat
         let customer = DocumentId { customer: given.customer, subject: 0 }.tenant_name();
         let answer = if is_outdated { "outdated".to_owned() } else { current_row.to_string() };
         let texts = [given.source.to_string(), answer, given.model.to_string()];
-        let entries = texts.map(|text| TableEntry::new(text).with_emphasis(tone)).into();
+        let entries = texts.map(|text| TableEntry::new(text).emphasised(tone)).into();
         TableRow { actor: Some(node_id_of(ServiceKind::AiAssistant)), name: customer.into(), entries }
     };
     let legend = "The answers that the assistant has cached for each tenant. An answer is pale if its source \

@@ -74,7 +74,7 @@ fn list_crdt_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
             let Some(by) = item.first_deleting_change().map(|by| by.device()) else {
                 return entry.with_tooltip(format!("{text}, added by {}", of.device()));
             };
-            entry.with_emphasis(Emphasis::Faint).with_tooltip(format!("{text}, deleted by {by}"))
+            entry.emphasised(Emphasis::Faint).with_tooltip(format!("{text}, deleted by {by}"))
         };
         TableRow::for_actor(id, replica.document.list.in_list_order().map(entry))
     };

@@ -154,11 +154,11 @@ fn stored_versions_table_cell(durable: &Durable, key: &Key, is_replica: bool, di
         _ => Emphasis::Faint,
     };
     if text.is_empty() {
-        return TableEntry::new(if is_replica { "–" } else { "" }).with_emphasis(tone);
+        return TableEntry::new(if is_replica { "–" } else { "" }).emphasised(tone);
     }
     let shown = own.or(hints.first().map(|(_, entry)| *entry));
     let version = shown.map_or(0, |entry| entry.combined_clock().write_count());
-    TableEntry::new(text).with_emphasis(tone).with_version(version).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
 fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> HashRingView {

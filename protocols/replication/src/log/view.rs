@@ -175,10 +175,10 @@ fn consumer_group_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let entry = |id: ActorId, partition: u16| {
         let Some(Actor::Consumer(consumer)) = cluster.actor_state(id) else { return TableEntry::new("") };
         let Some(task) = consumer.tasks.get(&partition) else {
-            return TableEntry::new("").with_emphasis(Emphasis::Faint);
+            return TableEntry::new("").emphasised(Emphasis::Faint);
         };
         match &task.record {
-            Some((at, value)) => TableEntry::new(format!("{value} ({at})")).with_emphasis(Emphasis::Leader),
+            Some((at, value)) => TableEntry::new(format!("{value} ({at})")).emphasised(Emphasis::Leader),
             None => TableEntry::new(format!("awaits offset {}", task.next)),
         }
     };
@@ -246,11 +246,11 @@ fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Opt
         (false, false) => ("lagging", Emphasis::Divergent),
     };
     let Some(broker) = broker else {
-        return TableEntry::new(what).with_emphasis(tone).with_tooltip(format!("{id} is down"));
+        return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
     };
     let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let text = format!("{what} ({watermark} of {end})");
-    let entry = TableEntry::new(text).with_emphasis(tone).with_tooltip(detail);
+    let entry = TableEntry::new(text).emphasised(tone).with_tooltip(detail);
     if state.leader == Some(id) { entry.with_version(state.epoch) } else { entry }
 }

@@ -184,7 +184,7 @@ fn replica_summary_entry(cluster: &ClusterState<'_>, id: ActorId, range: RangeId
         1 | 2 => format!("{role}: {values}"),
         _ => format!("{role}: … {values}"),
     };
-    Some(TableEntry::new(text).with_emphasis(tone).with_tooltip(format_write_count(all)))
+    Some(TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all)))
 }
 
 /// Returns a table entry with the staleness of node `id`'s replica of [`RangeId::AnyRegion`], such as "1.2s ago". Returns
@@ -194,7 +194,7 @@ fn staleness_table_entry(cluster: &ClusterState<'_>, id: ActorId) -> Option<Tabl
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
     let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
-    Some(TableEntry::new(text).with_emphasis(tone))
+    Some(TableEntry::new(text).emphasised(tone))
 }
 
 fn replica_placement_table(cluster: &ClusterState<'_>) -> StatePanel {
@@ -207,7 +207,7 @@ fn replica_placement_table(cluster: &ClusterState<'_>) -> StatePanel {
             let keys = node.map(|node| join_with(&node.eu_keys_in_row_directory, " ")).unwrap_or_default();
             let is_abroad = !keys.is_empty() && !RangeId::EuOnly.may_be_stored_on(id);
             let tone = if is_abroad { Emphasis::Divergent } else { Emphasis::Plain };
-            entries.push(TableEntry::new(keys).with_emphasis(tone));
+            entries.push(TableEntry::new(keys).emphasised(tone));
         }
         let name = format!("{id} {}", Region::of_actor(id).short_id()).into();
         TableRow { actor: Some(id), name, entries }

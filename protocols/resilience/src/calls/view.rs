@@ -116,18 +116,17 @@ fn callers_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let warn_if = |is_empty| if is_empty { Emphasis::InTransition } else { Emphasis::Plain };
     let row = |(id, actor, _): &(ActorId, Option<&Actor>, &())| {
         let Some(actor) = actor else {
-            let down = TableEntry::new("down").with_emphasis(Emphasis::Faint);
+            let down = TableEntry::new("down").emphasised(Emphasis::Faint);
             return TableRow::for_actor(*id, [down, TableEntry::default(), TableEntry::default()]);
         };
         let caller = actor.outbound_calls();
         let (left, made) = (caller.retry_budget().retries_left(), caller.retry_budget().retry_count());
         let tooltip = format!("retries and hedged requests so far: {made}");
-        let budget =
-            TableEntry::new(left.to_string()).with_emphasis(warn_if(left == 0)).with_tooltip(tooltip);
+        let budget = TableEntry::new(left.to_string()).emphasised(warn_if(left == 0)).with_tooltip(tooltip);
         let service = actor.node().filter(|node| node.tier() == Tier::Service);
         let cached = service.map_or_else(TableEntry::default, |node| {
             let kept = node.cache().cached_key_count();
-            TableEntry::new(format!("{kept} of {}", settings.keys)).with_emphasis(warn_if(kept == 0))
+            TableEntry::new(format!("{kept} of {}", settings.keys)).emphasised(warn_if(kept == 0))
         });
         TableRow::for_actor(*id, [budget, breaker_states_entry(*id, caller, settings), cached])
     };
@@ -141,6 +140,6 @@ fn breaker_states_entry(id: ActorId, caller: &OutboundCallManager, settings: &Se
     let open = states.filter(|(_, state)| *state != BreakerState::Closed);
     match join_with(open.map(|(callee, state)| format!("{callee} {}", state.label())), ", ") {
         text if text.is_empty() => TableEntry::new("closed"),
-        text => TableEntry::new(text).with_emphasis(Emphasis::InTransition),
+        text => TableEntry::new(text).emphasised(Emphasis::InTransition),
     }
 }

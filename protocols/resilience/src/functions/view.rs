@@ -118,7 +118,7 @@ fn database_connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePane
 fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
         let platform = platform_if_up(cluster)?;
-        let entry = |text: &str, tone| TableEntry::new(text).with_emphasis(tone);
+        let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
         let task_label = |slot| platform.in_flight_task(slot).map_or("invoked".into(), |task| task.label());
         Some(match *platform.instance_slots().get(at)? {
             InstanceSlotState::NotRunning => entry(InstanceState::NotRunning.label(), Emphasis::Faint),
@@ -135,9 +135,8 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             _ => Emphasis::Faint,
         };
         let held = database_if_up(cluster).map_or(0, |database| database.connections_held_by(node));
-        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).with_emphasis(tone);
-        let held =
-            (held > 0).then(|| TableEntry::new(held.to_string()).with_emphasis(Emphasis::InTransition));
+        let actual = TableEntry::new(is.map_or("down", InstanceState::label)).emphasised(tone);
+        let held = (held > 0).then(|| TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition));
         TableRow::for_actor(node, [believed(at).unwrap_or_default(), actual, held.unwrap_or_default()])
     };
     let rows = cluster.settings.instance_nodes().enumerate().map(row);
@@ -151,8 +150,8 @@ fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
         let holder = platform_if_up(cluster).and_then(|platform| platform.instance_assigned_to_order(*order));
         let place = match holder {
-            _ if queued.aside => TableEntry::new("dead-lettered").with_emphasis(Emphasis::InTransition),
-            Some(node) => TableEntry::new(format!("running on {node}")).with_emphasis(Emphasis::Leader),
+            _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
+            Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),
             None => TableEntry::new("queued"),
         };
         let done = database_if_up(cluster).is_some_and(|it| it.order_store().done.contains_key(order));

@@ -99,11 +99,11 @@ pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: 
 }
 
 fn pending_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
-    TableEntry::new(text).with_emphasis(Emphasis::InTransition).with_tooltip(tooltip)
+    TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
 fn error_highlighted_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
-    TableEntry::new(text).with_emphasis(Emphasis::Divergent).with_tooltip(tooltip)
+    TableEntry::new(text).emphasised(Emphasis::Divergent).with_tooltip(tooltip)
 }
 
 /// A table of each workflow's recorded history and status, beside the payments and emails that really happened.
@@ -131,7 +131,7 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let total: u32 = sent.sum();
-        let mails = (total > 0).then(|| TableEntry::new(total.to_string()).with_emphasis(tone));
+        let mails = (total > 0).then(|| TableEntry::new(total.to_string()).emphasised(tone));
         TableRow::with_label(None, id, [history, status, payments, mails.unwrap_or_default()])
     };
     let store = cluster.latest_durable_state(WORKFLOW_SERVICE_NODE, Actor::store);
@@ -146,7 +146,7 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
 fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> TableEntry {
     match job.outcome() {
         Some(WorkflowOutcome::Completed) => {
-            return TableEntry::new("completed").with_emphasis(Emphasis::Faint);
+            return TableEntry::new("completed").emphasised(Emphasis::Faint);
         }
         Some(end) => return error_highlighted_entry("dead-lettered", format!("the workflow {end}")),
         None => {}
@@ -176,7 +176,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
             .with_tooltip("the task did not finish and will be redelivered after a backoff"),
         Some(TaskState::Queued) => TableEntry::new(format!("{task}: queued")),
         None if job.pending_task() == PendingTask::NoTask => TableEntry::default(),
-        None => TableEntry::new("service down").with_emphasis(Emphasis::Faint),
+        None => TableEntry::new("service down").emphasised(Emphasis::Faint),
     }
 }
 

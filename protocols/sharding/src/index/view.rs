@@ -106,16 +106,14 @@ fn lookup_queue_bar_chart(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart 
 fn storage_status_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel {
     let cell = |id: ActorId| {
         let Some(storage) = cluster.actor_state(id).and_then(Actor::storage) else {
-            return TableEntry::new("down").with_emphasis(Emphasis::Faint);
+            return TableEntry::new("down").emphasised(Emphasis::Faint);
         };
         let timeouts = pluralize(storage.consecutive_timeouts().into(), "timeout");
         match (storage.is_in_service(), storage.consecutive_timeouts()) {
             _ if cluster.settings.on_path => TableEntry::new("uses the index"),
             (true, 0) => TableEntry::new("serving"),
-            (true, _) => TableEntry::new(format!("serving, {timeouts}")).with_emphasis(Emphasis::Leader),
-            (false, _) => {
-                TableEntry::new(format!("no lease, {timeouts}")).with_emphasis(Emphasis::InTransition)
-            }
+            (true, _) => TableEntry::new(format!("serving, {timeouts}")).emphasised(Emphasis::Leader),
+            (false, _) => TableEntry::new(format!("no lease, {timeouts}")).emphasised(Emphasis::InTransition),
         }
     };
     let legend = "The state of each storage server, and how many of its lookups in a row have timed out.";

@@ -103,8 +103,8 @@ fn shards_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePane
             Some(Actor::Keeper(_)) => shard_map_cell(shard),
             Some(Actor::Client(client)) => client_routing_cell(client, shard),
             Some(Actor::Server(server)) => server_cell(*id, server.state_including_unsynced(), shard),
-            None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).with_emphasis(Faint),
-            None => server_cell(*id, durable, shard).with_emphasis(Faint),
+            None if *id == Settings::METADATA_SERVICE => shard_map_cell(shard).emphasised(Faint),
+            None => server_cell(*id, durable, shard).emphasised(Faint),
         };
         let is_shown = state.is_some() || *id == Settings::METADATA_SERVICE || !durable.shards.is_empty();
         is_shown.then(|| TableRow::for_actor(*id, map.shards.iter().map(cell)))
@@ -124,7 +124,7 @@ fn shard_map_cell(shard: &Shard) -> TableEntry {
         Reconfiguration::Splitting { .. } => (format!("{}, splitting", shard.owner), InTransition),
     };
     let detail = format!("shard {} is on server {} as of epoch {}", shard.id, shard.owner, shard.epoch);
-    TableEntry::new(text).with_emphasis(tone).with_version(shard.epoch).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(shard.epoch).with_tooltip(detail)
 }
 
 /// Returns a table cell that names the owner of `shard` according to the client's cached shard map. The cell is faint if the
@@ -137,7 +137,7 @@ fn client_routing_cell(client: &Client<ClientState>, shard: &Shard) -> TableEntr
     let detail =
         format!("shard {id} at epoch {epoch}, according to the client's map from epoch {}", map.epoch);
     let tone = if (owner, epoch) == (shard.owner, shard.epoch) { Faint } else { Divergent };
-    TableEntry::new(owner.to_string()).with_emphasis(tone).with_version(epoch).with_tooltip(detail)
+    TableEntry::new(owner.to_string()).emphasised(tone).with_version(epoch).with_tooltip(detail)
 }
 
 fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntry {
@@ -148,7 +148,7 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
     let Some(held) = durable.shards.values().filter(here).max_by_key(|held| held.epoch) else {
         let Some(gone) = durable.stored_shard(shard.id) else { return TableEntry::default() };
         let detail = format!("handed off in epoch {}", gone.epoch);
-        return TableEntry::new("gone").with_emphasis(Faint).with_tooltip(detail);
+        return TableEntry::new("gone").emphasised(Faint).with_tooltip(detail);
     };
     let values = held.values_by_key.range(low..high).map(|(key, value)| format!("k{key}={value}"));
     let detail = format!("epoch {}: {}", held.epoch, join_or_fallback(values, " ", "empty"));
@@ -158,7 +158,7 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
         (_, epoch) if shard.is_moving_to(id) => (epoch, InTransition),
         (_, epoch) => (epoch, Divergent),
     };
-    TableEntry::new(text).with_emphasis(tone).with_version(held.epoch).with_tooltip(detail)
+    TableEntry::new(text).emphasised(tone).with_version(held.epoch).with_tooltip(detail)
 }
 
 fn load_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
@@ -205,11 +205,11 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
         let entry = |(old, new): &(u32, u32)| {
             let cell = TableEntry::new(format!("n{new}"));
             if old == new {
-                return cell.with_emphasis(Plain).with_tooltip(String::new());
+                return cell.emphasised(Plain).with_tooltip(String::new());
             }
             let is_needless = after.contains(old) && before.contains(new);
             let tone = if is_needless { Divergent } else { InTransition };
-            cell.with_emphasis(tone).with_tooltip(format!("moved from n{old}"))
+            cell.emphasised(tone).with_tooltip(format!("moved from n{old}"))
         };
         let label = format!("{}{chosen}: {moved} moved", scheme.name());
         TableRow::with_label(None, label, pairs.iter().map(entry))

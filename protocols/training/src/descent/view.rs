@@ -66,9 +66,8 @@ fn gradient_sum_progress_table(cluster: &Cluster<'_, DistributedTraining>) -> St
         let mut entries = vec![TableEntry::new(worker.model.step.to_string())];
         for count in worker.workers_summed_per_chunk() {
             let tone = if count == 1 { Emphasis::Faint } else { Emphasis::InTransition };
-            entries.push(
-                TableEntry::new(format!("{count} of {}", cluster.settings.workers)).with_emphasis(tone),
-            );
+            entries
+                .push(TableEntry::new(format!("{count} of {}", cluster.settings.workers)).emphasised(tone));
         }
         entries.resize(all + 1, TableEntry::default());
         TableRow::for_actor(id, entries)
@@ -89,7 +88,7 @@ fn model_weights_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel
     let mut rows = vec![row("saved", &saved.unwrap_or_default(), Some(Settings::SERVER_NODE))];
     let ahead = cluster.running(Actor::worker).max_by_key(|(id, it)| (it.model.step, std::cmp::Reverse(*id)));
     rows.extend(ahead.map(|(id, worker)| row(&id.to_string(), &worker.model, Some(id))));
-    let truth = GROUND_TRUTH_WEIGHTS.map(|it| TableEntry::new(it.to_string()).with_emphasis(Emphasis::Faint));
+    let truth = GROUND_TRUTH_WEIGHTS.map(|it| TableEntry::new(it.to_string()).emphasised(Emphasis::Faint));
     rows.push(TableRow::with_label(None, "true values", truth.into_iter().chain([TableEntry::default()])));
     let legend = "The model's weights, in thousands: the base price of a flat, and how much each feature adds or subtracts.";
     StatePanel::table("Model", legend, WEIGHT_NAMES.into_iter().chain(["loss"]), rows)

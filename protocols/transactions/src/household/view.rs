@@ -40,7 +40,7 @@ pub fn accounts_table_panel(
     let of_account = |account: Account| {
         let ShownAccount { cell, lock } = shown.get(&account).cloned().unwrap_or_default();
         let holds = balance(&cell, initial_balance);
-        let pending = |text: String| TableEntry::new(text).with_emphasis(Emphasis::InTransition);
+        let pending = |text: String| TableEntry::new(text).emphasised(Emphasis::InTransition);
         let holds = match lock.as_ref().map(|lock| lock.would) {
             None => TableEntry::new(holds.to_string()),
             Some(None) => pending(format!("{holds}?")),
@@ -59,11 +59,8 @@ pub fn accounts_table_panel(
         };
         let sum: Coins = both.iter().map(holds).sum();
         let tone = if sum < Coins(0) { Emphasis::Divergent } else { Emphasis::Plain };
-        let together = [
-            TableEntry::new(sum.to_string()).with_emphasis(tone),
-            TableEntry::default(),
-            TableEntry::default(),
-        ];
+        let together =
+            [TableEntry::new(sum.to_string()).emphasised(tone), TableEntry::default(), TableEntry::default()];
         both.into_iter().map(of_account).chain([TableRow::with_label(None, "household total", together)])
     };
     let rows = pairs.into_iter().take(MAX_SHOWN_HOUSEHOLDS).flat_map(of_pair);

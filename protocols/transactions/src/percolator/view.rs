@@ -137,7 +137,7 @@ fn transactions_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
             TableEntry::new(format!("{}{}", one.order, if one.refused { " (declined)" } else { "" })),
             TableEntry::new(one.start.to_string()),
             TableEntry::new(one.at.map_or_else(String::new, |at| at.to_string())),
-            TableEntry::new(missed.join(", ")).with_emphasis(tone),
+            TableEntry::new(missed.join(", ")).emphasised(tone),
         ];
         TableRow::with_label(Some(*worker), &one.what, entries)
     };

@@ -108,7 +108,7 @@ fn step_status_table_cell(
     };
     let times = mark(false).map_or(0, |mark| mark.times);
     let text = if times > 1 { format!("{text}, {times} times") } else { text };
-    TableEntry::new(text).with_emphasis(if asked { Emphasis::InTransition } else { Emphasis::Plain })
+    TableEntry::new(text).emphasised(if asked { Emphasis::InTransition } else { Emphasis::Plain })
 }
 
 fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
@@ -120,7 +120,7 @@ fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let rows = shards.map(|(node, log)| {
         let tone = if cluster.actor_state(node).is_some() { Emphasis::Plain } else { Emphasis::Faint };
         let entry = |owner: ActorId, text: String| {
-            if owner == node { TableEntry::new(text).with_emphasis(tone) } else { TableEntry::default() }
+            if owner == node { TableEntry::new(text).emphasised(tone) } else { TableEntry::default() }
         };
         let balance = |account| log.balance(account, branches.opening).to_string();
         let free = |show| format!("{} free", log.free_seats(show, settings.seats));

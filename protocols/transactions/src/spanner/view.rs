@@ -125,7 +125,7 @@ fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
         let writes = writes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
         let tone = if *at > cluster.now { Emphasis::InTransition } else { Emphasis::Plain };
         let entries =
-            [TableEntry::new(at.to_string()).with_emphasis(tone), TableEntry::new(join_with(writes, ", "))];
+            [TableEntry::new(at.to_string()).emphasised(tone), TableEntry::new(join_with(writes, ", "))];
         TableRow::with_label(Some(txn.client), &txn.what, entries)
     });
     let legend = "The newest transaction is first. A coloured timestamp is still in the future.";

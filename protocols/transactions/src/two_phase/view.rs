@@ -150,7 +150,7 @@ fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, o
         Some((after, true)) => format!("{balance} or {after}?"),
     };
     let tooltip = describe_lock(lock, after.is_some_and(|(_, in_doubt)| in_doubt));
-    TableEntry::new(text).with_emphasis(Emphasis::InTransition).with_tooltip(tooltip)
+    TableEntry::new(text).emphasised(Emphasis::InTransition).with_tooltip(tooltip)
 }
 
 fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
@@ -168,9 +168,9 @@ fn describe_lock(lock: &Lock, in_doubt: bool) -> String {
 fn crashed_account_cell(account: Account, log: &TransactionLog, balance: Coins) -> TableEntry {
     let mut prepared = log.prepared.iter().flat_map(|(id, it)| it.changes.iter().map(move |c| (id, c)));
     match prepared.find(|(_, change)| change.account == account) {
-        None => TableEntry::new(balance.to_string()).with_emphasis(Emphasis::Faint),
+        None => TableEntry::new(balance.to_string()).emphasised(Emphasis::Faint),
         Some((id, change)) => TableEntry::new(format!("{balance} or {}?", change.after))
-            .with_emphasis(Emphasis::InTransition)
+            .emphasised(Emphasis::InTransition)
             .with_tooltip(format!("transaction {id} is prepared, but the log has no outcome for it")),
     }
 }

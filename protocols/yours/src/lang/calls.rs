@@ -26,7 +26,7 @@ impl<'a> Evaluator<'a> {
         }
         let (caller_frame, caller_variables) = (self.frame_start_index, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
-        if passing != PassingMode::ByCopyWithCallerVariables {
+        if passing != PassingMode::CopiedWithCallerVariables {
             self.frame_start_index = caller_variables;
         }
         self.call_depth += 1;
@@ -34,7 +34,7 @@ impl<'a> Evaluator<'a> {
         let bound = parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false));
         let outcome = bound.and_then(|()| {
             for parameter in &mut self.variables[caller_variables..] {
-                parameter.is_copy_deferred = passing == PassingMode::ByBorrow;
+                parameter.is_copy_deferred = passing == PassingMode::Borrowed;
             }
             self.run_statements(&function.body)
         });
@@ -55,9 +55,9 @@ impl<'a> Evaluator<'a> {
         let (name, text) = (call.name, self.script.name_text(call.name));
         let definition = self.script.find_function(name, call.arguments.len(), None);
         let passing = if call.shares_caller_scope {
-            PassingMode::ByCopyWithCallerVariables
+            PassingMode::CopiedWithCallerVariables
         } else {
-            PassingMode::ByCopy
+            PassingMode::Copied
         };
         let Some((first, rest)) = call.arguments.split_first() else {
             self.call_position = position;
@@ -84,7 +84,7 @@ impl<'a> Evaluator<'a> {
                     self.evaluate(argument)?
                 });
             }
-            return self.call_script_fn(function, None, arguments, PassingMode::ByBorrow);
+            return self.call_script_fn(function, None, arguments, PassingMode::Borrowed);
         }
         // Rhai reads a variable in the first position after evaluating the other arguments.
         let is_variable = matches!(first.kind, ExprKind::Variable(_) | ExprKind::This);
@@ -204,7 +204,7 @@ impl<'a> Evaluator<'a> {
             return self.call_function_pointer(&function, Some(receiver), arguments);
         }
         match self.script.find_function(name, arguments.len(), Some(receiver)) {
-            Some(function) => self.call_script_fn(function, Some(receiver), arguments, PassingMode::ByCopy),
+            Some(function) => self.call_script_fn(function, Some(receiver), arguments, PassingMode::Copied),
             None => self.call_builtin(text, receiver, arguments),
         }
     }
@@ -244,7 +244,7 @@ impl<'a> Evaluator<'a> {
         }
         all.extend(arguments);
         self.with_deeper_nesting(|machine| match (definition, this) {
-            (Some(definition), this) => machine.call_script_fn(definition, this, all, PassingMode::ByCopy),
+            (Some(definition), this) => machine.call_script_fn(definition, this, all, PassingMode::Copied),
             (None, Some(this)) => machine.call_builtin(&function.name, this, all),
             (None, None) if all.is_empty() => machine.call_nullary_builtin(&function.name),
             (None, None) => machine.call_builtin(&function.name, &mut all.remove(0), all),

@@ -32,12 +32,12 @@ pub trait Host {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PassingMode {
     /// Arguments are passed by value, and the caller has already charged the meter for copying them.
-    ByCopy,
+    Copied,
     /// Arguments are passed by value, but the cost of copying one is charged only if the function changes or captures it. Passing
     /// a long log to a helper that only reads it is therefore cheap.
-    ByBorrow,
+    Borrowed,
     /// Arguments are passed by value, and the function can also access the caller's variables. Rhai writes such a call as `f!()`.
-    ByCopyWithCallerVariables,
+    CopiedWithCallerVariables,
 }
 
 pub(super) struct Variable {
@@ -145,7 +145,7 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_allocation(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
         self.captured_values = cells.clone();
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
-        match self.call_script_fn(handler, Some(state), arguments, PassingMode::ByCopy) {
+        match self.call_script_fn(handler, Some(state), arguments, PassingMode::Copied) {
             Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Exit) => Err(interrupt),
             _ => self.meter.check_value_limits(state),
         }
@@ -276,7 +276,7 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Charges the resource meter for copying the variable at `variable_index`, if that charge is still outstanding. It is
-    /// outstanding only for a parameter passed with [`PassingMode::ByBorrow`]. Call this before changing or capturing the
+    /// outstanding only for a parameter passed with [`PassingMode::Borrowed`]. Call this before changing or capturing the
     /// variable.
     pub(super) fn charge_deferred_copy(&mut self, variable_index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[variable_index];
