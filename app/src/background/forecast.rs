@@ -28,7 +28,7 @@ impl BackgroundFailureForecast {
         }
     }
 
-    /// Returns the estimator, which holds the failure probabilities estimated from the replays finished so far.
+    /// Returns the forecaster, which holds the failure probabilities estimated from the replays finished so far.
     pub fn forecaster(&self) -> &FailureForecaster {
         &self.forecaster
     }
@@ -56,7 +56,7 @@ impl BackgroundFailureForecast {
             }
         }
         #[cfg(target_arch = "wasm32")]
-        self.time_slicer.run_slice(|| self.estimator.advance_and_check_done(events_per_slice));
+        self.time_slicer.run_slice(|| self.forecaster.advance_and_check_done(events_per_slice));
         self.is_running()
     }
 

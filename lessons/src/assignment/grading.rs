@@ -59,9 +59,9 @@ enum GradingCheck {
 }
 
 enum GradingCheckInProgress {
-    CheckingGoalRequirements(Box<RequirementCheckingReplay>),
-    CheckingSubmittedRunForViolations(Box<ExecutionUntilViolation>),
-    CheckingGeneratedRun(Box<ExecutionUntilViolation>),
+    GoalRequirements(Box<RequirementCheckingReplay>),
+    ViolationsInSubmittedRun(Box<ExecutionUntilViolation>),
+    ViolationsInGeneratedRun(Box<ExecutionUntilViolation>),
 }
 
 /// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
@@ -125,18 +125,15 @@ impl Grader {
     /// Simulates about `event_budget` more events. Returns true when grading is complete.
     pub fn advance(&mut self, event_budget: u64) -> bool {
         match self.running_check.take() {
-            Some(GradingCheckInProgress::CheckingGoalRequirements(mut played)) => {
+            Some(GradingCheckInProgress::GoalRequirements(mut played)) => {
                 match played.advance_toward_outcome(&self.assignment, self.submitted_at, event_budget) {
                     Some(outcome) => self.record_outcome(played.grading_check, outcome),
-                    None => {
-                        self.running_check = Some(GradingCheckInProgress::CheckingGoalRequirements(played))
-                    }
+                    None => self.running_check = Some(GradingCheckInProgress::GoalRequirements(played)),
                 }
             }
-            Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(mut look)) => {
+            Some(GradingCheckInProgress::ViolationsInSubmittedRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check =
-                        Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(look));
+                    self.running_check = Some(GradingCheckInProgress::ViolationsInSubmittedRun(look));
                 } else if let Some(found) = look.violation() {
                     self.record_failure_reason(format!(
                         "the submitted run violates a guarantee: {}",
@@ -144,9 +141,9 @@ impl Grader {
                     ));
                 }
             }
-            Some(GradingCheckInProgress::CheckingGeneratedRun(mut look)) => {
+            Some(GradingCheckInProgress::ViolationsInGeneratedRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(GradingCheckInProgress::CheckingGeneratedRun(look));
+                    self.running_check = Some(GradingCheckInProgress::ViolationsInGeneratedRun(look));
                 } else if let Some(found) = look.violation() {
                     let told =
                         format!("another run of the same program violates a guarantee: {}", found.sentence);
@@ -165,9 +162,9 @@ impl Grader {
         }
         match self.pending_checks.pop_front() {
             Some(GradingCheck::SubmittedRunHasNoViolation) => {
-                self.running_check = Some(GradingCheckInProgress::CheckingSubmittedRunForViolations(
-                    Box::new(ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation)),
-                ));
+                self.running_check = Some(GradingCheckInProgress::ViolationsInSubmittedRun(Box::new(
+                    ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation),
+                )));
                 false
             }
             Some(GradingCheck::GeneratedRunHasNoViolation(number)) => {
@@ -175,7 +172,7 @@ impl Grader {
                 base.commands.clear();
                 let candidate =
                     CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number);
-                self.running_check = Some(GradingCheckInProgress::CheckingGeneratedRun(Box::new(
+                self.running_check = Some(GradingCheckInProgress::ViolationsInGeneratedRun(Box::new(
                     ExecutionUntilViolation::new(candidate, SearchGoal::AnyViolation),
                 )));
                 false
@@ -188,14 +185,13 @@ impl Grader {
                 let mut playback = Playback::new(run);
                 playback.set_max_events(MAX_EVENTS_PER_RUN);
                 playback.seek(self.submitted_at);
-                self.running_check = Some(GradingCheckInProgress::CheckingGoalRequirements(Box::new(
-                    RequirementCheckingReplay {
+                self.running_check =
+                    Some(GradingCheckInProgress::GoalRequirements(Box::new(RequirementCheckingReplay {
                         grading_check: check,
                         playback,
                         was_goal_met_at_submission: None,
                         extra_checker_calls: 0,
-                    },
-                )));
+                    })));
                 false
             }
             None => {

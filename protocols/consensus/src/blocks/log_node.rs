@@ -71,7 +71,8 @@ impl SignedLogNode {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { number, payment } => {
-                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
+                let is_new = self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
+                if is_new {
                     let coin = payment.coin;
                     // Send no more payments to an operator that was caught equivocating.
                     if self.proof.is_none() {

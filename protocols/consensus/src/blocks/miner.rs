@@ -95,7 +95,8 @@ impl Miner {
         use Message::{Blocks, Call, Order, Payment, RebroadcastPayments, Reply, Tip, WhichBlocks};
         match message {
             Order { number, payment } => {
-                if self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context) {
+                let is_new = self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
+                if is_new {
                     send_to_peers(&Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);

@@ -25,9 +25,9 @@ const EINTR_RESULT: i64 = negated_errno(Errno::EINTR);
 /// The form of a call's timeout, and the index of the argument that holds it.
 #[derive(Clone, Copy)]
 pub(super) enum TimeoutArgument {
-    MillisecondsAtArgIndex(usize),
-    TimespecAtArgIndex(usize),
-    TimevalAtArgIndex(usize),
+    Milliseconds(usize),
+    Timespec(usize),
+    Timeval(usize),
 }
 
 pub(super) enum NonblockingSyscallResult {
@@ -103,9 +103,9 @@ impl Tracer {
             address => call.tracee.read_timespec_or_timeval_ns(address, unit).map(Some),
         };
         let duration = match timeout {
-            TimeoutArgument::TimespecAtArgIndex(index) => take_time(index, 1)?,
-            TimeoutArgument::TimevalAtArgIndex(index) => take_time(index, NANOS_PER_MICROSECOND)?,
-            TimeoutArgument::MillisecondsAtArgIndex(index) => {
+            TimeoutArgument::Timespec(index) => take_time(index, 1)?,
+            TimeoutArgument::Timeval(index) => take_time(index, NANOS_PER_MICROSECOND)?,
+            TimeoutArgument::Milliseconds(index) => {
                 let milliseconds = std::mem::replace(&mut args[index], u64::MAX) as i32;
                 u64::try_from(milliseconds).ok().map(|milliseconds| milliseconds * NANOS_PER_MILLISECOND)
             }
@@ -138,10 +138,10 @@ impl Tracer {
             }
         };
         match (timeout, time_left) {
-            (TimeoutArgument::TimevalAtArgIndex(index), Some(left)) => {
+            (TimeoutArgument::Timeval(index), Some(left)) => {
                 call.tracee.write_timespec_or_timeval(call.args[index], NANOS_PER_MICROSECOND, left)?
             }
-            (TimeoutArgument::TimespecAtArgIndex(index), Some(left)) if is_select => {
+            (TimeoutArgument::Timespec(index), Some(left)) if is_select => {
                 call.tracee.write_timespec_or_timeval(call.args[index], 1, left)?
             }
             _ => {}

@@ -185,36 +185,28 @@ impl Tracer {
 
             libc::SYS_epoll_wait | libc::SYS_epoll_pwait => self.handle_timed_wait(
                 call,
-                TimeoutArgument::MillisecondsAtArgIndex(3),
+                TimeoutArgument::Milliseconds(3),
                 WakeCondition::ReadableOrWritable,
             ),
-            libc::SYS_epoll_pwait2 => self.handle_timed_wait(
-                call,
-                TimeoutArgument::TimespecAtArgIndex(3),
-                WakeCondition::ReadableOrWritable,
-            ),
+            libc::SYS_epoll_pwait2 => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(3), WakeCondition::ReadableOrWritable)
+            }
             libc::SYS_poll => self.handle_timed_wait(
                 call,
-                TimeoutArgument::MillisecondsAtArgIndex(2),
+                TimeoutArgument::Milliseconds(2),
                 WakeCondition::ReadableOrWritable,
             ),
-            libc::SYS_ppoll => self.handle_timed_wait(
-                call,
-                TimeoutArgument::TimespecAtArgIndex(2),
-                WakeCondition::ReadableOrWritable,
-            ),
-            libc::SYS_select => self.handle_timed_wait(
-                call,
-                TimeoutArgument::TimevalAtArgIndex(4),
-                WakeCondition::ReadableOrWritable,
-            ),
-            libc::SYS_pselect6 => self.handle_timed_wait(
-                call,
-                TimeoutArgument::TimespecAtArgIndex(4),
-                WakeCondition::ReadableOrWritable,
-            ),
+            libc::SYS_ppoll => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::ReadableOrWritable)
+            }
+            libc::SYS_select => {
+                self.handle_timed_wait(call, TimeoutArgument::Timeval(4), WakeCondition::ReadableOrWritable)
+            }
+            libc::SYS_pselect6 => {
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(4), WakeCondition::ReadableOrWritable)
+            }
             libc::SYS_rt_sigtimedwait => {
-                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(2), WakeCondition::Readable)
+                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::Readable)
             }
 
             libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork => self.handle_clone(call),
