@@ -1,6 +1,6 @@
 //! Lessons: the file format, the condition language, the engine that guides a learner, and the built-in lessons in `text/`.
 //!
-//! A lesson is a Markdown file ([`file`]) that is either built in or loaded from a user's [`LessonFolder`]. `README.md` explains how to
+//! A lesson is a Markdown file ([`mod@file`]) that is either built in or loaded from a user's [`LessonFolder`]. `README.md` explains how to
 //! write one. An [`Assignment`] is a similar file. Conditions ([`condition`]) are evaluated on a [`run::Playback`] at its current
 //! position, so the same conditions check both the learner's actions and the recorded solution. [`LessonSession`] tracks a learner's
 //! progress, and [`check`] replays the recorded solution in CI.

@@ -2,7 +2,7 @@
 //!
 //! A draft need not compile. Drafts are stored in `SavedState::programs`, so they are merged between tabs and recovered from damaged
 //! storage in the same way as a lab's program. A stage of a challenge starts from the draft of the stage before it
-//! ([`lessons::stages`]), and never writes to that draft.
+//! ([`lessons::staged_challenges`]), and never writes to that draft.
 
 use lessons::StepPhase;
 use sim::ProgramSource;

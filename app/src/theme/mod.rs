@@ -1,6 +1,6 @@
 //! The visual theme: colours, typography and spacing, in dark and light variants.
 //!
-//! Call [`install_theme`] once to install the fonts and both styles in a context. After that, [`palette`] returns the active theme's
+//! Call [`install_theme`] once to install the fonts and both styles in a context. After that, [`palette()`] returns the active theme's
 //! colours, a [`TextSize`] and a [`FontWeight`] select a font, and `spacing` holds the distances. No code outside this module defines a
 //! colour, text size or corner radius.
 

@@ -6,7 +6,7 @@
 
 use eframe::egui::Color32;
 
-/// The colours of one theme. Get it with [`super::palette`].
+/// The colours of one theme. Get it with [`super::palette()`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Palette {
     /// Whether this is the dark theme.

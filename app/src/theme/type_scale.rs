@@ -4,7 +4,7 @@
 //! text looks and measures the same on every machine. Inter is one variable font, and each weight is registered as its own
 //! family because egui selects faces by family. Each face falls back to the other for missing characters.
 //!
-//! [`text_font`] and [`mono_font`] return the font for a [`TextSize`]. Helpers such as [`title_text`] and [`soft`] return styled text.
+//! [`text_font`] and [`mono_font`] return the font for a [`TextSize`]. Helpers such as [`title_text`] and [`muted_text`] return styled text.
 
 use std::sync::Arc;
 

@@ -62,7 +62,7 @@ impl Run {
     }
 
     /// Opens a link to a run of one of `labs`, in any form that [`url_payload`] accepts. Options such as `&present` are left
-    /// to the UI. Pass pasted text through [`crate::pasted::link`] first.
+    /// to the UI. Pass pasted text through [`crate::pasted_link::extract_link`] first.
     ///
     /// # Errors
     /// Fails if the link is damaged, too long or not a valid run.

@@ -1,6 +1,6 @@
 //! The wording in which users see the errors about malformed responses.
 //!
-//! The simulator hashes the errors that [`crate::answer`] produces, so their text must never change. This table translates
+//! The simulator hashes the errors that [`crate::response`] produces, so their text must never change. This table translates
 //! them for display.
 
 /// Pairs of an error's fixed internal text and the wording that users see. Each `{}` in the internal text matches any substring,

@@ -4,7 +4,7 @@
 //! - [`zones`]: an incremental, nearly linear-time check for registers in which each value is written at most once.
 //! - [`search`]: a resumable search for any model, exponential in the worst case.
 //!
-//! Histories of appends to strings and lists are first [rewritten](crate::rewrite_appends_as_cas) so that each value is written once.
+//! Histories of appends to strings and lists are first [rewritten](crate::append_rewrite) so that each value is written once.
 
 pub mod search;
 pub(crate) mod segment_tree;

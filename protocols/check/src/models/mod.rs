@@ -46,8 +46,8 @@
 //! |-|-|
 //! | [`SingleValueModel::Register`], [`SingleValueModel::CasRegister`] | `read` → value; `write` value; `cas` expected, new (failed → value found) |
 //! | [`SingleValueModel::KeyValue`] | the same and `get`, `put`, `append` value, `delete`; the key in [`Operation::key`] |
-//! | [`MultiValueRegisterModel`] | `get` → nil, a value or a list; `put` value [read] [written]; `delete` [read] [written] |
-//! | [`CounterModel`] | `add` number; `inc`, `increment`, `dec`, `decrement` [number]; `read` → number |
+//! | [`MultiValueRegisterModel`] | `get` → nil, a value or a list; `put` value \[read\] \[written\]; `delete` \[read\] \[written\] |
+//! | [`CounterModel`] | `add` number; `inc`, `increment`, `dec`, `decrement` \[number\]; `read` → number |
 //! | [`SetModel`] | `add` element; `remove` element; `contains` element → 0 or 1; `read` → list |
 //! | [`QueueModel`] | `enqueue` value; `dequeue` → value, or nil if it was empty |
 //! | [`LogModel`] | `append` or `send` value → offset; `read` offset → value; `read` → list |

@@ -2,7 +2,7 @@
 //! configuration overlaps any majority of the new one.
 //!
 //! The latest configuration in a log takes effect immediately, committed or not. If its entry is truncated, the previous one
-//! applies again. [`super::change`] implements the fix from 2015 (Ongaro, raft-dev, 10 July): a leader must first commit an
+//! applies again. [`super::admin_commands`] implements the fix from 2015 (Ongaro, raft-dev, 10 July): a leader must first commit an
 //! entry of its own term.
 
 use sim::prelude::*;

@@ -1,5 +1,5 @@
 //! Commands: the faults, requests and setting changes that a user, script, lesson, search or chaos applies to a run. The
-//! syntax of [`parse`] is their only written form, shared by the UI, lessons and links.
+//! syntax of [`parse_command`] is their only written form, shared by the UI, lessons and links.
 //!
 //! Commands use selectors that are resolved at run time (`drop n1→n3 append #2`, `crash @leader`). A selector that matches
 //! nothing is recorded as "nothing to do" rather than as an error, so a command list stays valid when it is edited, shrunk or

@@ -1,4 +1,4 @@
-//! Formats commands as text that [`super::parse`] parses back into the same command.
+//! Formats commands as text that [`super::parse_command`] parses back into the same command.
 
 use super::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,

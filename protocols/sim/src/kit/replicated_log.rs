@@ -205,7 +205,7 @@ impl<C: Clone> ReplicatedLog<C> {
         None
     }
 
-    /// Handles [`Host::TIMER`]: a leader sends heartbeats, and any other member starts an election.
+    /// Handles [`LogHost::TIMER`]: a leader sends heartbeats, and any other member starts an election.
     pub fn on_timer<P: LogHost<C>>(&mut self, context: &mut Context<'_, P>) {
         if let Role::Leader { .. } = self.role {
             return self.replicate_to_all(context);

@@ -1,4 +1,4 @@
-//! The input types of a [`TransactionHistoryBuilder`](super::TransactionHistoryBuilder): transactions as they appear in a file, format conventions, and
+//! The input types of a [`super::TransactionHistoryBuilder`](super::TransactionHistoryBuilder): transactions as they appear in a file, format conventions, and
 //! errors.
 
 use serde::{Deserialize, Serialize};
@@ -103,7 +103,7 @@ impl EventPositionAndTimestamp {
     }
 }
 
-/// One step of a transaction, as input to a [`TransactionHistoryBuilder`].
+/// One step of a transaction, as input to a [`super::TransactionHistoryBuilder`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum MicroOpInput {
@@ -119,7 +119,7 @@ pub enum MicroOpInput {
     },
 }
 
-/// One transaction, as input to a [`TransactionHistoryBuilder`].
+/// One transaction, as input to a [`super::TransactionHistoryBuilder`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransactionInput {
     /// The caller's identifier for the transaction, such as its index in a file. It does not affect checking.
@@ -136,7 +136,7 @@ pub struct TransactionInput {
     pub steps: Vec<MicroOpInput>,
 }
 
-/// Why a [`TransactionHistoryBuilder`] rejected a transaction. The builder is left unchanged.
+/// Why a [`super::TransactionHistoryBuilder`] rejected a transaction. The builder is left unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum TransactionHistoryError {
