@@ -89,7 +89,7 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
 /// Simulates the run that the JSON `request` describes, without showing it in the app. Returns the result, or an error, as JSON.
 #[wasm_bindgen]
 pub fn run_json(request: &str) -> String {
-    workbench::run_json_request(request)
+    workbench::simulate_json_request(request)
 }
 
 /// The rectangle of the element with this accessible name, as JSON in CSS pixels, or `null`.
