@@ -2,22 +2,8 @@
 //! counterpart, and a rename that misses it would otherwise go unnoticed until someone builds on macOS or Windows.
 
 use std::fs;
-use std::path::{Path, PathBuf};
 
-use crate::layers::workspace_root;
-
-fn rust_files(folder: &Path) -> Vec<PathBuf> {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            files.extend(rust_files(&path));
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            files.push(path);
-        }
-    }
-    files
-}
+use crate::layers::{rust_files, workspace_root};
 
 /// The name of the function that this line declares, if it declares one.
 fn function_name(line: &str) -> Option<&str> {
