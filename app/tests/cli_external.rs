@@ -87,11 +87,9 @@ fn misused_options_are_explained() {
     }
 }
 
+#[testkit::needs(deep, ptrace, "go", "python3", "node")]
 #[test]
 fn real_programs_repeat_and_replay_without_the_program() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let folder = Folder::new();
     let (go, file) = (go_broadcast("reliable", &folder), folder.file("run.potholes"));
     let script = |path| sample(path).to_str().unwrap().to_owned();
@@ -109,11 +107,9 @@ fn real_programs_repeat_and_replay_without_the_program() {
     }
 }
 
+#[testkit::needs(deep, ptrace, "go")]
 #[test]
 fn the_guide_leads_from_a_flaky_test_to_a_fix() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let folder = Folder::new();
     let (lossy, fixed, file) =
         (go_broadcast("lossy", &folder), go_broadcast("reliable", &folder), folder.file("lost.potholes"));
@@ -139,11 +135,9 @@ fn the_guide_leads_from_a_flaky_test_to_a_fix() {
     );
 }
 
+#[testkit::needs(deep, ptrace, "go")]
 #[test]
 fn a_course_command_and_an_assignment_tell_the_broadcasts_apart() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let folder = Folder::new();
     let assignment = folder.file("homework.md");
     let header = "title: Broadcast\nlab: yours 3 workload=broadcast fault_model=no-crashes-or-duplicates\nfor: 15s\nchange: program";
@@ -166,11 +160,9 @@ fn a_course_command_and_an_assignment_tell_the_broadcasts_apart() {
     }
 }
 
+#[testkit::needs(deep, ptrace, "go")]
 #[test]
 fn a_search_finds_each_bug_in_the_go_raft() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let folder = Folder::new();
     for bug in ["volatile-log", "unchecked-vote", "minority-commit"] {
         let said = say(&["break", "--bin", &go_raft(bug, &folder), "-w", "lin-kv", "--budget", "60s"]);
@@ -179,11 +171,9 @@ fn a_search_finds_each_bug_in_the_go_raft() {
     }
 }
 
+#[testkit::needs(deep, ptrace, "go")]
 #[test]
 fn the_correct_go_raft_survives_random_faults() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let folder = Folder::new();
     let program = go_raft("", &folder);
     let said = say(&[

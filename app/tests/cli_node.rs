@@ -10,19 +10,15 @@ use serde_json::Value;
 
 use crate::support::{Folder, say_if};
 
-/// Runs a command line in which `{programs}` stands for the test programs' folder. Returns `None` if the interpreter `runs` is
-/// not installed.
-fn said(runs: &str, line: &str) -> Option<(u8, String, String)> {
-    if Command::new(runs).arg("--version").output().is_err() {
-        eprintln!("not tested: there is no {runs} here");
-        return None;
-    }
+/// Runs a command line in which `{programs}` stands for the test programs' folder.
+fn said(line: &str) -> (u8, String, String) {
     let programs = concat!(env!("CARGO_MANIFEST_DIR"), "/node/tests/programs");
     let words: Vec<String> = line.split(' ').map(|word| word.replace("{programs}", programs)).collect();
     let said = say_if(&words.iter().map(String::as_str).collect::<Vec<_>>(), false);
-    Some((said.code, said.out, said.err))
+    (said.code, said.out, said.err)
 }
 
+#[testkit::needs("bash")]
 #[test]
 fn maelstrom_command_lines_are_accepted() {
     let folder = Folder::new();
@@ -30,7 +26,7 @@ fn maelstrom_command_lines_are_accepted() {
     let line = format!(
         "node test -w echo --bin {{programs}}/echo.sh --node-count 2 --time-limit 1 --rate 50 --log-stderr --json --store {store}"
     );
-    let Some((code, out, err)) = said("bash", &line) else { return };
+    let (code, out, err) = said(&line);
     let report: Value = serde_json::from_str(&out).unwrap();
     assert_eq!(code, EXIT_OK, "{report}");
     assert!(err.contains("s  n1  I am n1"), "{err}");
@@ -75,11 +71,9 @@ fn run_in_folder(folder: &Folder, options: &str) -> (Option<i32>, Value) {
     (output.status.code(), serde_json::from_slice(&output.stdout).unwrap())
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn repeated_tests_are_stored_and_stop_at_the_first_failure() {
-    if said("python3", "node --help").is_none() {
-        return;
-    }
     let folder = Folder::new();
     let (code, report) =
         run_in_folder(&folder, "-w txn-list-append --consistency-models PL-CS --test-count 2 --seed 7");
@@ -104,6 +98,7 @@ fn phases(trace: &Value) -> BTreeMap<&str, usize> {
     phases
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_run_can_be_shown_by_other_viewers() {
     let folder = Folder::new();
@@ -112,7 +107,7 @@ fn a_run_can_be_shown_by_other_viewers() {
         "node -w broadcast --bin {{programs}}/broadcast.py --node-count 3 --time-limit 1 --rest 0.3 --rate 20 \
          --nemesis partition --nemesis-interval 0.4 --no-store --export {log} --export {trace}"
     );
-    let Some((code, out, err)) = said("python3", &line) else { return };
+    let (code, out, err) = said(&line);
     assert_eq!(code, EXIT_OK, "{out}{err}");
     // Each host numbers its own events consecutively from 1, and no vector clock entry exceeds that host's event count.
     let log = std::fs::read_to_string(log).unwrap();
@@ -150,17 +145,18 @@ fn unsupported_maelstrom_options_suggest_an_alternative() {
     assert!(dashed.contains("cannot find the program ./nowhere"), "{dashed}");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_faulty_program_is_reported_and_a_missing_one_rejected() {
     let line = "node -w echo --bin {programs}/bad.py --node-count 1 --time-limit 1 --no-store -- noise";
-    let Some((code, out, _)) = said("python3", line) else { return };
+    let (code, out, _) = said(line);
     assert_eq!(code, EXIT_VIOLATION, "{out}");
     assert!(
         out.starts_with("Failed: n0 wrote invalid output.\n") && out.contains("got Please echo"),
         "{out}"
     );
     assert!(out.contains("n0 wrote a line to standard output that is not valid JSON"), "{out}");
-    let Some((code, out, err)) = said("sh", "node --bin ./nowhere") else { return };
+    let (code, out, err) = said("node --bin ./nowhere");
     assert_eq!((code, out.as_str()), (EXIT_INVALID_REQUEST, ""));
     assert!(err.contains("cannot find the program ./nowhere"), "{err}");
 }

@@ -111,12 +111,9 @@ fn for_those_who_judge_histories() {
     assert!(String::from_utf8_lossy(&told.stdout).contains(&told_there), "{told_there}");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn for_those_who_write_protocols() {
-    if Command::new("python3").arg("--version").output().is_err() {
-        eprintln!("not tested: there is no python3 here");
-        return;
-    }
     assert!(follow(&page("protocols/README.md"), &Folder::new()) >= 5);
 }
 

@@ -138,11 +138,9 @@ fn long_conditions_and_long_prose_need_memory_in_proportion() {
 
 /// Scanning allocates nothing, so this test compares two sizes side by side. It reads a clock and therefore runs only at full
 /// depth. One long text should cost as much as 64 short ones; a parser that rescans would take 64 times as long.
+#[testkit::needs(deep)]
 #[test]
 fn long_prose_is_read_in_one_pass() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let best_time = |text: &str, repeats: u32| {
         let once = |_| {
             let start = Instant::now();

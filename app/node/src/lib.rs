@@ -80,8 +80,9 @@ pub fn run_cluster(
     interrupted: &AtomicBool,
     on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
 ) -> Result<FinishedRun, StartError> {
-    let is_valid_name =
-        |name: &String| !name.is_empty() && !name.starts_with('c') && !name.contains('-') && name.len() <= 40;
+    let is_valid_name = |name: &String| {
+        !name.is_empty() && !name.starts_with('c') && !name.contains('-') && name.chars().count() <= 40
+    };
     let mut names = config.nodes.clone();
     names.sort_unstable();
     names.dedup();

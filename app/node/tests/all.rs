@@ -15,30 +15,22 @@ use std::time::Duration;
 use node::{FinishedRun, OverallVerdict, RunConfig, run_cluster};
 use workload::Workload;
 
-/// Resolves a program in `tests/programs` and its arguments. Returns `None` if its interpreter or compiler is missing.
-fn program(words: &str) -> Option<(PathBuf, Vec<String>)> {
+/// Resolves a program in `tests/programs` and its arguments.
+fn program(words: &str) -> (PathBuf, Vec<String>) {
     let mut words = words.split(' ').map(str::to_owned);
     let name = words.next().unwrap();
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/programs").join(&name);
-    let runs = match path.extension().and_then(|ending| ending.to_str()) {
-        Some("py") => "python3",
-        Some("pl") => "perl",
-        Some("js") => "node",
-        Some("sh") => "bash",
-        Some("c") => "cc",
+    let program = match path.extension().and_then(|ending| ending.to_str()) {
+        Some("c") => {
+            let built = std::env::temp_dir().join(format!("potholes-{}-{name}.run", std::process::id()));
+            assert!(Command::new("cc").arg("-o").arg(&built).arg(&path).status().unwrap().success());
+            built
+        }
+        Some(_) => path,
         // A Rust program, built as an example.
-        _ => return Some((example(&name), words.collect())),
+        None => example(&name),
     };
-    if Command::new(runs).arg("--version").output().is_err() {
-        eprintln!("not tested: {name}, for there is no {runs} here");
-        return None;
-    }
-    if runs == "cc" {
-        let built = std::env::temp_dir().join(format!("potholes-{}-{name}.run", std::process::id()));
-        assert!(Command::new("cc").arg("-o").arg(&built).arg(&path).status().unwrap().success());
-        return Some((built, words.collect()));
-    }
-    Some((path, words.collect()))
+    (program, words.collect())
 }
 
 /// An example, which `cargo test` builds beside the tests.
@@ -70,10 +62,10 @@ impl Drop for RunPermit {
     }
 }
 
-/// Runs a program briefly at a high request rate. Returns `None` if this machine cannot run it.
-fn ran(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig)) -> Option<FinishedRun> {
+/// Runs a program briefly at a high request rate.
+fn ran(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig)) -> FinishedRun {
     let workload: Workload = workload.parse().unwrap();
-    let (program, arguments) = program(words)?;
+    let (program, arguments) = program(words);
     let mut plan = RunConfig::new(workload, program).with_node_count(nodes);
     plan.arguments = arguments.into_iter().map(Into::into).collect();
     (plan.rate, plan.time, plan.rest) = (150.0, Duration::from_millis(1200), Duration::from_millis(600));
@@ -90,7 +82,7 @@ fn ran(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig))
     let mut file = Vec::new();
     ran.write_run_as_json_lines(&mut file).unwrap();
     assert!(file.starts_with(b"{\"potholes\":\"history\""));
-    Some(ran)
+    ran
 }
 
 /// Formats the report for an assertion message.
@@ -99,9 +91,9 @@ fn told(ran: &FinishedRun) -> String {
 }
 
 /// Asserts that a program passes a workload.
-fn passes(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig)) -> Option<FinishedRun> {
-    let ran = ran(workload, nodes, words, change)?;
+fn passes(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig)) -> FinishedRun {
+    let ran = ran(workload, nodes, words, change);
     assert_eq!(ran.report.overall_verdict(), OverallVerdict::GuaranteesHeld, "{words}: {}", told(&ran));
     assert!(ran.report.operations.ok > 20, "{words}: {}", told(&ran));
-    Some(ran)
+    ran
 }

@@ -17,12 +17,7 @@ fn shorten(plan: &mut RunConfig) {
 }
 
 /// Like [`ran`], but for half as long.
-fn short_run(
-    workload: &str,
-    nodes: u16,
-    words: &str,
-    change: impl Fn(&mut RunConfig),
-) -> Option<FinishedRun> {
+fn short_run(workload: &str, nodes: u16, words: &str, change: impl Fn(&mut RunConfig)) -> FinishedRun {
     ran(workload, nodes, words, |plan| {
         shorten(plan);
         change(plan);
@@ -54,10 +49,11 @@ fn saved_bodies(run: &FinishedRun, message_type: &str) -> Vec<Value> {
     messages.map(|line| serde_json::from_str(line["body"].as_str().unwrap()).unwrap()).collect()
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_short_run_is_partitioned_and_the_proof_names_the_node_and_the_partition() {
     let partition = |plan: &mut RunConfig| plan.faults = vec![FaultKind::Partition];
-    let Some(run) = short_run("broadcast", 3, "broadcast.py once", partition) else { return };
+    let run = short_run("broadcast", 3, "broadcast.py once", partition);
     let report = failure_report(&run);
     assert!(run.history.lines().next().unwrap().contains(":f :start-partition"));
     let fault = &report["faults"][0];
@@ -77,53 +73,53 @@ fn a_short_run_is_partitioned_and_the_proof_names_the_node_and_the_partition() {
     );
 }
 
+#[testkit::needs("perl")]
 #[test]
 fn the_seed_determines_the_partitions() {
     let partitions = |seed: u64| {
         let run = short_run("unique-ids", 5, "ids.pl", |plan| {
             (plan.faults, plan.seed) = (vec![FaultKind::Partition], seed);
             (plan.interval, plan.time) = (Duration::from_millis(10), Duration::from_millis(400));
-        })?;
+        });
         let report = run.to_json();
         assert_eq!(report["seed"], seed);
-        Some([0, 1, 2, 3].map(|index| report["faults"][index]["description"].as_str().unwrap().to_owned()))
+        [0, 1, 2, 3].map(|index| report["faults"][index]["description"].as_str().unwrap().to_owned())
     };
-    let Some(first) = partitions(7) else { return };
-    assert_eq!(partitions(7).unwrap(), first);
-    assert_ne!(partitions(8).unwrap(), first);
+    let first = partitions(7);
+    assert_eq!(partitions(7), first);
+    assert_ne!(partitions(8), first);
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn every_kind_of_request_must_succeed_once() {
-    let Some(run) = short_run("lin-kv", 1, "alone.py reject-writes", |_| {}) else { return };
+    let run = short_run("lin-kv", 1, "alone.py reject-writes", |_| {});
     assert_lists(&failure_report(&run)["findings"], "unavailable", "no write request succeeded");
     let results = run.report.to_results_edn();
     assert!(results.starts_with("{:stats {:valid? false") && results.contains(":errors [\"no "), "{results}");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_compare_and_set_must_not_create_a_key() {
-    let Some(run) = short_run("lin-kv", 1, "alone.py cas-creates", |plan| plan.rate = 1_000.0) else {
-        return;
-    };
+    let run = short_run("lin-kv", 1, "alone.py cas-creates", |plan| plan.rate = 1_000.0);
     let claim = &failure_report(&run)["claims"][0];
     assert_eq!((&claim["guarantee"], &claim["holds"]), (&json!("linearizable"), &json!(false)));
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn committed_offsets_are_listed_throughout_a_run() {
-    let Some(run) = short_run("kafka", 1, "alone.py list-crashes", |plan| plan.time *= 10) else { return };
+    let run = short_run("kafka", 1, "alone.py list-crashes", |plan| plan.time *= 10);
     assert_lists(&failure_report(&run)["findings"], "exit", "exited unexpectedly");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn kafka_clients_behave_like_maelstroms() {
     // With this many clients, one of them restarts every 0.3 s on average.
-    let Some(run) =
-        passes("kafka", 1, "alone.py null-poll", |plan| (plan.clients, plan.rest) = (100, Duration::ZERO))
-    else {
-        return;
-    };
+    let run =
+        passes("kafka", 1, "alone.py null-poll", |plan| (plan.clients, plan.rest) = (100, Duration::ZERO));
     let report = run.to_json();
     let sends = saved_bodies(&run, "send");
     let logs: BTreeSet<&str> = sends.iter().map(|send| send["key"].as_str().unwrap()).collect();
@@ -139,24 +135,27 @@ fn kafka_clients_behave_like_maelstroms() {
     assert_eq!(messages.per_operation, messages.sent as f64 / operations as f64);
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn duplicates_in_a_read_are_only_noted() {
-    let Some(run) = passes("broadcast", 1, "alone.py duplicates broadcast", shorten) else { return };
+    let run = passes("broadcast", 1, "alone.py duplicates broadcast", shorten);
     assert_lists(&run.to_json()["notes"], "duplicate", "more than once in a read");
 }
 
+#[testkit::needs("bash")]
 #[test]
 fn every_init_has_message_id_one() {
-    let Some(run) = passes("echo", 3, "echo.sh", shorten) else { return };
+    let run = passes("echo", 3, "echo.sh", shorten);
     let ids: Vec<Value> = saved_bodies(&run, "init").iter().map(|init| init["msg_id"].clone()).collect();
     assert_eq!(ids, [1, 1, 1]);
     assert!(run.report.to_results_edn().contains(":workload {:valid? true}"));
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_counter_without_a_final_read_is_undecided() {
     let partition = |plan: &mut RunConfig| plan.faults = vec![FaultKind::Partition];
-    let Some(run) = short_run("g-counter", 2, "alone.py no-reads", partition) else { return };
+    let run = short_run("g-counter", 2, "alone.py no-reads", partition);
     let report = run.to_json();
     assert_ne!(run.report.overall_verdict(), OverallVerdict::GuaranteesHeld, "{report}");
     assert!(report["claims"].as_array().unwrap().iter().all(|claim| claim["holds"].is_null()), "{report}");
@@ -167,6 +166,7 @@ fn a_counter_without_a_final_read_is_undecided() {
     assert_eq!(saved.asked, [Guarantee::Convergent]);
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_faulty_init_ok_is_diagnosed() {
     std::thread::scope(|scope| {
@@ -176,43 +176,40 @@ fn a_faulty_init_ok_is_diagnosed() {
             ("no-flush", "hang", "Flush standard output"),
         ] {
             scope.spawn(move || {
-                let Some(run) = short_run("echo", 1, &format!("bad.py {mistake}"), |_| {}) else { return };
+                let run = short_run("echo", 1, &format!("bad.py {mistake}"), |_| {});
                 assert_lists(&failure_report(&run)["findings"], kind, advice);
             });
         }
     });
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_long_log_keeps_both_ends_and_marks_the_gap() {
-    let Some(run) = passes("echo", 1, "bad.py chatty", shorten) else { return };
+    let run = passes("echo", 1, "bad.py chatty", shorten);
     assert_lists(&run.to_json()["notes"], "log", "missing from the middle of its log");
     let lines: Vec<&str> = run.said[0].1.iter().map(|(_, line)| line.as_str()).collect();
     assert!(lines[0].starts_with("0 x") && lines[lines.len() - 1].starts_with("1999 x"));
     assert!(lines.contains(&format!("[Potholes omitted {} lines here]", 2_001 - lines.len()).as_str()));
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn omitted_messages_and_a_missed_rate_are_noted() {
-    let Some(run) =
-        short_run("echo", 1, "alone.py slow", |plan| (plan.rate, plan.limits.messages) = (300.0, 2))
-    else {
-        return;
-    };
+    let run = short_run("echo", 1, "alone.py slow", |plan| (plan.rate, plan.limits.messages) = (300.0, 2));
     let notes = &run.to_json()["notes"];
     assert_lists(notes, "rate", "requests per second instead of 300");
     assert_lists(notes, "log", "the saved run has 2 of the");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn models_without_a_guarantee_are_checked() {
     for (mistake, model, holds) in
         [("right", Model::CursorStability, true), ("stale", Model::StrongSnapshotIsolation, false)]
     {
         let weakest = |plan: &mut RunConfig| plan.levels = vec![Guarantee::ReadUncommitted];
-        let Some(mut run) = short_run("txn-list-append", 1, &format!("alone.py {mistake}"), weakest) else {
-            return;
-        };
+        let mut run = short_run("txn-list-append", 1, &format!("alone.py {mistake}"), weakest);
         run.check_models_lacking_equivalent_guarantee(&[model], &AtomicBool::new(false));
         let report = run.to_json();
         assert!(

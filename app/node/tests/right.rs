@@ -14,6 +14,7 @@ use workload::Workload;
 
 use super::passes;
 
+#[testkit::needs("python3")]
 #[test]
 fn one_node_can_do_everything() {
     std::thread::scope(|all| {
@@ -30,31 +31,36 @@ fn one_node_can_do_everything() {
     });
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_register_that_nobody_wrote_may_be_read_as_zero() {
-    let Some(ran) = passes("txn-rw-register", 1, "alone.py zero", |_| {}) else { return };
+    let ran = passes("txn-rw-register", 1, "alone.py zero", |_| {});
     assert!(ran.report.notes[0].sentence.starts_with("returned 0 for a key that had never been written"));
     assert!(!ran.history.contains("[:r 0 0]"), "{}", ran.history);
 }
 
+#[testkit::needs("bash")]
 #[test]
 fn an_echo_in_bash() {
     passes("echo", 2, "echo.sh", |_| {});
 }
 
+#[testkit::needs("cc")]
 #[test]
 fn an_echo_in_c() {
     passes("echo", 2, "echo.c", |_| {});
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_slow_starting_node_receives_init_first() {
     passes("echo", 3, "early.py", |_| {});
 }
 
+#[testkit::needs("bash")]
 #[test]
 fn messages_can_be_overheard() {
-    let Some((program, _)) = super::program("echo.sh") else { return };
+    let (program, _) = super::program("echo.sh");
     let mut plan = RunConfig::new(Workload::Echo, program).with_node_count(1);
     (plan.rate, plan.time) = (100.0, Duration::from_millis(300));
     plan.overhears = MessageTracingOptions { sent: true, received: true };
@@ -71,6 +77,7 @@ fn messages_can_be_overheard() {
     assert_eq!(sent[0]["body"]["type"], "init");
 }
 
+#[testkit::needs("perl")]
 #[test]
 fn unique_ids_in_perl_under_partitions() {
     passes("unique-ids", 3, "ids.pl", |plan| {
@@ -79,6 +86,7 @@ fn unique_ids_in_perl_under_partitions() {
     });
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_broadcast_in_python_under_partitions_latency_and_loss() {
     let ran = passes("broadcast", 5, "broadcast.py", |plan| {
@@ -89,7 +97,6 @@ fn a_broadcast_in_python_under_partitions_latency_and_loss() {
         };
         (plan.loss, plan.rate) = (0.1, 60.0);
     });
-    let Some(ran) = ran else { return };
     let elements = ran.report.elements.unwrap();
     assert!(elements.stable > 10 && elements.lost == 0, "{elements:?}");
     assert!(elements.stable_latency_ms.unwrap().max >= 10.0, "it takes time to tell all: {elements:?}");
@@ -104,10 +111,10 @@ fn a_broadcast_in_python_under_partitions_latency_and_loss() {
     assert!(read.messages.iter().any(|one| one.lost.as_deref() == Some("lost")));
 }
 
+#[testkit::needs("node")]
 #[test]
 fn a_store_in_javascript_over_a_service() {
     let ran = passes("lin-kv", 3, "kv.js", |plan| plan.latency.mean = Duration::from_millis(2));
-    let Some(ran) = ran else { return };
     let read = &ran.report.functions["read"];
     assert!(read.latency_ms.unwrap().min >= 4.0, "there and back: {read:?}");
     // The history is self-describing, so importing it needs no options.
@@ -119,6 +126,7 @@ fn a_store_in_javascript_over_a_service() {
     );
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_store_that_one_node_keeps_for_all() {
     passes("lin-kv", 3, "leader.py", |_| {});
@@ -129,20 +137,21 @@ fn a_counter_in_rust_over_a_service_that_is_behind() {
     passes("g-counter", 3, "counter", |_| {});
 }
 
+#[testkit::needs("node")]
 #[test]
 fn nodes_that_are_killed_come_back() {
     let ran = passes("lin-kv", 3, "kv.js", |plan| {
         (plan.faults, plan.interval) = (vec![FaultKind::Kill], Duration::from_millis(300));
         plan.limits.answer = Some(Duration::from_millis(300));
     });
-    let Some(ran) = ran else { return };
     assert!(ran.history.contains(":f :kill") && ran.history.contains(":f :start"), "{}", ran.history);
     assert!(ran.report.findings.is_empty());
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn the_saved_files_of_a_counter_get_the_verdict_of_its_run() {
-    let Some(ran) = passes("pn-counter", 1, "alone.py", |_| {}) else { return };
+    let ran = passes("pn-counter", 1, "alone.py", |_| {});
     for name in ["run", "history.edn", "history.json", "history.jsonl"] {
         let mut file = Vec::new();
         if name == "run" {

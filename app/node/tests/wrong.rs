@@ -18,6 +18,7 @@ fn broken(ran: &FinishedRun) -> (&'static str, &str) {
     (claim.guarantee.name(), &claim.evidence.as_ref().unwrap().sentence)
 }
 
+#[testkit::needs("python3", "node", "perl")]
 #[test]
 fn mistakes_in_answers_are_proved() {
     std::thread::scope(|all| {
@@ -37,7 +38,7 @@ fn mistakes_in_answers_are_proved() {
             all.spawn(move || {
                 // Final reads for lost messages repeat until the client timeout, so keep it short.
                 let waits = |plan: &mut RunConfig| plan.limits.answer = Some(Duration::from_secs(2));
-                let Some(ran) = ran(workload, nodes, words, waits) else { return };
+                let ran = ran(workload, nodes, words, waits);
                 let (guarantee, sentence) = broken(&ran);
                 assert!(expected.split(' ').any(|one| one == guarantee), "{words}: {guarantee}, {sentence}");
                 assert!(!sentence.is_empty());
@@ -46,13 +47,14 @@ fn mistakes_in_answers_are_proved() {
     });
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn kafka_responses_are_checked_against_their_requests() {
     for (mistake, reason) in
         [("rewind", "but n0 returned offset 0"), ("overcommit", "no client committed that offset")]
     {
         let waits = |plan: &mut RunConfig| plan.limits.answer = Some(Duration::from_secs(2));
-        let Some(ran) = ran("kafka", 1, &format!("alone.py {mistake}"), waits) else { return };
+        let ran = ran("kafka", 1, &format!("alone.py {mistake}"), waits);
         assert_eq!(ran.report.overall_verdict(), OverallVerdict::Violated);
         let findings = ran.report.findings.iter().filter(|finding| finding.sentence.contains(reason));
         assert_eq!(findings.count(), 1, "{}", told(&ran));
@@ -60,28 +62,30 @@ fn kafka_responses_are_checked_against_their_requests() {
 }
 
 /// The nodes share nothing, so the only client's node has every element and the other has none.
+#[testkit::needs("python3")]
 #[test]
 fn final_reads_reach_a_node_that_has_no_client() {
-    let Some(ran) = ran("g-set", 2, "alone.py right set", |plan| plan.clients = 1) else { return };
+    let ran = ran("g-set", 2, "alone.py right set", |plan| plan.clients = 1);
     assert_eq!(broken(&ran).0, "no-lost-write");
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_broadcast_without_retries_loses_values() {
     let ran = ran("broadcast", 5, "broadcast.py once", |plan| plan.loss = 0.2);
-    let Some(ran) = ran else { return };
     assert_eq!(broken(&ran).0, "no-lost-write");
     assert!(ran.report.elements.unwrap().lost > 0);
 }
 
 /// Returns the first finding about a misbehaving program: its kind, node, sentence and line.
-fn found(does: &str, change: impl Fn(&mut RunConfig)) -> Option<(&'static str, String, String, String)> {
-    let ran = ran("echo", 2, &format!("bad.py {does}"), change)?;
+fn found(does: &str, change: impl Fn(&mut RunConfig)) -> (&'static str, String, String, String) {
+    let ran = ran("echo", 2, &format!("bad.py {does}"), change);
     assert_eq!(ran.report.overall_verdict(), OverallVerdict::Violated, "{does}: {}", told(&ran));
     let first = ran.report.findings.first().unwrap_or_else(|| panic!("{does}: {}", told(&ran))).clone();
-    Some((first.kind, first.node.unwrap_or_default(), first.sentence, first.line.unwrap_or_default()))
+    (first.kind, first.node.unwrap_or_default(), first.sentence, first.line.unwrap_or_default())
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn misbehaviour_is_reported_with_node_and_line() {
     std::thread::scope(|all| {
@@ -106,7 +110,7 @@ fn misbehaviour_is_reported_with_node_and_line() {
                         _ => {}
                     }
                 };
-                let Some(told) = found(does, change) else { return };
+                let told = found(does, change);
                 assert_eq!(told.0, kind, "{does}: {told:?}");
                 assert!(
                     told.1.starts_with('n') && told.2.contains(sentence) && told.3.contains(line),
@@ -117,9 +121,10 @@ fn misbehaviour_is_reported_with_node_and_line() {
     });
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn oddities_are_noted_without_failing() {
-    let Some(ran) = ran("echo", 2, "bad.py twice", |_| {}) else { return };
+    let ran = ran("echo", 2, "bad.py twice", |_| {});
     assert_eq!(ran.report.overall_verdict(), OverallVerdict::GuaranteesHeld, "{}", told(&ran));
     let note = &ran.report.notes[0];
     assert!(
@@ -129,14 +134,15 @@ fn oddities_are_noted_without_failing() {
     );
     assert!(note.node.is_some() && note.line.as_ref().unwrap().contains("echo_ok"), "{}", told(&ran));
     let waits = |plan: &mut RunConfig| plan.limits.answer = Some(Duration::from_millis(300));
-    let Some(ran) = super::ran("echo", 1, "bad.py late", waits) else { return };
+    let ran = super::ran("echo", 1, "bad.py late", waits);
     assert!(ran.report.notes[0].sentence.contains("after the client had timed out"), "{}", told(&ran));
 }
 
 #[cfg(target_os = "linux")]
+#[testkit::needs("python3")]
 #[test]
 fn daemons_are_killed_with_their_programs() {
-    let Some(ran) = ran("echo", 2, "bad.py fork", |_| {}) else { return };
+    let ran = ran("echo", 2, "bad.py fork", |_| {});
     let lines = ran.said.iter().flat_map(|(_, lines)| lines);
     let daemons: Vec<&str> = lines.filter_map(|(_, line)| line.strip_prefix("daemon ")).collect();
     assert_eq!(daemons.len(), 2, "{}", told(&ran));
@@ -148,17 +154,19 @@ fn daemons_are_killed_with_their_programs() {
     assert!(ran.report.notes[0].sentence.contains("left 2 processes running"), "{}", told(&ran));
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn two_leaders_in_one_term_are_reported() {
-    let Some(ran) = ran("election", 2, "alone.py split", |_| {}) else { return };
+    let ran = ran("election", 2, "alone.py split", |_| {});
     let finding = &ran.report.findings[0];
     assert!(finding.sentence.contains("as the leader of term 1, but n"), "{}", told(&ran));
 }
 
+#[testkit::needs("python3")]
 #[test]
 fn a_node_that_hangs_leaves_requests_unanswered() {
     let waits = |plan: &mut RunConfig| plan.limits.answer = Some(Duration::from_secs(1));
-    let Some(ran) = ran("echo", 2, "bad.py hang", waits) else { return };
+    let ran = ran("echo", 2, "bad.py hang", waits);
     let finding = &ran.report.findings[0];
     assert!(finding.kind == "unavailable" && finding.sentence.contains("did not succeed"), "{}", told(&ran));
     assert!(ran.report.functions["echo"].failed > 0);
@@ -186,9 +194,10 @@ fn what_cannot_be_run_is_refused() {
     assert!(refused("sh", &|plan| plan.nodes = Vec::new()).to_string().contains("1 to 200 nodes"));
 }
 
+#[testkit::needs("bash")]
 #[test]
 fn an_interrupted_run_stops_and_reports_what_it_has() {
-    let Some((path, _)) = super::program("echo.sh") else { return };
+    let (path, _) = super::program("echo.sh");
     let mut plan = RunConfig::new(Workload::Echo, path).with_node_count(1);
     (plan.rate, plan.time) = (100.0, Duration::from_secs(60));
     plan.overhears = MessageTracingOptions { sent: false, received: true };

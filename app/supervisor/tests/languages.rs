@@ -23,91 +23,76 @@ fn assert_repeatable(launch: &LaunchConfig, seeds: u64) {
     }
 }
 
+#[testkit::needs(deep, "go")]
 #[test]
 fn go_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        assert_repeatable(&LaunchConfig::new(toolchains::go_broadcast("reliable"), 0), 20);
-    }
+    assert_repeatable(&LaunchConfig::new(toolchains::go_broadcast("reliable"), 0), 20);
 }
 
+#[testkit::needs(deep, "go")]
 #[test]
 fn go_is_repeatable_with_several_processors_or_constant_garbage_collection() {
-    if testkit::is_deep_test_run() {
-        for (name, value) in [("GOMAXPROCS", "4"), ("GOGC", "1")] {
-            let env = vec![(name.into(), value.into())];
-            assert_repeatable(
-                &LaunchConfig { env, ..LaunchConfig::new(toolchains::go_broadcast("reliable"), 0) },
-                3,
-            );
-        }
+    for (name, value) in [("GOMAXPROCS", "4"), ("GOGC", "1")] {
+        let env = vec![(name.into(), value.into())];
+        assert_repeatable(
+            &LaunchConfig { env, ..LaunchConfig::new(toolchains::go_broadcast("reliable"), 0) },
+            3,
+        );
     }
 }
 
+#[testkit::needs(deep, "go")]
 #[test]
 fn five_go_nodes_lose_values_only_without_acknowledgements() {
-    if testkit::is_deep_test_run() {
-        let missing = |variant, seconds| {
-            cluster::run(&LaunchConfig::new(toolchains::go_broadcast(variant), 1), 5, seconds).missing
-        };
-        assert_eq!(missing("reliable", 30), [0; 5]);
-        assert!(missing("lossy", 2).iter().any(|&count| count > 0));
-    }
+    let missing = |variant, seconds| {
+        cluster::run(&LaunchConfig::new(toolchains::go_broadcast(variant), 1), 5, seconds).missing
+    };
+    assert_eq!(missing("reliable", 30), [0; 5]);
+    assert!(missing("lossy", 2).iter().any(|&count| count > 0));
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn tokio_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        assert_repeatable(&LaunchConfig::new(toolchains::rust_broadcast(), 0), 20);
-    }
+    assert_repeatable(&LaunchConfig::new(toolchains::rust_broadcast(), 0), 20);
 }
 
+#[testkit::needs(deep, "python3")]
 #[test]
 fn python_threads_are_repeatable() {
-    if testkit::is_deep_test_run() {
-        assert_repeatable(
-            &LaunchConfig::new(toolchains::sample("python-broadcast/with_threads.py"), 0),
-            seeds(),
-        );
-    }
+    assert_repeatable(&LaunchConfig::new(toolchains::sample("python-broadcast/with_threads.py"), 0), seeds());
 }
 
+#[testkit::needs(deep, "python3")]
 #[test]
 fn python_asyncio_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        assert_repeatable(
-            &LaunchConfig::new(toolchains::sample("python-broadcast/with_asyncio.py"), 0),
-            seeds(),
-        );
-    }
+    assert_repeatable(&LaunchConfig::new(toolchains::sample("python-broadcast/with_asyncio.py"), 0), seeds());
 }
 
+#[testkit::needs(deep, "node")]
 #[test]
 fn node_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        assert_repeatable(&LaunchConfig::new(toolchains::sample("node-broadcast/broadcast.js"), 0), seeds());
-    }
+    assert_repeatable(&LaunchConfig::new(toolchains::sample("node-broadcast/broadcast.js"), 0), seeds());
 }
 
+#[testkit::needs(deep, "javac")]
 #[test]
 fn java_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        let args = vec!["-cp".into(), toolchains::java_broadcast().into(), "Broadcast".into()];
-        assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new("java", 0) }, seeds());
-    }
+    let args = vec!["-cp".into(), toolchains::java_broadcast().into(), "Broadcast".into()];
+    assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new("java", 0) }, seeds());
 }
 
+#[testkit::needs(deep, "go")]
 #[test]
 fn a_wrapper_script_with_a_pipeline_is_repeatable() {
-    if testkit::is_deep_test_run() {
-        let script = toolchains::scratch("wrapper.sh");
-        let text = "#!/usr/bin/env bash\n\
+    let script = toolchains::scratch("wrapper.sh");
+    let text = "#!/usr/bin/env bash\n\
                     cd \"$(dirname \"$1\")\" && sleep 0.01 && echo \"$$ $RANDOM $(date +%N)\" >/dev/stderr\n\
                     cat | ./reliable | tee /dev/null\n";
-        std::fs::write(&script, text).unwrap();
-        std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
-        let args = vec![toolchains::go_broadcast("reliable").into()];
-        assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new(script, 0) }, 3);
-    }
+    std::fs::write(&script, text).unwrap();
+    std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let args = vec![toolchains::go_broadcast("reliable").into()];
+    assert_repeatable(&LaunchConfig { args, ..LaunchConfig::new(script, 0) }, 3);
 }
 
 /// The number of seeds for the runtimes that are slow to start. `SUPERVISOR_SEEDS` overrides it.

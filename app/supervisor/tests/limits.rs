@@ -11,11 +11,9 @@ use crate::cluster::clocks;
 use crate::syscalls::{probe, run};
 use crate::toolchains;
 
+#[testkit::needs(deep, "cc")]
 #[test]
 fn each_limit_names_its_cause() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let limits = ProcessLimits {
         max_spin_time: Duration::from_millis(200),
         max_syscalls_per_step: 5_000,
@@ -41,31 +39,27 @@ fn each_limit_names_its_cause() {
     }
 }
 
+#[testkit::needs(deep, "cc")]
 #[test]
 fn runaway_memory_is_stopped() {
-    if testkit::is_deep_test_run() {
-        let limits = ProcessLimits { max_memory_bytes: 16 << 20, ..ProcessLimits::default() };
-        let error = run(&LaunchConfig { limits, ..probe("hoard_memory", 1) }, None).unwrap_err().to_string();
-        assert!(error.contains("more than 16 MiB of memory"), "{error}");
-    }
+    let limits = ProcessLimits { max_memory_bytes: 16 << 20, ..ProcessLimits::default() };
+    let error = run(&LaunchConfig { limits, ..probe("hoard_memory", 1) }, None).unwrap_err().to_string();
+    assert!(error.contains("more than 16 MiB of memory"), "{error}");
 }
 
+#[testkit::needs(deep, "cc")]
 #[test]
 fn unread_input_is_bounded_and_the_error_persists() {
-    if testkit::is_deep_test_run() {
-        let mut process = Process::spawn(&probe("daemonize", 1)).unwrap();
-        let line = "x".repeat(8 << 20);
-        let error = (0..10).find_map(|_| process.step(clocks(0), Some(&line)).err()).unwrap();
-        assert!(matches!(error, Error::StdinBacklogFull { .. }), "{error}");
-        assert_eq!(process.step(clocks(0), None), Err(error));
-    }
+    let mut process = Process::spawn(&probe("daemonize", 1)).unwrap();
+    let line = "x".repeat(8 << 20);
+    let error = (0..10).find_map(|_| process.step(clocks(0), Some(&line)).err()).unwrap();
+    assert!(matches!(error, Error::StdinBacklogFull { .. }), "{error}");
+    assert_eq!(process.step(clocks(0), None), Err(error));
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn a_program_that_cannot_start_says_why() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     assert_eq!(supervisor::check_platform_support(), Ok(()));
     let file = |name, text, mode| {
         let path = toolchains::scratch(name);
@@ -88,11 +82,12 @@ fn a_program_that_cannot_start_says_why() {
 }
 
 /// A process cannot have two tracers, so under `strace -f` the supervisor is refused, as it is where ptrace is forbidden.
+#[testkit::needs(deep, "strace")]
 #[test]
 fn a_refusal_of_ptrace_offers_real_time() {
     if std::env::var_os("REPORT_AVAILABILITY").is_some() {
         eprintln!("{}", supervisor::check_platform_support().unwrap_err());
-    } else if testkit::is_deep_test_run() {
+    } else {
         let mut strace = Command::new("strace");
         strace.args(["-f", "-o", "/dev/null"]).arg(std::env::current_exe().unwrap());
         strace.args(["--nocapture", "a_refusal_of_ptrace"]).env("REPORT_AVAILABILITY", "1");
@@ -118,25 +113,25 @@ fn count_processes(marker: &str) -> usize {
     commands.filter(|command| command.ends_with(format!("{marker}\0").as_bytes())).count()
 }
 
+#[testkit::needs(deep, "cc")]
 #[test]
 fn dropping_a_process_kills_its_descendants() {
-    if testkit::is_deep_test_run() {
-        let marker = format!("dropped-{}", std::process::id());
-        let process = start_daemon(&marker);
-        assert_eq!(count_processes(&marker), 2);
-        drop(process);
-        assert_eq!(count_processes(&marker), 0);
-    }
+    let marker = format!("dropped-{}", std::process::id());
+    let process = start_daemon(&marker);
+    assert_eq!(count_processes(&marker), 2);
+    drop(process);
+    assert_eq!(count_processes(&marker), 0);
 }
 
 /// The test runs itself again as the supervisor that gets killed.
+#[testkit::needs(deep, "cc")]
 #[test]
 fn killing_the_supervisor_kills_the_program() {
     if let Ok(marker) = std::env::var("DAEMON_MARKER") {
         let _process = start_daemon(&marker);
         eprintln!("started");
         std::io::stdin().read_line(&mut String::new()).unwrap();
-    } else if testkit::is_deep_test_run() {
+    } else {
         let marker = format!("orphaned-{}", std::process::id());
         let mut command = Command::new(std::env::current_exe().unwrap());
         command.args(["--nocapture", "killing_the_supervisor"]).env("DAEMON_MARKER", &marker);

@@ -68,12 +68,10 @@ fn each_promise_of_a_pothole_is_broken_and_made_small() {
 }
 
 /// A fault and its repair may have no effect together, although removing only one of them changes the run.
+#[testkit::needs(deep)]
 #[test]
 fn what_is_superfluous_only_together_is_taken_out_together() {
     // Two complete shrinks. At quick depth, the test above covers shrinking.
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let run = notebook(true);
     let goal = SearchGoal::parse(&run, "what-was-acknowledged-is-kept").unwrap();
     let (found, broken) = first(&CandidateRunGenerator::new(&run, goal), 200).unwrap();
@@ -113,12 +111,10 @@ fn what_cannot_be_broken_by_name_is_told() {
     assert!(error.contains("linearizable") && error.contains("what-was-acknowledged-is-kept"), "{error}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn a_chase_ends_with_the_same_run_in_slices_and_with_attempts_told_in_any_order() {
     // Three complete searches. At quick depth, the tests above cover finding, shrinking and the order of attempts.
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let mut whole = FailureSearch::new(&notebook(true), SearchGoal::AnyViolation);
     while !whole.advance_and_check_done(u64::MAX) {}
     let mut sliced = FailureSearch::new(&notebook(true), SearchGoal::AnyViolation);

@@ -151,11 +151,9 @@ fn computed_figures_are_within_their_stated_tolerance() {
 }
 
 /// Fewer runs than a figure asks for are too noisy for its tolerance, so this test has no quick version.
+#[testkit::needs(deep)]
 #[test]
 fn figures_of_many_runs_are_within_their_stated_tolerance() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     for (lab, figure) in
         all_figures().filter(|(_, figure)| !matches!(figure.ours, FigureReproductionMethod::Computed { .. }))
     {

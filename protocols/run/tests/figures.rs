@@ -58,12 +58,10 @@ fn assert_near_paper(curves: &[SimulatedCurve], name: &str, mean: f64, median: f
 }
 
 /// The top half of Figure 16 in the extended Raft paper. The means are calculated from the same points.
+#[testkit::needs(deep)]
 #[test]
 fn randomness_ends_elections_as_in_the_paper() {
     // At quick depth, the next test compares the other half of this figure.
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let (lab, figure) = figure("raft", "election-randomness");
     let curves = compute(lab, figure, Some(150));
     let mean = |name| spread(&curves, name).mean().unwrap();
@@ -135,12 +133,10 @@ fn the_election_scenario_matches_the_paper() {
 }
 
 /// As in ZooKeeper, each additional server raises read throughput and lowers write throughput.
+#[testkit::needs(deep)]
 #[test]
 fn servers_add_reads_and_cost_writes_as_in_zookeeper() {
     // Every point needs a saturated cluster, so this figure has no small version.
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let (lab, figure) = figure("scale", "servers");
     let curves = compute(lab, figure, None);
     let at = |name: &str, servers: f64| {

@@ -106,11 +106,9 @@ fn figure_8_is_proved_by_a_script_in_the_other_raft() {
     );
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn the_search_finds_and_shrinks_figure_8() {
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let mut chase = search(&other_raft_with_figure_8_bug(), BUDGET);
     assert!(chase.try_start_shrinking());
     while !chase.advance_and_check_done(u64::MAX) {}

@@ -1,11 +1,14 @@
 //! The switch between the two depths of testing. Every crate's tests depend on this crate.
 //!
 //! At quick depth, the default, every kind of check runs on a few seeds, cases or sizes. `POTHOLES_DEPTH=deep` runs the same
-//! tests on all of them; `cargo deep` sets that variable and optimises the build.
+//! tests on all of them; `cargo deep` sets that variable and optimises the build. A test that runs only at full depth, or
+//! needs another program, says so with [`macro@needs`].
 //!
 //! This crate's manifest has a second job: it makes every `cargo test -p CRATE` use the same features of shared dependencies.
 
 use std::ffi::OsStr;
+
+pub use test_needs::needs;
 
 /// The environment variable that selects the depth.
 const TEST_DEPTH_ENV_VAR: &str = "POTHOLES_DEPTH";

@@ -75,12 +75,10 @@ fn lost_write() -> Playback {
     playback
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn failure_probability_rises_towards_the_violation() {
     // This simulates hundreds of futures. At quick depth, the UI's tests compute a few.
-    if !testkit::is_deep_test_run() {
-        return;
-    }
     let playback = lost_write();
     let (goal, broken, _) = failure_forecast::first_violation(&playback).unwrap();
     let plan = ForecastSamplingPlan::new(&playback, 24).unwrap();

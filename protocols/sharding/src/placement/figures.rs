@@ -226,12 +226,10 @@ mod tests {
         assert!(bounded.0 < 70.0 && bounded.1 > 0.0, "{bounded:?}");
     }
 
+    #[testkit::needs(deep)]
     #[test]
     fn overprovisioning_matches_the_maglev_paper() {
         // At quick depth, the other tests here measure balance on smaller clusters.
-        if !testkit::is_deep_test_run() {
-            return;
-        }
         let ours = ours("over-provision");
         let (maglev, rendezvous) = (at(&ours, 0, 0.0), at(&ours, 0, 1.0));
         assert!((0.5..1.0).contains(&maglev), "{maglev}");
