@@ -412,6 +412,15 @@ impl HistoryCheck {
         })
     }
 
+    /// Whether `guarantee` can be checked on this history at all.
+    #[doc(hidden)]
+    pub fn can_check(history: &ImportedHistory, guarantee: Guarantee) -> bool {
+        match history.model.is_transactional() {
+            true => TRANSACTION_GUARANTEES.contains(&guarantee),
+            false => validate_guarantee_applies(guarantee, history).is_ok(),
+        }
+    }
+
     /// The history being checked.
     pub fn imported_history(&self) -> &ImportedHistory {
         &self.imported_history

@@ -45,6 +45,9 @@ use crate::proof::Explains;
 use crate::value::Values;
 use deferred::DeferredGuaranteeCheck;
 
+/// A limited search gets at least the steps of a history with this many events.
+const MIN_EVENTS_CREDITED: usize = 1_000;
+
 /// Whether `guarantee` is decided by the linearizability search for `model`. For list and register transactions, strict
 /// serializability is decided from the dependency graph instead, because every transaction with an unknown outcome would slow the
 /// search down.
@@ -74,6 +77,9 @@ pub struct LiveCheckers {
     /// The number of events at the last call to [`Self::advance`]. If it has not changed by the next call, the run is idle.
     event_count_at_last_advance: usize,
     needs_event_timestamps: bool,
+    /// The steps that the linearizability search may take per event of the history, if they are limited.
+    search_steps_per_event: Option<u64>,
+    search_steps_taken: u64,
 }
 
 impl LiveCheckers {
@@ -113,7 +119,26 @@ impl LiveCheckers {
             history_event_positions: Vec::new(),
             event_count_at_last_advance: 0,
             needs_event_timestamps: options.times.has_timestamps(),
+            search_steps_per_event: None,
+            search_steps_taken: 0,
         })
+    }
+
+    /// Limits the linearizability search, which can take exponential time, to this many steps per event of the history. It has no
+    /// effect if any of the `essential` guarantees depends on that search.
+    #[doc(hidden)]
+    pub fn limit_search(&mut self, steps_per_event: u64, essential: &[Guarantee]) {
+        let is_needed = |one: &Guarantee| {
+            uses_linearizability_search(self.model, *one) || self.deferred_check(*one).is_some()
+        };
+        self.search_steps_per_event = (!essential.iter().any(is_needed)).then_some(steps_per_event);
+    }
+
+    fn search_steps_left(&self) -> u64 {
+        // A short history, as in a lesson, is always worth deciding.
+        let events = self.history_event_positions.len().max(MIN_EVENTS_CREDITED) as u64;
+        self.search_steps_per_event
+            .map_or(u64::MAX, |steps| (steps * events).saturating_sub(self.search_steps_taken))
     }
 
     /// The history recorded so far.
@@ -176,7 +201,10 @@ impl LiveCheckers {
 
     /// Runs the unfinished checks for about `steps` units of search work. Returns how many of the steps were left unused.
     pub fn advance(&mut self, steps: u64) -> u64 {
-        let left = self.linearizability_monitor.advance_searches(steps);
+        let allowed = steps.min(self.search_steps_left());
+        let taken = allowed - self.linearizability_monitor.advance_searches(allowed);
+        self.search_steps_taken += taken;
+        let left = steps - taken;
         let is_idle =
             std::mem::replace(&mut self.event_count_at_last_advance, self.history_event_positions.len())
                 == self.history_event_positions.len();
@@ -223,8 +251,13 @@ impl LiveCheckers {
 
     /// The reason why a guarantee cannot be decided, if there is one.
     pub fn undecided_reason(&self, guarantee: Guarantee) -> Option<String> {
-        if uses_linearizability_search(self.model, guarantee) || !self.is_requested(guarantee) {
+        if !self.is_requested(guarantee) {
             return None;
+        }
+        if uses_linearizability_search(self.model, guarantee) {
+            let is_open = self.linearizability_monitor.verdict() == LinearizabilityVerdict::NotDecided;
+            let reason = "the search was cut short, because this guarantee is not offered; “potholes check” searches longer";
+            return (is_open && self.search_steps_left() == 0).then(|| reason.to_owned());
         }
         if let Some(later) = self.deferred_check(guarantee) {
             return later.undecided_reason().map(str::to_owned);

@@ -113,6 +113,9 @@ pub enum ReadErrorCause {
     /// A token is not a valid EDN or JSON value. The string shows the token.
     #[error("{0} is not a valid value")]
     BadValue(String),
+    /// A token starts or ends with a quotation mark that a word processor has curled. The string shows the token.
+    #[error("{0} has a typographic quotation mark. Strings need straight double quotes, as in \"milk\"")]
+    TypographicQuote(String),
     /// A string has a backslash followed by this character, which is not a known escape sequence.
     #[error("`\\{0}` is not a valid escape sequence")]
     BadEscape(char),

@@ -73,9 +73,6 @@ pub(crate) struct RawEvent<'t> {
     pub kafka_consumer_field: Option<ParsedValueRef<'t>>,
     /// Whether Jepsen marked the operation as final: it ran after the faults had healed and the cluster had settled.
     pub ran_after_faults_healed: bool,
-    /// The event's `potholes-asked` field, which lists the consistency guarantees that the history should satisfy. Potholes
-    /// writes it in formats that have no header line.
-    pub expected_guarantees: Option<ParsedValueRef<'t>>,
     pub jepsen_index: Option<i64>,
     pub timestamp_nanos: Option<i64>,
 }
@@ -132,7 +129,6 @@ impl<'t> RawEvent<'t> {
                 Some("final?" | "final") => {
                     event.ran_after_faults_healed = item.as_keyword_name() == Some("true")
                 }
-                Some("potholes-asked") => event.expected_guarantees = Some(item),
                 Some("index") => event.jepsen_index = item.as_int(),
                 Some("time") => event.timestamp_nanos = item.as_int(),
                 _ => {}

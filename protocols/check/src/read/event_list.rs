@@ -22,7 +22,10 @@ use super::transaction_text::override_initial_value;
 use super::transactions::{self, TransactionCollector};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
-use super::{HistoryReadOptions, IndependentKeysMode, NilReadMeaning};
+use super::{HistoryReadOptions, IndependentKeysMode, NilReadMeaning, TimeLimits};
+
+const NO_MODEL_MESSAGE: &str = "this history comes from a lab that has no history model, so there is nothing to check. The lab \
+                                checks its guarantees while it runs: see the output of “potholes run”";
 
 /// Accumulates the operations read so far, either as transactions or as single-object operations. The kind is chosen when the
 /// first client event is read.
@@ -40,6 +43,8 @@ pub(super) struct EventListReader<'o> {
     model_named_in_header: Option<DataModelName>,
     /// The consistency guarantees that the file says its history should satisfy. Empty if it lists none.
     expected_guarantees: Vec<Guarantee>,
+    /// The time limits that the header states.
+    limits: TimeLimits,
     /// What to assume about transactions: the initial value of keys, and which isolation levels require session order. The file's
     /// header may override the defaults.
     transaction_format_assumptions: HistoryFormatAssumptions,
@@ -68,6 +73,7 @@ pub(super) fn read_event_list(
     source: &mut ByteSource<'_>,
     format: Format,
     options: &HistoryReadOptions,
+    limits: &mut TimeLimits,
 ) -> Result<ImportedHistory, ReadError> {
     let dialect = match format {
         Format::Edn | Format::PorcupineEdn => InputSyntax::Edn,
@@ -80,6 +86,7 @@ pub(super) fn read_event_list(
             events.process_top_level_value(root, location)?;
         }
     }
+    *limits = events.limits;
     events.finish()
 }
 
@@ -90,6 +97,7 @@ impl<'o> EventListReader<'o> {
             options,
             model_named_in_header: None,
             expected_guarantees: Vec::new(),
+            limits: TimeLimits::default(),
             transaction_format_assumptions: override_initial_value(
                 HistoryFormatAssumptions::jepsen(),
                 options,
@@ -115,8 +123,11 @@ impl<'o> EventListReader<'o> {
         root: ParsedValueRef<'_>,
         location: LineColumn,
     ) -> Result<(), ReadError> {
-        if self.next_history_position == 0 && root.kind() == ParsedValueKind::Map && is_header_object(root) {
-            return self.read_header(root, location);
+        if self.next_history_position == 0 && root.kind() == ParsedValueKind::Map {
+            if is_header_object(root) {
+                return self.read_header(root, "", location);
+            }
+            self.read_header(root, "potholes-", location)?;
         }
         let is_message =
             |(name, _): (ParsedValueRef<'_>, ParsedValueRef<'_>)| name.as_keyword_name() == Some("message");
@@ -140,9 +151,6 @@ impl<'o> EventListReader<'o> {
             self.first_decreasing_timestamp_line.get_or_insert(event.line);
         }
         self.last_timestamp = event.timestamp_nanos.or(self.last_timestamp);
-        if let Some(asked) = event.expected_guarantees {
-            self.read_expected_guarantees(asked, location)?;
-        }
         let actor = match event.process {
             ProcessField::Nemesis => {
                 let name = self.interner.intern_text(event.function.unwrap_or("nemesis"));
@@ -193,9 +201,16 @@ impl<'o> EventListReader<'o> {
         }
     }
 
-    fn read_header(&mut self, root: ParsedValueRef<'_>, location: LineColumn) -> Result<(), ReadError> {
+    /// Reads the header's fields, whose names start with `prefix` in the formats that put them in the first event.
+    fn read_header(
+        &mut self,
+        root: ParsedValueRef<'_>,
+        prefix: &str,
+        location: LineColumn,
+    ) -> Result<(), ReadError> {
         for (name, item) in root.map_entries() {
-            match (name.as_keyword_name(), item.as_keyword_name()) {
+            match (name.as_keyword_name().and_then(|name| name.strip_prefix(prefix)), item.as_keyword_name())
+            {
                 (Some("model"), Some(model)) => {
                     let model = model.parse::<DataModelName>();
                     self.model_named_in_header = Some(model.map_err(|error| {
@@ -203,6 +218,19 @@ impl<'o> EventListReader<'o> {
                     })?);
                 }
                 (Some("asked"), _) => self.read_expected_guarantees(item, location)?,
+                (Some(name @ ("staleness" | "settle")), _) => {
+                    let nanos =
+                        item.as_int().and_then(|nanos| u64::try_from(nanos).ok()).ok_or_else(|| {
+                            let cause = format!(
+                                "{name} must be a number of nanoseconds, not {}",
+                                item.excerpt_for_error()
+                            );
+                            ReadError::at_location(location, ReadErrorCause::BadDocument(cause))
+                        })?;
+                    let limit =
+                        if name == "settle" { &mut self.limits.settle } else { &mut self.limits.staleness };
+                    *limit = Some(nanos);
+                }
                 (Some("initial"), Some("unstated")) => {
                     self.transaction_format_assumptions.initial = InitialValue::InferredFromReads
                 }
@@ -410,6 +438,11 @@ impl<'o> EventListReader<'o> {
         let named = self.options.model.or(self.model_named_in_header);
         let model = match named {
             Some(model) => model,
+            None if self.expected_guarantees == [Guarantee::Progress] => {
+                model_inference::infer_model(&operations).map_err(|_| {
+                    ReadError::for_whole_file(ReadErrorCause::BadDocument(NO_MODEL_MESSAGE.to_owned()))
+                })?
+            }
             // No single line is to blame, so point at the first operation.
             None => model_inference::infer_model(&operations).map_err(|error| ReadError {
                 line: source_locations

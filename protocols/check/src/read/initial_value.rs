@@ -28,6 +28,9 @@ pub(super) fn apply_or_suggest_initial(
     initial: Option<&Value>,
 ) -> Result<ImportedHistory, ReadError> {
     match initial {
+        None if imported.model == DataModelName::MultiRegister && uses_knossos_names(&imported) => {
+            assume_initial_values(imported)
+        }
         None => {
             let hint = suggest_initial_value_flag(&imported);
             imported.notes.extend(hint);
@@ -36,6 +39,33 @@ pub(super) fn apply_or_suggest_initial(
         Some(Value::Nil) => Ok(imported),
         Some(value) => prepend_initial_value_writes(imported, value),
     }
+}
+
+/// Whether the transactions spell their steps as Knossos does, with `read` and `write`. Its tests start from values that their
+/// histories do not record.
+fn uses_knossos_names(imported: &ImportedHistory) -> bool {
+    let HistoryContents::Objects(history) = &imported.subject else { return false };
+    fn is_named(value: &Value) -> bool {
+        let Value::List(items) = value else { return false };
+        matches!(items.first(), Some(Value::Word(name) | Value::Text(name)) if matches!(&**name, "read" | "write"))
+            || items.iter().any(is_named)
+    }
+    let transactions = history.operations().iter().filter(|operation| &*operation.function == "txn");
+    transactions.flat_map(|operation| &operation.input).any(is_named)
+}
+
+/// Gives each key the value that was read from it before any write, as reading the same file as transactions would.
+fn assume_initial_values(mut imported: ImportedHistory) -> Result<ImportedHistory, ReadError> {
+    let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
+    let reads = find_reads_of_initial_value(imported.model, history);
+    let values: BTreeMap<_, _> = reads.into_iter().rev().map(|(key, value, _)| (key, value)).collect();
+    if values.is_empty() {
+        return Ok(imported);
+    }
+    imported
+        .notes
+        .push("a value that is read but never written is assumed to be the initial value".to_owned());
+    prepend_writes(imported, "write", values)
 }
 
 /// One read or update of a single key by an operation. A compare-and-set is both.
@@ -93,7 +123,7 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
 /// Prepends one synthetic operation per key that sets the key to `value`. These operations belong to an extra client called
 /// `initially`. A history of transactions is returned unchanged, because its parser has already applied the initial value.
 fn prepend_initial_value_writes(
-    mut imported: ImportedHistory,
+    imported: ImportedHistory,
     value: &Value,
 ) -> Result<ImportedHistory, ReadError> {
     let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
@@ -119,15 +149,27 @@ fn prepend_initial_value_writes(
         DataModelName::MultiRegister => all().map(|access| access.key).collect(),
         _ => operations.iter().map(|operation| operation.key.clone()).collect(),
     };
-    let shift = 2 * keys.len() as u64;
+    let values = keys.into_iter().map(|key| (key, value.clone())).collect();
+    prepend_writes(imported, function, values)
+}
+
+/// Prepends one operation per key that calls `function` with that key's value.
+fn prepend_writes(
+    mut imported: ImportedHistory,
+    function: &'static str,
+    values: BTreeMap<Option<Arc<str>>, Value>,
+) -> Result<ImportedHistory, ReadError> {
+    let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
+    let (operations, count) = (history.operations(), values.len());
+    let shift = 2 * count as u64;
     let process = operations.iter().map(|operation| operation.process + 1).max().unwrap_or(0);
-    let write = |(at, key): (u64, Option<Arc<str>>)| Operation {
+    let write = |(at, (key, value)): (u64, (Option<Arc<str>>, Value))| Operation {
         id: 2 * at,
         lane: imported.lanes.len() as u32,
         process,
         function: function.into(),
         key,
-        input: smallvec![value.clone()],
+        input: smallvec![value],
         output: smallvec![],
         invoked: 2 * at,
         completed: Some(2 * at + 1),
@@ -139,8 +181,7 @@ fn prepend_initial_value_writes(
         completed: operation.completed.map(|at| at + shift),
         ..operation.clone()
     };
-    let count = keys.len();
-    let operations = (0..).zip(keys).map(write).chain(operations.iter().map(shifted)).collect();
+    let operations = (0..).zip(values).map(write).chain(operations.iter().map(shifted)).collect();
     let history = History::from_operations(operations)
         .map_err(|wrong| ReadError::for_whole_file(ReadErrorCause::BadDocument(wrong.to_string())))?;
     imported.subject = HistoryContents::Objects(history);
@@ -164,7 +205,10 @@ fn format_initial_value_argument(value: &Value) -> Option<String> {
 /// they all returned the same one.
 fn suggest_initial_value_flag(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
-        HistoryContents::Objects(history) => find_reads_of_initial_value(imported.model, history),
+        HistoryContents::Objects(history) => {
+            let reads = find_reads_of_initial_value(imported.model, history).into_iter();
+            reads.map(|(_, value, op_index)| (value, op_index)).collect()
+        }
         HistoryContents::Transactions(history) => find_reads_of_unwritten_values(history),
     };
     let (value, op_index) = reads.first()?;
@@ -183,10 +227,13 @@ fn suggest_initial_value_flag(imported: &ImportedHistory) -> Option<String> {
     ))
 }
 
-/// Finds the reads that show that a key started with a non-nil value, and returns `(value read, operation index)` pairs. Such a
+/// Finds the reads that show that a key started with a non-nil value, and returns `(key, value, operation index)`. Such a
 /// read began before any write to its key was acknowledged. Its value also cannot have come from any write that was invoked
 /// before the read ended.
-fn find_reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
+fn find_reads_of_initial_value(
+    model: DataModelName,
+    history: &History,
+) -> Vec<(Option<Arc<str>>, Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
     let (mut reads, mut last_end) = (Vec::new(), 0);
@@ -217,7 +264,7 @@ fn find_reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(
         let begun = |value| stored.get(&(key.clone(), value)).is_some_and(|at| at < ended);
         !begun(Some(value.clone())) && !begun(None)
     });
-    reads.into_iter().map(|(_, value, op_index, _)| (value, op_index)).collect()
+    reads.into_iter().map(|(key, value, op_index, _)| (key, value, op_index)).collect()
 }
 
 /// Finds the reads that returned a non-nil value that no transaction writes, as `(value, transaction index)` pairs. The result is

@@ -55,6 +55,7 @@ mod porcupine;
 mod results;
 mod source;
 mod syntax;
+mod time_limits;
 mod transaction_text;
 mod transactions;
 mod unicode_spaces;
@@ -72,6 +73,7 @@ pub use error::{ReadError, ReadErrorCause};
 pub use format::Format;
 pub use imported::{HistoryContents, ImportedHistory, NemesisEvent, NetworkMessage};
 pub use origin::OperationFileMetadata;
+pub use time_limits::{HistoryFile, TimeLimits};
 
 /// The maximum nesting depth of values.
 pub const MAX_NESTING_DEPTH: u32 = 64;
@@ -131,6 +133,19 @@ pub fn read_history(
     file: &mut dyn Read,
     options: &HistoryReadOptions,
 ) -> Result<ImportedHistory, ReadError> {
+    read_history_file(file_name, file, options).map(|file| file.history)
+}
+
+/// Like [`read_history`], but also returns the time limits that the file states.
+///
+/// # Errors
+/// The same as [`read_history`].
+pub fn read_history_file(
+    file_name: &str,
+    file: &mut dyn Read,
+    options: &HistoryReadOptions,
+) -> Result<HistoryFile, ReadError> {
+    let mut limits = TimeLimits::default();
     let mut source = ByteSource::new(file);
     if detect::skip_comments(source.unread_bytes()).is_empty() {
         source.skip_comments();
@@ -145,7 +160,7 @@ pub fn read_history(
     };
     let imported = match format {
         Format::Edn | Format::Json | Format::JsonLines | Format::PorcupineEdn => {
-            event_list::read_event_list(&mut source, format, options)
+            event_list::read_event_list(&mut source, format, options, &mut limits)
         }
         Format::JepsenTextLog => jepsen_log::read_text_log(&mut source, options),
         Format::PorcupineOperations => porcupine::read_porcupine_operations(&mut source, options),
@@ -155,7 +170,10 @@ pub fn read_history(
         Format::DbcopText => transaction_text::read_dbcop_text(&mut source, options),
         Format::DbcopBincode => bincode::read_bincode_history(&mut source, options),
     };
-    initial_value::apply_or_suggest_initial(imported?, options.initial.as_ref())
+    Ok(HistoryFile {
+        history: initial_value::apply_or_suggest_initial(imported?, options.initial.as_ref())?,
+        limits,
+    })
 }
 
 /// Like [`read_history`], but reads from bytes in memory.

@@ -375,7 +375,11 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                 self.token_buffer.push(if byte.is_ascii() { byte } else { b'?' });
                 self.push_token_as_bare_word(location, "")?;
             }
-            token if self.dialect == InputSyntax::Json && !is_json_literal(token) => {
+            token
+                if self.dialect == InputSyntax::Json
+                    && !is_json_literal(token)
+                    && !token.starts_with("“".as_bytes()) =>
+            {
                 return bad(abbreviate_token(&self.token_buffer));
             }
             _ => self.push_token_as_bare_word(location, "")?,
@@ -390,6 +394,12 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         let Ok(token) = std::str::from_utf8(&self.token_buffer) else {
             return Err(ReadError::at_location(location, ReadErrorCause::InvalidUtf8));
         };
+        // Such a token was meant as a string, and would otherwise silently differ from the same one in straight quotes.
+        if token.starts_with(['“', '”', '„', '‘', '’', '«']) || token.ends_with(['”', '“', '»'])
+        {
+            let cause = ReadErrorCause::TypographicQuote(abbreviate_token(&self.token_buffer));
+            return Err(ReadError::at_location(location, cause));
+        }
         let first = token.bytes().next().unwrap_or_default();
         if first.is_ascii_digit() || matches!(first, b'-' | b'+') {
             // Normalise decimals so that equal ones compare equal: 1.50 becomes 1.5.

@@ -7,8 +7,7 @@ use std::sync::Arc;
 use crate::history::{Operation, Outcome};
 use crate::isolation::history::FIRST_ID_FOR_UNNUMBERED_PROCESSES;
 use crate::isolation::{MicroOp, ReadResult, TransactionHistory};
-use crate::names::Guarantee;
-use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationFileMetadata};
+use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationFileMetadata, TimeLimits};
 use crate::value::{Value, Values, as_pair};
 
 /// Whether events are written as EDN or JSON. This also affects their fields, because Jepsen's tools expect slightly different
@@ -47,9 +46,8 @@ pub(super) struct OutputEvent<'a> {
     pub input_field: Option<Values>,
     pub output_field: Option<Values>,
     pub ran_after_faults_healed: bool,
-    /// The consistency guarantees that the history should satisfy, written as the `potholes-asked` field. Only the first event
-    /// has them, and only in formats without a header line.
-    pub expected_guarantees: &'a [Guarantee],
+    /// What a header line would say. Only the first event has it, and only in formats without such a line.
+    pub header: Option<(&'a ImportedHistory, TimeLimits)>,
 }
 
 /// Whether an event is an operation's invocation or its completion.

@@ -30,7 +30,8 @@
 //! `{"map":[[key,value],..]}`.
 //!
 //! The header may list the expected guarantees, as in `"asked":["no-lost-write"]`. Reports lead with those, and
-//! violations of the others are not failures. For transactions, the header also gives `initial` and `sessions`
+//! violations of the others are not failures. A history cannot show `progress`, so a file that lists nothing else expects nothing
+//! that can be checked. `staleness` and `settle` give the [`TimeLimits`], in nanoseconds. For transactions, the header also gives `initial` and `sessions`
 //! ([`crate::isolation::HistoryFormatAssumptions`]).
 //!
 //! Any known network messages follow, one per line. They are drawn on the timeline but not checked. `lost` says why a
@@ -46,15 +47,15 @@
 //! # EDN and JSON
 //! [`OutputFormat::Edn`] is what Jepsen's own tools read: the same fields, with one map per line. Operations on keys have
 //! `[key value]` as their value, as with Jepsen's `independent`, and also list their exact values. [`OutputFormat::Json`] is
-//! one list of the same objects, as elle-cli expects. Both omit the header, and put the expected guarantees in the
-//! first event under `potholes-asked`.
+//! one list of the same objects, as elle-cli expects. Both omit the header, and put its fields in the
+//! first event: `potholes-model`, `potholes-asked`, `potholes-staleness` and `potholes-settle`.
 
 mod events;
 mod print;
 
 use std::io::{self, Write};
 
-use crate::read::ImportedHistory;
+use crate::read::{HistoryFile, ImportedHistory, TimeLimits};
 
 use events::{OutputEvent, OutputSyntax};
 use print::EventPrinter;
@@ -79,9 +80,30 @@ pub fn write_history(
     format: OutputFormat,
     writer: &mut dyn Write,
 ) -> io::Result<()> {
+    write_with_limits(history, TimeLimits::default(), format, writer)
+}
+
+/// Like [`write_history`], but also writes the time limits.
+///
+/// # Errors
+/// If writing to `writer` fails.
+pub fn write_history_file(
+    file: &HistoryFile,
+    format: OutputFormat,
+    writer: &mut dyn Write,
+) -> io::Result<()> {
+    write_with_limits(&file.history, file.limits, format, writer)
+}
+
+fn write_with_limits(
+    history: &ImportedHistory,
+    limits: TimeLimits,
+    format: OutputFormat,
+    writer: &mut dyn Write,
+) -> io::Result<()> {
     let mut text = String::new();
     match format {
-        OutputFormat::JsonLines => print::write_header(history, &mut text),
+        OutputFormat::JsonLines => print::write_header(history, limits, &mut text),
         OutputFormat::Json => text.push('['),
         OutputFormat::Edn => {}
     }
@@ -93,7 +115,7 @@ pub fn write_history(
         }
         let mut printer = EventPrinter { output: &mut text, syntax };
         if first && format != OutputFormat::JsonLines {
-            printer.write_event(&OutputEvent { expected_guarantees: &history.asked, ..event.clone() });
+            printer.write_event(&OutputEvent { header: Some((history, limits)), ..event.clone() });
         } else {
             printer.write_event(event);
         }

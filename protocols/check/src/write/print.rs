@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::isolation::{InitialValue, LevelsRequiringSessionOrder};
-use crate::read::{HistoryContents, ImportedHistory, NetworkMessage};
+use crate::read::{HistoryContents, ImportedHistory, NetworkMessage, TimeLimits};
 use crate::value::Value;
 
 use super::events::{EventProcess, OutputEvent, OutputSyntax};
@@ -15,20 +15,10 @@ pub(super) struct EventPrinter<'t> {
 }
 
 /// Writes the header line of the Potholes format.
-pub(super) fn write_header(history: &ImportedHistory, output: &mut String) {
+pub(super) fn write_header(history: &ImportedHistory, limits: TimeLimits, output: &mut String) {
     let mut printer = EventPrinter { output, syntax: OutputSyntax::Json };
     printer.write_unescaped("{\"potholes\":\"history\",\"version\":1");
-    if !history.guessed {
-        printer.begin_map_field("model");
-        printer.write_quoted(history.model.name());
-    }
-    for (index, guarantee) in history.asked.iter().enumerate() {
-        printer.write_unescaped(if index == 0 { ",\"asked\":[" } else { "," });
-        printer.write_quoted(guarantee.name());
-    }
-    if !history.asked.is_empty() {
-        printer.write_unescaped("]");
-    }
+    printer.write_header_fields("", history, limits);
     if let HistoryContents::Transactions(transactions) = &history.subject {
         let conventions = transactions.conventions();
         match &conventions.initial {
@@ -50,6 +40,24 @@ pub(super) fn write_header(history: &ImportedHistory, output: &mut String) {
 impl EventPrinter<'_> {
     fn write_unescaped(&mut self, text: &str) {
         self.output.push_str(text);
+    }
+
+    /// Writes the model, the expected guarantees and their time limits, as fields whose names start with `prefix`.
+    fn write_header_fields(&mut self, prefix: &str, history: &ImportedHistory, limits: TimeLimits) {
+        let asked: Vec<Value> = history.asked.iter().map(|guarantee| guarantee.name().into()).collect();
+        let nanos =
+            |limit: Option<u64>| limit.map(|nanos| Value::Int(i64::try_from(nanos).unwrap_or(i64::MAX)));
+        for (name, value) in [
+            ("model", (!history.guessed).then(|| history.model.name().into())),
+            ("asked", (!asked.is_empty()).then(|| asked.into())),
+            ("staleness", nanos(limits.staleness)),
+            ("settle", nanos(limits.settle)),
+        ] {
+            if let Some(value) = value {
+                self.begin_map_field(&format!("{prefix}{name}"));
+                self.write_value(&value);
+            }
+        }
     }
 
     fn is_edn(&self) -> bool {
@@ -135,11 +143,8 @@ impl EventPrinter<'_> {
             self.begin_map_field("final?");
             self.write_unescaped("true");
         }
-        if !event.expected_guarantees.is_empty() {
-            self.begin_map_field("potholes-asked");
-            let names: Vec<Value> =
-                event.expected_guarantees.iter().map(|guarantee| guarantee.name().into()).collect();
-            self.write_list(&names, Self::write_value);
+        if let Some((history, limits)) = event.header {
+            self.write_header_fields("potholes-", history, limits);
         }
         self.write_unescaped("}");
     }
