@@ -5,7 +5,9 @@
 //! `#[sometimes("a client gives up", when = Fact::GaveUp { .. })]`.
 //! The monitor then calls the generated `report_coverage` for every fact.
 
-use crate::syntax_helpers::{attribute_tokens, enum_variants, find_attribute, required_doc};
+use crate::syntax_helpers::{
+    attribute_args, attribute_tokens, concat_lists, enum_variants, find_attribute, required_doc,
+};
 use proc_macro2::TokenStream;
 use quote::quote;
 use syn::parse::{Parse, ParseStream, Parser};
@@ -81,14 +83,23 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
         goals.extend(goal_fact_pattern.map(|pattern| (ident.clone(), pattern)));
     }
     let report_coverage = generate_report_coverage_method(&goals);
+    let earlier = attribute_args(&input.attrs, "continues");
+    let list = |name: TokenStream, item: TokenStream, own: TokenStream| match &earlier {
+        Some(earlier) => concat_lists(item, quote!(<#earlier>::#name), own),
+        None => own,
+    };
+    let all = list(quote!(ALL), quote!(::sim::lab::Invariant), quote!(&[#(#all),*]));
+    let once_mended = list(quote!(ONCE_MENDED), quote!(&str), quote!(&[#(#once_mended),*]));
+    let only_claimed = list(quote!(ONLY_CLAIMED), quote!(&str), quote!(&[#(#only_claimed),*]));
+    let offset = earlier.as_ref().map(|earlier| quote!(+ <#earlier>::ALL.len()));
     Ok(quote! {
         impl #this {
             /// All invariants, in declaration order.
-            pub const ALL: &'static [::sim::lab::Invariant] = &[#(#all),*];
+            pub const ALL: &'static [::sim::lab::Invariant] = #all;
             /// The IDs of the invariants that must hold only after all faults have healed.
-            pub const ONCE_MENDED: &'static [&'static str] = &[#(#once_mended),*];
+            pub const ONCE_MENDED: &'static [&'static str] = #once_mended;
             /// The IDs of the invariants that are checked only if the lab's claims name them.
-            pub const ONLY_CLAIMED: &'static [&'static str] = &[#(#only_claimed),*];
+            pub const ONLY_CLAIMED: &'static [&'static str] = #only_claimed;
 
             /// The invariant's ID.
             pub const fn name(self) -> &'static str {
@@ -100,7 +111,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
 
         impl ::sim::protocol::Place for #this {
             fn place(self) -> usize {
-                self as usize
+                self as usize #offset
             }
         }
     })

@@ -28,7 +28,12 @@ fn expand_derive(
 }
 
 /// Derives a lab's parameter list from a struct's fields, and a `read` function that fills them in.
-#[proc_macro_derive(Settings, attributes(common, count, span, switch, choice, live, once, derived, potholes))]
+///
+/// A released struct cannot gain a field. Put further settings in a new struct, and name it in `#[more(NewSettings)]` on this one.
+#[proc_macro_derive(
+    Settings,
+    attributes(common, count, span, switch, choice, live, once, derived, potholes, more)
+)]
 pub fn settings(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_settings)
 }
@@ -69,7 +74,10 @@ pub fn timer(input: TokenStream) -> TokenStream {
 }
 
 /// Derives the list of a lab's guarantees (`always`) and coverage goals (`sometimes`) from an enum.
-#[proc_macro_derive(Invariants, attributes(always, sometimes))]
+///
+/// A released enum cannot gain a variant. Put further invariants in a new enum with `#[continues(Invariant)]`, whose lists then
+/// cover both, and give that one to `#[sim::protocol]`.
+#[proc_macro_derive(Invariants, attributes(always, sometimes, continues))]
 pub fn invariants(input: TokenStream) -> TokenStream {
     expand_derive(input, invariants::derive_invariants)
 }

@@ -1,7 +1,9 @@
 //! `#[derive(Settings)]` and `#[derive(Potholes)]`: generate a lab's parameters from the fields that hold their
 //! values.
 
-use crate::syntax_helpers::{attribute_args, attribute_tokens, find_attribute, named_fields, required_doc};
+use crate::syntax_helpers::{
+    attribute_args, attribute_tokens, concat_lists, find_attribute, named_fields, required_doc,
+};
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
 use syn::parse::{Parse, ParseStream, Parser};
@@ -202,15 +204,10 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
             None => read.push(quote!(#name: ::core::default::Default::default())),
         }
     }
-    let parameters = match &potholes {
-        None => quote!(&[#(#definition),*]),
-        Some(potholes) => quote! {{
-            const OWN: &[::sim::Parameter] = &[#(#definition),*];
-            const MISTAKES: &[::sim::Parameter] = #potholes::PARAMETERS;
-            const ALL: [::sim::Parameter; OWN.len() + MISTAKES.len()] = ::sim::kit::concat_parameters(OWN, MISTAKES);
-            &ALL
-        }},
-    };
+    let more = attribute_args(&input.attrs, "more").map(|more| quote!(<#more>));
+    let parameters = more.iter().chain(&potholes).fold(quote!(&[#(#definition),*]), |list, next| {
+        concat_lists(quote!(::sim::Parameter), list, quote!(#next::PARAMETERS))
+    });
     let lab_settings = generate_lab_settings_impl(type_name, &all_fields, potholes.as_ref());
     Ok(quote! {
         #lab_settings

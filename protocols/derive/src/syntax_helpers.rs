@@ -144,3 +144,13 @@ pub fn derive_choice_setting(input: &DeriveInput) -> syn::Result<TokenStream> {
         }
     })
 }
+
+/// Generates a constant expression for the static slice that joins two such slices of `item`.
+pub fn concat_lists(item: TokenStream, first: TokenStream, second: TokenStream) -> TokenStream {
+    quote::quote! {{
+        const FIRST: &[#item] = #first;
+        const SECOND: &[#item] = #second;
+        const ALL: [#item; FIRST.len() + SECOND.len()] = ::sim::kit::concat(FIRST, SECOND);
+        &ALL
+    }}
+}
