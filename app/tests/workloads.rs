@@ -180,11 +180,16 @@ fn the_counters_potholes_are_suggested_only_for_the_built_in_counter() {
 }
 
 #[test]
-fn an_unsupported_request_is_not_a_bug_in_potholes() {
+fn a_request_of_another_workload_never_reaches_the_built_in_program() {
     let words = "run yours --set workload=txn-list-append --set load=off --for 2s --at";
-    let text = potholes(words, &["1s write c1 1 2"], 1).out;
-    assert!(
-        text.contains("“write 1 2” is not a valid request") && !text.contains("bug in Potholes"),
-        "{text}"
-    );
+    let refusal = potholes(words, &["1s write c1 1 2"], 2).err;
+    assert!(refusal.contains("“write 1 2” is not a valid request"), "{refusal}");
+    // A run that an earlier release saved with such a request still opens.
+    let folder = Folder::new();
+    let saved = folder.file("old.run");
+    let text =
+        "potholes 1\nlab yours 3\nset workload=txn-list-append\nfor 2s\nat 1s write c1 1 2\nshown 2s\n";
+    std::fs::write(&saved, text).unwrap();
+    let report: Value = serde_json::from_str(&potholes("replay --json", &[&saved], 0).out).unwrap();
+    assert_eq!(report["nothing_to_do"].as_array().map(Vec::len), Some(1), "{report}");
 }

@@ -10,5 +10,6 @@ fn outside_lab_finds_stale_read() {
     run.chaos = sim::chaos::ChaosLevel::High;
     let violations = run::sweep::execute_with_seed(&run, 0).violations;
     assert_eq!(violations.first().and_then(|violation| violation.guarantee), Some("linearizable"));
-    assert_eq!(run::execute_run(&run.with_seed(0)).trace_hash, "f7c3d6953ae7d81a");
+    // The run's faults overlap, so this is its hash since each fault has had its own lifetime.
+    assert_eq!(run::execute_run(&run.with_seed(0)).trace_hash, "36451d4728436885");
 }

@@ -59,6 +59,16 @@ fn trace_ids_from_sample_runs(lab: &'static dyn Lab) -> ObservedProtocolNames {
         all.messages.extend(messages);
         all.fields.extend(fields);
     }
+    // A rare ID may be missing from the sample, but a lab that gives it a title still has it, and any node can abort.
+    all.facts.insert("aborted");
+    for name in lab.names().lab_specific_names() {
+        match name.kind() {
+            NameKind::Fact => _ = all.facts.insert(name.id()),
+            NameKind::Message => _ = all.messages.insert(name.id()),
+            NameKind::Field => _ = all.fields.insert(name.id()),
+            _ => {}
+        }
+    }
     all
 }
 

@@ -11,9 +11,9 @@ use smallvec::SmallVec;
 /// The denominator of drift rates, which are in parts per billion (ppb).
 pub const BILLION: i64 = 1_000_000_000;
 
-/// `a - b` in nanoseconds.
+/// `a - b` in nanoseconds. Each may be a virtual time or a wall clock's reading.
 pub fn signed_difference_nanos(a: Time, b: Time) -> i64 {
-    let nanos = i128::from(a.0) - i128::from(b.0);
+    let nanos = a.signed_nanos() - b.signed_nanos();
     i64::try_from(nanos).unwrap_or(if nanos < 0 { i64::MIN } else { i64::MAX })
 }
 

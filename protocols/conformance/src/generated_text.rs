@@ -3,7 +3,7 @@
 //! - `LAB.txt` has examples of every kind of sentence, with real values, so that a reviewer can read them. `UPDATE=1` rewrites it.
 //! - `LAB.goals.txt` has examples of the texts that goals can match, in their released wording: field values, table entries, the
 //!   values of facts and the labels of operations. Each must still occur, unchanged or through a `Name::reworded` entry. Write this
-//!   file with `RECORD_GOALS=1` only for a new lab or a new revision.
+//!   file with `RECORD_GOALS=1` only for a new lab or a new revision. That keeps the examples that still occur.
 //!
 //! The sample has one run per pothole, switch and choice.
 
@@ -47,7 +47,8 @@ pub fn check_generated_text(lab: &'static dyn Lab, golden_folder: GoldenFilesFol
         golden_folder.write(&sentences, &current);
     }
     if std::env::var_os("RECORD_GOALS").is_some() {
-        golden_folder.write(&goals, &sample.sampled_goal_texts.to_golden_file_text());
+        let recorded = golden_folder.read(&goals).unwrap_or_default();
+        golden_folder.write(&goals, &sample.refreshed_goal_texts(lab.names(), &recorded));
     }
     let mut problems =
         crate::names::find_display_name_problems(lab, lab.names(), &sample.observed_display_name_ids);
@@ -295,14 +296,32 @@ impl LabTextSample {
         }
     }
 
+    fn generates(&self, names: DisplayNames, source: &str, old: &str) -> bool {
+        self.all_goal_texts.get(source).is_some_and(|texts| {
+            texts.contains(old) || texts.iter().any(|text| names.are_equal_ignoring_rewording(old, text))
+        })
+    }
+
+    /// Returns the new content of `LAB.goals.txt`. Recorded examples that still occur keep their released wording, so that the
+    /// `Name::reworded` entries stay tested. Only the sources that are left with no example are sampled again.
+    fn refreshed_goal_texts(&self, names: DisplayNames, recorded: &str) -> String {
+        let mut examples = TextExamplesBySource::default();
+        for (source, old) in recorded.lines().filter_map(|line| line.split_once('\t')) {
+            if self.generates(names, source, old) {
+                examples.add(source, old, usize::MAX);
+            }
+        }
+        for (source, sampled) in &self.sampled_goal_texts.0 {
+            examples.0.entry(source.clone()).or_insert_with(|| sampled.clone());
+        }
+        examples.to_golden_file_text()
+    }
+
     /// Returns an error message for each text in `recorded` that the lab no longer generates. `recorded` is the content of
     /// `LAB.goals.txt`, which lists texts that a lesson may match to detect that its goal was reached. A text still counts as
     /// generated if `names` lists it as reworded to one that is.
     fn find_lost_lesson_goal_texts(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
-        let is_lost = |(source, old): &(&str, &str)| {
-            let Some(texts) = self.all_goal_texts.get(*source) else { return true };
-            !texts.contains(*old) && !texts.iter().any(|text| names.are_equal_ignoring_rewording(old, text))
-        };
+        let is_lost = |(source, old): &(&str, &str)| !self.generates(names, source, old);
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
             format!("a goal can no longer match “{old}” in {source}: keep it, or add a Name::reworded")

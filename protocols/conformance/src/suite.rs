@@ -206,7 +206,7 @@ pub fn assert_monitor_matches_full_scan(
     // Otherwise try the lab's example, a program that cannot be read, and the seeds that are known to show the potholes.
     let seeds = if settings.is_empty() { 0 } else { 5 };
     let examples = (0..seeds)
-        .map(|seed| build_run_setup(lab, seed, ChaosLevel::None, Time::millis(12_000), settings, commands));
+        .map(|seed| build_run_setup(lab, seed, ChaosLevel::None, Time::millis(15_000), settings, commands));
     let known = lab.potholes().iter().filter_map(|pothole| {
         Some(build_run_setup(
             lab,

@@ -114,7 +114,7 @@ fn key_name(index: u64, key_count: u16) -> &'static str {
 pub const PUT_COMMAND: CommandSpec = CommandSpec::request(
     "put",
     "put c1 list=milk [to n1]",
-    "The client writes a value. With “to n1”, it sends the request to that node only.",
+    "The client writes a value. With “to n1”, it sends the request and any retries to that node only.",
 );
 pub const GET_COMMAND: CommandSpec =
     CommandSpec::request("get", "get c1 [list] [to n1]", "The client reads a key.");

@@ -11,7 +11,23 @@ use tests::run_helpers::{
     parameters_with_overrides, run_to_end, violated_guarantees,
 };
 
-tests::conformance!(LAB);
+/// n1 learns that n2 is dead at incarnation 3. Then it receives n3's delayed update that n2 is alive at incarnation 2.
+const OLD_NEWS: &[&str] = &[
+    "1s crash n2",
+    "5s cut n2→n1",
+    "5s cut n4→n1",
+    "5s hold n3→n1",
+    "5.1s restart n2",
+    "5.6s crash n2",
+    "5.7s restart n2",
+    "6.2s crash n2",
+    "12s mend n4→n1",
+    "13s deliver n3→n1 ping",
+    "13.1s deliver n3→n1 ping",
+    "13.2s deliver n3→n1 ping",
+];
+
+tests::conformance!(LAB, scan_fires_with = (&["nodes=4", "load=off", "old_news_revives=on"], OLD_NEWS));
 
 #[test]
 fn nothing_breaks_with_heartbeats_or_without_helpers() {
@@ -34,27 +50,12 @@ fn there_are_no_false_positives_without_faults() {
     }
 }
 
-/// n1 learns that n2 is dead at incarnation 3. Then it receives n3's delayed update that n2 is alive at incarnation 2.
 #[test]
 fn a_scan_finds_what_old_news_revives() {
-    let commands = [
-        "1s crash n2",
-        "5s cut n2→n1",
-        "5s cut n4→n1",
-        "5s hold n3→n1",
-        "5.1s restart n2",
-        "5.6s crash n2",
-        "5.7s restart n2",
-        "6.2s crash n2",
-        "12s mend n4→n1",
-        "13s deliver n3→n1 ping",
-        "13.1s deliver n3→n1 ping",
-        "13.2s deliver n3→n1 ping",
-    ];
     let found = |pothole| {
         let set = ["nodes=4", "load=off", pothole];
         let mut running =
-            LAB.start(build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(15_000), &set, &commands));
+            LAB.start(build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(15_000), &set, OLD_NEWS));
         let looks = (1_300..1_500).map(|look| RunPosition::end_of(Time::millis(look * 10)));
         let mut names = looks.flat_map(|until| {
             running.advance(until, u64::MAX, &mut TraceRecorder::discarding());

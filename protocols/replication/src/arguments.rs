@@ -15,7 +15,7 @@ pub(crate) fn split_off_target_node(
     if let Some(long) = arguments.iter().find(|argument| argument.len() > MAX_ARGUMENT_BYTES) {
         let start = excerpt(long);
         return Err(format!(
-            "“{start}…” is too long; keys and values can have at most {MAX_ARGUMENT_BYTES} characters"
+            "“{start}…” is too long; keys and values can have at most {MAX_ARGUMENT_BYTES} bytes"
         ));
     }
     Ok((arguments, target))

@@ -1,8 +1,8 @@
 //! An actor's monotonic clock and wall clock, in integer arithmetic.
 //!
 //! The *monotonic* clock starts at zero and never steps, but a fault may change its rate (drift, in parts per billion).
-//! Timers use it. The *wall* clock is the monotonic clock plus an offset, which a fault may step in either direction. Without
-//! drift or offset, both show true time. Both keep running through a pause or a crash, because they belong to the machine
+//! Timers use it. The *wall* clock is the monotonic clock plus an offset, which a fault may step in either direction. It counts
+//! from an epoch long before the run (see [`Time`]), so it keeps running however far it is set back. Both clocks keep running through a pause or a crash, because they belong to the machine
 //! rather than the process.
 
 use crate::time::Time;
@@ -14,6 +14,9 @@ const BILLION: i128 = 1_000_000_000;
 /// The maximum drift in either direction, in parts per billion (50 %). If a clock could stop or run backwards, a timer's
 /// expiry time would be undefined.
 pub const MAX_DRIFT_PPB: i64 = 500_000_000;
+
+/// The furthest that a wall clock can be stepped in total, in nanoseconds: about 36 years.
+const MAX_WALL_OFFSET_NANOS: i64 = 1 << 60;
 
 /// The inherent skew and drift of an actor's clocks, before any fault. The default is a perfect clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -72,15 +75,22 @@ impl Clock {
         Time(saturate_to_u64(i128::from(self.reading_at_rate_change.0) + run))
     }
 
-    /// Reads the wall clock at true time `now`. Saturates at zero if it was stepped to before the epoch.
+    /// Reads the wall clock at true time `now`. A correct one reads [`now.on_wall_clock()`](Time::on_wall_clock).
     #[inline]
+    pub fn wall_clock(&self, now: Time) -> Time {
+        let offset = self.wall_offset_nanos.clamp(-MAX_WALL_OFFSET_NANOS, MAX_WALL_OFFSET_NANOS);
+        Time(self.monotonic_time(now).on_wall_clock().0.saturating_add_signed(offset))
+    }
+
+    /// Reads the wall clock at true time `now`, counting from the start of the run.
+    #[deprecated(note = "use `wall_clock`, which does not stop at zero when the clock is set back")]
     pub fn wall_time(&self, now: Time) -> Time {
-        Time(self.monotonic_time(now).0.saturating_add_signed(self.wall_offset_nanos))
+        self.wall_clock(now).to_virtual()
     }
 
     /// Returns the wall clock minus true time, in nanoseconds.
     pub fn wall_error_nanos(&self, now: Time) -> i64 {
-        let error = i128::from(self.wall_time(now).0) - i128::from(now.0);
+        let error = self.wall_clock(now).signed_nanos() - i128::from(now.0);
         i64::try_from(error).unwrap_or(if error < 0 { i64::MIN } else { i64::MAX })
     }
 
@@ -125,6 +135,7 @@ crate::deprecated::aliases!(clock);
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::time::Span;
     use proptest::prelude::*;
 
     #[test]
@@ -134,7 +145,7 @@ mod tests {
         assert_eq!(
             (
                 clock.monotonic_time(now),
-                clock.wall_time(now),
+                clock.wall_clock(now).to_virtual(),
                 clock.simulated_time_of_monotonic_deadline(now)
             ),
             (now, now, now)
@@ -151,17 +162,27 @@ mod tests {
         assert_eq!(clock.monotonic_time(Time::millis(3000)), Time(3_000_000_000));
         clock.step_wall_clock(-200_000_000);
         assert_eq!(clock.monotonic_time(Time::millis(3000)), Time(3_000_000_000));
-        assert_eq!(clock.wall_time(Time::millis(3000)), Time(2_800_000_000));
+        assert_eq!(clock.wall_clock(Time::millis(3000)), Time(2_800_000_000).on_wall_clock());
         assert_eq!(clock.wall_error_nanos(Time::millis(3000)), -200_000_000);
+    }
+
+    #[test]
+    fn a_wall_clock_that_is_set_back_keeps_running() {
+        let mut clock = Clock::default();
+        clock.step_wall_clock(-60_000_000_000);
+        let [first, second] = [500, 1_750].map(|millis| clock.wall_clock(Time::millis(millis)));
+        assert_eq!(second.since(first), Span::millis(1_250));
+        assert_eq!(first.to_string(), "−59.500 s");
+        assert_eq!(clock.wall_error_nanos(Time::millis(500)), -60_000_000_000);
         clock.step_wall_clock(i64::MIN);
-        assert_eq!(clock.wall_time(Time::millis(3000)), Time::ZERO);
+        assert_eq!(clock.wall_clock(Time::millis(2)).since(clock.wall_clock(Time::ZERO)), Span::millis(2));
     }
 
     #[test]
     fn inherent_error_applies_from_the_start() {
         let clock = Clock::with_inherent_error(InherentClockError { skew: 5_000_000, drift: 1_000_000 });
         assert_eq!(
-            (clock.monotonic_time(Time::ZERO), clock.wall_time(Time::ZERO)),
+            (clock.monotonic_time(Time::ZERO), clock.wall_clock(Time::ZERO).to_virtual()),
             (Time::ZERO, Time::millis(5))
         );
         assert_eq!(clock.wall_error_nanos(Time::millis(1000)), 6_000_000);
@@ -173,7 +194,7 @@ mod tests {
         let mut clock = Clock::new(i64::MAX);
         clock.set_drift(Time::ZERO, MAX_DRIFT_PPB);
         assert_eq!(clock.monotonic_time(Time::MAX), Time::MAX);
-        assert_eq!(clock.wall_time(Time::MAX), Time::MAX);
+        assert_eq!(clock.wall_clock(Time::MAX), Time::MAX);
         clock.set_drift(Time(1), -MAX_DRIFT_PPB);
         assert_eq!(clock.simulated_time_of_monotonic_deadline(Time::MAX), Time::MAX);
     }

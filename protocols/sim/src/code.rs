@@ -176,6 +176,25 @@ pub enum TokenKind {
     Punctuation,
 }
 
+/// A program that dodges a task instead of solving it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TrivialProgram {
+    /// Completes “a program that …”, as in `never responds`.
+    pub what: &'static str,
+    /// The program itself.
+    pub source: ProgramSource,
+    /// What a teacher can do so that it fails, as a sentence without a full stop.
+    pub advice: &'static str,
+}
+
+impl TrivialProgram {
+    /// Describes the program with this source text.
+    pub fn new(what: &'static str, source: &str, advice: &'static str) -> Self {
+        Self { what, source: ProgramSource::new(source), advice }
+    }
+}
+
 const KEYWORDS: &[&str] = &[
     "fn", "let", "const", "if", "else", "for", "in", "while", "loop", "do", "until", "break", "continue",
     "return", "switch", "true", "false", "this", "throw", "try", "catch",

@@ -80,9 +80,16 @@ impl<P: Protocol> Context<'_, P> {
         self.kernel.monotonic_time(self.actor_index)
     }
 
-    /// Reads this actor's wall clock, in nanoseconds since a shared epoch. It may drift, and step in either direction.
+    /// Reads this actor's wall clock, in nanoseconds since a shared epoch long before the run. It may drift, and step in either
+    /// direction.
+    pub fn wall_clock(&self) -> Time {
+        self.kernel.wall_clock(self.actor_index)
+    }
+
+    /// Reads this actor's wall clock, counting from the start of the run.
+    #[deprecated(note = "use `wall_clock`, which does not stop at zero when the clock is set back")]
     pub fn wall_time(&self) -> Time {
-        self.kernel.wall_time(self.actor_index)
+        self.wall_clock().to_virtual()
     }
 
     /// Returns a new, independent random number generator.

@@ -162,7 +162,13 @@ counts!(u8, u16, u32, u64, i64);
 
 /// Concatenates two lists of settings at compile time. `N` must be their combined length.
 pub const fn concat_parameters<const N: usize>(first: &[Parameter], second: &[Parameter]) -> [Parameter; N] {
-    let mut all = [common::WORK; N];
+    concat(first, second)
+}
+
+/// Joins two lists whose lengths add up to `N`, for the derive macros.
+#[doc(hidden)]
+pub const fn concat<T: Copy, const N: usize>(first: &[T], second: &[T]) -> [T; N] {
+    let mut all = [if first.is_empty() { second[0] } else { first[0] }; N];
     let mut at = 0;
     while at < N {
         all[at] = if at < first.len() { first[at] } else { second[at - first.len()] };

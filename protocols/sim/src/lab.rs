@@ -281,6 +281,18 @@ pub trait Lab: Sync + Send {
     ) -> Option<String> {
         None
     }
+    /// Further guarantees that the history must satisfy; see [`Protocol::history_guarantees`].
+    fn history_guarantees(&self, _parameters: &Parameters) -> Vec<&'static str> {
+        Vec::new()
+    }
+    /// The scripts that a search tries first; see [`Protocol::fault_scripts`].
+    fn fault_scripts(&self, _parameters: &Parameters) -> Vec<Vec<TimedCommand>> {
+        Vec::new()
+    }
+    /// Programs that dodge the task; see [`Protocol::trivial_programs`].
+    fn trivial_programs(&self, _parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
+        Vec::new()
+    }
     /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`. Returns `None`
     /// if the lab has no such command for it.
     fn by_hand(&self, operation: &OperationRecord) -> Option<String>;
@@ -381,6 +393,15 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     }
     fn unsupported_request(&self, parameters: &Parameters, verb: &str, words: &[Arc<str>]) -> Option<String> {
         P::unsupported_request(&P::settings(parameters), verb, words)
+    }
+    fn history_guarantees(&self, parameters: &Parameters) -> Vec<&'static str> {
+        P::history_guarantees(&P::settings(parameters))
+    }
+    fn fault_scripts(&self, parameters: &Parameters) -> Vec<Vec<TimedCommand>> {
+        P::fault_scripts(&P::settings(parameters))
+    }
+    fn trivial_programs(&self, parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
+        P::trivial_programs(&P::settings(parameters))
     }
     fn write_quorums(&self, parameters: &Parameters) -> Vec<Quorum> {
         P::write_quorums(&P::settings(parameters))

@@ -116,10 +116,16 @@ impl<'a, P: Protocol> Cluster<'a, P> {
         self.actors.iter().find(|(actor, ..)| *actor == id).and_then(|(_, state, _)| *state)
     }
 
-    /// The current readings of an actor's monotonic clock and wall clock.
+    /// An actor's clocks. Read them at [`Self::now`].
+    pub fn clock(&self, id: ActorId) -> Option<&Clock> {
+        self.clocks.iter().find(|(actor, _)| *actor == id).map(|(_, clock)| clock)
+    }
+
+    /// The current readings of an actor's monotonic clock and wall clock. Both count from the start of the run, so the wall clock
+    /// reads zero if it was set back further; [`Self::clock`] has no such limit.
     pub fn clock_readings(&self, id: ActorId) -> Option<(Time, Time)> {
-        let (_, clock) = self.clocks.iter().find(|(actor, _)| *actor == id)?;
-        Some((clock.monotonic_time(self.now), clock.wall_time(self.now)))
+        let clock = self.clock(id)?;
+        Some((clock.monotonic_time(self.now), clock.wall_clock(self.now).to_virtual()))
     }
 }
 
@@ -374,14 +380,35 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
 
     /// Returns why these settings do not support the request `verb` with the arguments `args`, or `None` if they do. This is for
-    /// requests that [`Protocol::check_verb`] accepts. A violation that follows such a request is reported as outside the lab's
-    /// guarantees.
+    /// requests that [`Protocol::check_verb`] accepts. If the nodes run the lab's built-in [program](Protocol::code), such a
+    /// request is refused. Otherwise a violation that follows it is reported as outside the lab's guarantees.
     fn unsupported_request(
         _settings: &Self::Settings,
         _verb: &str,
         _args: &[std::sync::Arc<str>],
     ) -> Option<String> {
         None
+    }
+
+    /// Adjusts the `new` settings that a `set` command is about to put into force. `cluster` still has the old ones.
+    fn adapt_settings(_new: &mut Self::Settings, _cluster: &Cluster<'_, Self>) {}
+
+    /// The IDs of further guarantees of `potholes check` that the clients' history must satisfy under these settings. List those
+    /// that the lab's own invariants imply; its [claims](Protocol::claims) are expected anyway.
+    fn history_guarantees(_settings: &Self::Settings) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// The scripts that a search, a challenge or an assignment tries first, because the guarantees depend on faults that random
+    /// ones rarely produce. A run is extended to the last command of its script.
+    fn fault_scripts(_settings: &Self::Settings) -> Vec<Vec<crate::command::TimedCommand>> {
+        Vec::new()
+    }
+
+    /// Programs that dodge the task, if the nodes run a [program](Protocol::code). The first should do nothing at all: it is the
+    /// starter program of an assignment that gives none.
+    fn trivial_programs(_settings: &Self::Settings) -> Vec<crate::code::TrivialProgram> {
+        Vec::new()
     }
 
     /// Returns the reason why the user cannot make `client` send requests, for example because it simulates a service. Returns

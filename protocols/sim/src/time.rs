@@ -7,7 +7,11 @@ use std::ops::{Add, AddAssign, Mul, Sub};
 use std::str::FromStr;
 
 /// A point in virtual time, in nanoseconds since the start of the run. Displayed in seconds: `1.250 s`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
+///
+/// A wall clock's reading is also a `Time`, but like a real one it counts from an epoch long before the run, so that the clock
+/// can be set back. Readings are displayed and serialised relative to the start of the run, and so may be negative. Convert with
+/// [`Time::on_wall_clock`] before comparing one with virtual time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Deserialize)]
 pub struct Time(pub u64);
 
 /// A duration in nanoseconds. Displayed in a suitable unit: `300 ms`, `2 s`.
@@ -23,6 +27,11 @@ pub struct RunPosition {
     /// How many of the events at time `at` have already happened. `u32::MAX` means all of them.
     pub after: u32,
 }
+
+/// What a correct wall clock reads at the start of a run, in nanoseconds: about 146 years.
+const WALL_CLOCK_START: u64 = 1 << 62;
+/// The readings that a wall clock can show. Virtual time never gets there.
+const WALL_CLOCK_RANGE: std::ops::Range<u64> = WALL_CLOCK_START / 2..WALL_CLOCK_START / 2 * 3;
 
 impl Time {
     /// The start of the run.
@@ -45,9 +54,26 @@ impl Time {
         Span(self.0.saturating_sub(earlier.0))
     }
 
-    /// The time in seconds, for display.
+    /// The time in seconds since the start of the run, for display.
     pub fn seconds(self) -> f64 {
-        self.0 as f64 / 1e9
+        self.signed_nanos() as f64 / 1e9
+    }
+
+    /// What a correct wall clock reads at this virtual time.
+    pub const fn on_wall_clock(self) -> Time {
+        Time(self.0.saturating_add(WALL_CLOCK_START))
+    }
+
+    /// The virtual time at which a correct wall clock shows this reading, or zero if that is before the run.
+    pub fn to_virtual(self) -> Time {
+        Time(self.signed_nanos().max(0) as u64)
+    }
+
+    /// The nanoseconds since the start of the run, for either a virtual time or a wall clock's reading.
+    #[inline]
+    pub fn signed_nanos(self) -> i128 {
+        let start = if WALL_CLOCK_RANGE.contains(&self.0) { WALL_CLOCK_START } else { 0 };
+        i128::from(self.0) - i128::from(start)
     }
 }
 
@@ -161,7 +187,20 @@ impl Mul<u64> for Span {
 impl fmt::Display for Time {
     /// Seconds with three decimals, as the clock on screen shows it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:03} s", self.0 / 1_000_000_000, self.0 / 1_000_000 % 1000)
+        let nanos = self.signed_nanos();
+        let millis = nanos.unsigned_abs() as u64 / 1_000_000;
+        let sign = if nanos < 0 && millis > 0 { "−" } else { "" };
+        write!(f, "{sign}{}.{:03} s", millis / 1000, millis % 1000)
+    }
+}
+
+impl Serialize for Time {
+    #[inline]
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.signed_nanos() {
+            nanos @ 0.. => serializer.serialize_newtype_struct("Time", &(nanos as u64)),
+            nanos => serializer.serialize_newtype_struct("Time", &(nanos as i64)),
+        }
     }
 }
 

@@ -143,8 +143,12 @@ fn a_scan_finds_write_skew() {
 }
 
 #[test]
-fn the_title_names_the_default_isolation_level() {
+fn the_summary_names_the_default_isolation_level() {
     let claims = LAB.claims(&Parameters::defaults(LAB.parameters()));
     assert!(claims.iter().any(|claim| claim.guarantee == "serializable"));
-    assert!(LAB.about().title.contains("serializable") && LAB.about().summary.contains("isolation=snapshot"));
+    let about = LAB.about();
+    assert!(
+        about.summary.contains("this lab is serializable") && about.summary.contains("isolation=snapshot")
+    );
+    assert!(!about.title.contains("serializable"), "the title also heads runs under snapshot isolation");
 }

@@ -3,7 +3,7 @@
 //! A Jepsen-style history records neither the offsets that a poll requested nor the committed offsets that a node listed, so
 //! these rules are checked as the responses arrive.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::{Map, Value};
@@ -32,6 +32,8 @@ pub enum LogAnomaly {
     InconsistentOffset,
     /// A message that was sent once is at two offsets.
     DuplicateMessage,
+    /// A node does not list an offset that the same client committed, although it should be visible by now.
+    LostCommit,
 }
 
 /// A successful response. Times are in nanoseconds.
@@ -71,6 +73,22 @@ struct ObservedLogEntry {
     acknowledged_at: Option<u64>,
 }
 
+/// The attempts to commit one offset of one log.
+#[derive(Clone, Debug, Default)]
+struct CommitAttempts {
+    /// How many have not been acknowledged, and so may take effect at any time.
+    open_count: u64,
+    last_acknowledged_at: u64,
+}
+
+/// A commit that was acknowledged. Times are in nanoseconds.
+#[derive(Clone, Copy, Debug)]
+struct Commit {
+    offset: i64,
+    invoked_at: u64,
+    acknowledged_at: u64,
+}
+
 type Violation = (LogAnomaly, String);
 
 /// Checks the responses of the `kafka` workload against the sends, commits and log entries seen so far. Logs and messages are
@@ -83,18 +101,20 @@ pub struct KafkaLogChecker {
     entries_by_log_and_offset: BTreeMap<(Arc<str>, i64), ObservedLogEntry>,
     /// The `(log, offset)` pairs that clients have tried to commit. The log is its plain name, unlike in the checker's other
     /// maps, which use its JSON text.
-    attempted_offset_commits: BTreeSet<(Arc<str>, i64)>,
+    attempted_offset_commits: BTreeMap<(Arc<str>, i64), CommitAttempts>,
+    /// The acknowledged commits, oldest first, keyed by client and the log's plain name.
+    commits_by_client_and_log: BTreeMap<(Arc<str>, Arc<str>), Vec<Commit>>,
 }
 
 impl KafkaLogChecker {
     /// Records that a client has sent a request.
     pub fn record_invocation(&mut self, request: &WorkloadRequest) {
-        match (request.function, request.input.first()) {
-            ("send", _) => self.send_attempts_mut(request).attempt_count += 1,
-            ("commit_offsets", Some(Value::Object(offsets))) => {
-                let commits =
-                    offsets.iter().filter_map(|(log, at)| Some((log.as_str().into(), at.as_i64()?)));
-                self.attempted_offset_commits.extend(commits);
+        match request.function {
+            "send" => self.send_attempts_mut(request).attempt_count += 1,
+            "commit_offsets" => {
+                for commit in offsets_to_commit(request) {
+                    self.attempted_offset_commits.entry(commit).or_default().open_count += 1;
+                }
             }
             _ => {}
         }
@@ -133,7 +153,11 @@ impl KafkaLogChecker {
                     self.check_poll(response, log, pairs, must_be_visible, &mut violations);
                 }
             }
-            ("assign", _) => violations.extend(self.check_committed_offsets(response)),
+            ("commit_offsets", _) => self.record_commit(response),
+            ("assign", _) => {
+                violations.extend(self.check_committed_offsets(response));
+                violations.extend(self.find_lost_commit(response, must_be_visible));
+            }
             _ => {}
         }
         violations
@@ -145,6 +169,44 @@ impl KafkaLogChecker {
             .or_default()
     }
 
+    fn record_commit(&mut self, response: &SuccessfulResponse<'_>) {
+        let (invoked_at, acknowledged_at) = (response.invoked_at, response.completed_at);
+        for (log, offset) in offsets_to_commit(response.request) {
+            let attempts = self.attempted_offset_commits.entry((Arc::clone(&log), offset)).or_default();
+            attempts.open_count = attempts.open_count.saturating_sub(1);
+            attempts.last_acknowledged_at = acknowledged_at;
+            let commits = self.commits_by_client_and_log.entry((response.client.into(), log)).or_default();
+            commits.push(Commit { offset, invoked_at, acknowledged_at });
+        }
+    }
+
+    /// Checks that a listing includes the client's own commits. Other clients' commits need not be listed, because Maelstrom lets
+    /// each node keep its own, but one of them may have replaced this client's with a lower offset.
+    fn find_lost_commit(
+        &self,
+        &SuccessfulResponse { client, node, request, body, .. }: &SuccessfulResponse<'_>,
+        must_be_visible: &dyn Fn(u64) -> bool,
+    ) -> Option<Violation> {
+        request.input.first()?.as_array()?.iter().filter_map(Value::as_str).find_map(|log| {
+            let commits = self.commits_by_client_and_log.get(&(client.into(), log.into()))?;
+            let own = commits[..commits.partition_point(|commit| must_be_visible(commit.acknowledged_at))].last()?;
+            let listed = body.get("offsets").and_then(|offsets| offsets[log].as_i64());
+            // A program may list a commit of offset 0 like a log without commits.
+            let offset = listed.unwrap_or(0).max(0);
+            let rival = self.attempted_offset_commits.get(&(log.into(), offset));
+            let may_be_replaced = rival.is_some_and(|it| it.open_count > 0 || it.last_acknowledged_at >= own.invoked_at);
+            (offset < own.offset && !may_be_replaced).then(|| {
+                let listed = listed.map_or("no offset".to_owned(), |offset| format!("offset {offset}"));
+                let sentence = format!(
+                    "{client}'s commit of offset {} in log {} was acknowledged, but {node} lists {listed} for that log",
+                    own.offset,
+                    truncate_for_quote(log)
+                );
+                (LogAnomaly::LostCommit, sentence)
+            })
+        })
+    }
+
     fn check_committed_offsets(
         &self,
         &SuccessfulResponse { client, node, body, .. }: &SuccessfulResponse<'_>,
@@ -152,7 +214,7 @@ impl KafkaLogChecker {
         body.get("offsets")?.as_object()?.iter().find_map(|(log, offset)| {
             // Many programs list 0 or -1 for a log without commits.
             let offset = offset.as_i64().filter(|offset| *offset > 0)?;
-            (!self.attempted_offset_commits.contains(&(log.as_str().into(), offset))).then(|| {
+            (!self.attempted_offset_commits.contains_key(&(log.as_str().into(), offset))).then(|| {
                 let log = truncate_for_quote(log);
                 let sentence = format!(
                     "{node} told {client} that log {log} is committed up to offset {offset}, but no client \
@@ -273,6 +335,12 @@ impl KafkaLogChecker {
     }
 }
 
+/// The `(log, offset)` pairs of a `commit_offsets` request.
+fn offsets_to_commit(request: &WorkloadRequest) -> impl Iterator<Item = (Arc<str>, i64)> {
+    let offsets = request.input.first().and_then(Value::as_object).into_iter().flatten();
+    offsets.filter_map(|(log, offset)| Some((log.as_str().into(), offset.as_i64()?)))
+}
+
 fn json_text(value: &Value) -> Arc<str> {
     value.to_string().into()
 }
@@ -333,6 +401,7 @@ mod tests {
         for (words, body, rule) in [
             ("poll a 2", polled(json!([[2, 99]])), LogAnomaly::FabricatedMessage),
             ("list_committed_offsets a", json!({"offsets": {"a": 7}}), LogAnomaly::FabricatedCommittedOffset),
+            ("list_committed_offsets a", json!({"offsets": {}}), LogAnomaly::LostCommit),
             ("poll a 2", polled(json!([[2, 12]])), LogAnomaly::AbortedRead),
             ("poll a 1", polled(json!([[0, 10], [1, 11]])), LogAnomaly::PolledBelowRequestedOffset),
             ("poll a 0", polled(json!([[1, 11], [0, 10]])), LogAnomaly::NonMonotonicPoll),
@@ -344,5 +413,8 @@ mod tests {
             assert_eq!(exchange(&mut checker.clone(), words, body), [rule]);
         }
         assert_eq!(exchange(&mut checker, "send a 11", json!({"offset": 2})), [], "it was sent twice");
+        assert_eq!(exchange(&mut checker, "commit_offsets a 0", json!({"code": 0})), []);
+        let replaced = exchange(&mut checker, "list_committed_offsets a", json!({"offsets": {"a": 0}}));
+        assert_eq!(replaced, [], "a commit with an unknown outcome may have replaced the acknowledged one");
     }
 }

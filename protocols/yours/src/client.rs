@@ -8,7 +8,7 @@ use super::{Context, Timer, UserProgramProtocol};
 use serde_json::Value as Json;
 use sim::client::{ClientTimers, RequestPacing, excerpt};
 use sim::prelude::*;
-use workload::{RequestOutcome, WorkloadRequest};
+use workload::{RequestOutcome, Workload, WorkloadOptions, WorkloadRequest};
 
 /// Roughly how many values all clients together write before they switch to only reading, in the workloads that limit writes.
 /// This keeps lists readable and cheap to copy.
@@ -79,6 +79,8 @@ pub struct WorkloadClient {
     generator: workload::WorkloadClient,
     /// The request that the client has sent and is still waiting on, if any.
     pending_request: Option<SharedRequest>,
+    /// Whether the client has just committed offsets, and should now list them.
+    must_list_commits: bool,
     /// The latest response that this client received. The monitor reads it here, because the events that the client reports
     /// ([`Fact`]) do not carry the whole body.
     #[serde(skip)]
@@ -98,12 +100,22 @@ impl WorkloadClient {
         let settings = context.settings();
         let (workload, index) = (settings.workload.workload(), context.me().number() - 1);
         let generator = workload::WorkloadClient::new(workload, index, settings.clients);
-        Self { generator, pending_request: None, last_reply: None }
+        Self { generator, pending_request: None, must_list_commits: false, last_reply: None }
     }
 
     fn pending_request_label(&self) -> Arc<str> {
         self.pending_request.as_ref().map_or_else(|| "".into(), |question| request_label(question).into())
     }
+}
+
+/// The node to which `client` sends its requests. Clients are spread across the nodes.
+pub(super) fn node_of(client: ActorId, node_count: u16) -> ActorId {
+    ActorId::node((client.number() - 1) % node_count.max(1) + 1)
+}
+
+/// The `type` of a request's message, which is the name that the program sees.
+pub(super) fn request_type(request: &WorkloadRequest) -> &str {
+    request.body["type"].as_str().unwrap_or(request.function)
 }
 
 /// A short label for a request, such as `write 1 2` or `send 0 7`.
@@ -198,6 +210,13 @@ impl Requests for WorkloadClient {
         if context.me().number() > settings.clients {
             return generator.next_read_only_request().map(|read| PlannedRequest::Own(Arc::new(read)));
         }
+        if std::mem::take(&mut client.memory.must_list_commits) {
+            let logs = (0..WorkloadOptions::default_for(Workload::Kafka).keys).map(|log| log.to_string());
+            let logs: Vec<String> = logs.collect();
+            let logs: Vec<&str> = logs.iter().map(String::as_str).collect();
+            let list = WorkloadRequest::parse(Workload::Kafka, "list_committed_offsets", &logs).ok()?;
+            return Some(PlannedRequest::Own(Arc::new(list)));
+        }
         // Switch to reads after enough writes, so that lists stay readable and cheap to copy at every event.
         let is_enough =
             client.last_request_number() * u64::from(settings.clients) >= 2 * APPROX_MAX_WRITES_PER_RUN;
@@ -212,7 +231,7 @@ impl Requests for WorkloadClient {
         Some(PlannedRequest::Own(Arc::new(own)))
     }
 
-    /// Starts an operation, and returns its ID and the node to send it to. Clients are spread across the nodes.
+    /// Starts an operation, and returns its ID and the node to send it to.
     fn begin(&mut self, planned: &PlannedRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let workload = context.settings().workload.workload();
         let question = match planned {
@@ -234,8 +253,10 @@ impl Requests for WorkloadClient {
         let input: Vec<Value> = question.input.iter().chain(offsets).map(json_to_value).collect();
         let shown = super::names::trace_text_for_display(&request_label(&question)).into_owned();
         let id = context.invoke_operation(question.function, &question.key, input, shown);
+        self.must_list_commits =
+            question.function == "commit_offsets" && context.settings().more().list_commits;
         self.pending_request = Some(question);
-        (id, ActorId::node((context.me().number() - 1) % context.node_count().max(1) + 1))
+        (id, node_of(context.me(), context.node_count()))
     }
 
     fn send(

@@ -1,6 +1,7 @@
 //! The lab's metadata: its description, client commands, glossary terms and guarantees.
 
 use super::invariants::Invariant;
+use super::requirements::Requirement;
 use super::settings::{ConsistencyModel, FaultModel, Settings, WorkloadKind};
 use sim::prelude::*;
 
@@ -13,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Write a distributed algorithm in Rhai, a small scripting language, and run it on every node of a \
          simulated cluster. Clients send requests from a Maelstrom-style workload, such as broadcast, a counter or \
          a key-value store. Potholes injects faults and checks the responses against that workload's guarantees.",
-    revision: 3,
+    revision: 4,
     lesson: "first-program",
     model: "kv",
     version: "",
@@ -50,7 +51,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     })
 }
 
-/// Returns a warning if there are fewer clients than nodes, because the state of a node without a client is not checked.
+/// Returns a warning for each requirement that is not checked, and one if some nodes are not checked because they have no client.
 pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
     let (nodes, clients) = (settings.nodes, settings.total_clients());
     let or_readers =
@@ -59,7 +60,8 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
         "With clients={clients} and nodes={nodes}, no client talks to the nodes after n{clients}, so their \
          state is not checked. Set clients={nodes}{or_readers} to check every node."
     );
-    (1..nodes).contains(&clients).then_some(note).into_iter().collect()
+    let unchecked = Requirement::BOTH.iter().filter_map(|requirement| requirement.warning(settings));
+    (1..nodes).contains(&clients).then_some(note).into_iter().chain(unchecked).collect()
 }
 
 /// The guarantees that the selected workload should provide.
@@ -88,8 +90,22 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let served = settings.is_client_timeout_sufficient().then_some(&RequestsServedAfterHealing);
     let own = own.iter().chain(served).filter(is_due).chain(&[ValidResponses, NoProgramError]);
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
+    let required = Requirement::BOTH.into_iter().filter(|requirement| requirement.applies(settings));
+    claims.extend(required.map(|requirement| GuaranteeClaim::always(requirement.name(), &faults)));
     if settings.is_client_timeout_sufficient() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));
     }
     claims
+}
+
+/// The guarantees of `potholes check` that the workload's invariants imply. A set or a counter has none: it need only converge,
+/// which a history can show only if it ends with final reads.
+pub(super) fn history_guarantees(settings: &Settings) -> Vec<&'static str> {
+    match settings.workload {
+        WorkloadKind::UniqueIds | WorkloadKind::Lock => vec!["linearizable"],
+        WorkloadKind::Kafka => {
+            vec!["no-lost-write", "no-inconsistent-offsets", "no-poll-skip", "no-nonmonotonic-poll"]
+        }
+        _ => Vec::new(),
+    }
 }

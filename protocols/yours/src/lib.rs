@@ -44,16 +44,19 @@ pub mod invariants;
 mod lab;
 mod lang;
 mod limits;
+mod majority_monitor;
 mod measure;
 pub mod message;
 pub mod monitor;
 mod names;
 pub mod node;
 pub mod program;
+mod requirements;
 mod scan;
 mod service;
 pub mod settings;
 mod storage;
+mod trivial;
 mod value_conversion;
 mod view;
 mod whiteboard;
@@ -109,6 +112,7 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     without(arrangement, figures),
+    invariants = requirements::Requirement,
     verbs = client::USER_COMMANDS,
     code_words = host_api::API_REFERENCE,
     roles = ["leader"],
@@ -121,7 +125,7 @@ impl Protocol for UserProgramProtocol {
     const NODE_COMPARATOR: Option<sim::compare::NodeComparator<Actor>> = Some(compare::compare_node_states);
 
     fn setting_warnings(parameters: &Parameters) -> Vec<String> {
-        lab::setting_warnings(&Settings::read(parameters))
+        lab::setting_warnings(&Settings::of(parameters))
     }
 
     fn model(parameters: &Parameters) -> &'static str {
@@ -188,6 +192,18 @@ impl Protocol for UserProgramProtocol {
     fn unsupported_request(settings: &Settings, verb: &str, words: &[Arc<str>]) -> Option<String> {
         let words: Vec<&str> = words.iter().map(|word| &**word).collect();
         workload::WorkloadRequest::parse(settings.workload.workload(), verb, &words).err()
+    }
+
+    fn history_guarantees(settings: &Settings) -> Vec<&'static str> {
+        lab::history_guarantees(settings)
+    }
+
+    fn fault_scripts(settings: &Settings) -> Vec<Vec<sim::TimedCommand>> {
+        requirements::node_loss_scripts(settings)
+    }
+
+    fn trivial_programs(settings: &Settings) -> Vec<sim::code::TrivialProgram> {
+        trivial::programs(settings)
     }
 
     fn reason_client_cannot_request(settings: &Settings, client: ActorId) -> Option<String> {

@@ -2,6 +2,8 @@
 
 use super::fact::{Fact, SharedRequest};
 use super::invariants::Invariant;
+use super::majority_monitor::{Attempt, MajorityMonitor};
+use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
 use super::{Actor, UserProgramProtocol, errors, names, value_conversion};
 use serde_json::Value as Json;
@@ -69,10 +71,13 @@ pub struct Monitor {
     counter_adds: Vec<(i64, ActorId, AddRequestOutcome)>,
     client_by_issued_id: BTreeMap<Arc<str>, ActorId>,
     lock_holder: Option<ActorId>,
+    /// The clients that were granted the lock, or may have been, and have not been told that it is released.
+    possible_lock_holders: SortedSet<ActorId>,
     leader_by_term: LeaderByTerm,
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
     failure_streak_by_request_type: SortedMap<&'static str, u32>,
     log_checker: KafkaLogChecker,
+    majority: MajorityMonitor,
 }
 
 impl sim::Monitor<UserProgramProtocol> for Monitor {
@@ -86,9 +91,11 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             counter_adds: Vec::new(),
             client_by_issued_id: BTreeMap::new(),
             lock_holder: None,
+            possible_lock_holders: SortedSet::new(),
             leader_by_term: LeaderByTerm::default(),
             failure_streak_by_request_type: SortedMap::new(),
             log_checker: KafkaLogChecker::default(),
+            majority: MajorityMonitor::new(settings),
         }
     }
 
@@ -98,6 +105,18 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
 
     fn health(&mut self) -> Option<&mut ClusterHealth> {
         Some(&mut self.health)
+    }
+
+    fn watches_majority(&self) -> bool {
+        self.majority.is_enabled()
+    }
+
+    fn on_majority(&mut self, at: Time, members: &[ActorId]) {
+        self.majority.on_majority(at, members);
+    }
+
+    fn on_fault(&mut self) {
+        self.majority.on_fault();
     }
 
     fn on_fact(
@@ -123,6 +142,8 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             Fact::Answered { question, output, node, .. } => {
                 let Some((_, sent_at)) = self.pending_requests.remove(&actor) else { return };
                 self.failure_streak_by_request_type.remove(&question.function);
+                let attempt = Attempt { client: actor, request: question, sent_at, ended_at: at };
+                self.majority.on_success(attempt, output, report);
                 let completed =
                     CompletedRequest { client: actor, node: *node, sent_at, response_received_at: at };
                 self.on_success(completed, question, output, report);
@@ -136,14 +157,15 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                         invoked_at: sent_at.0,
                         completed_at: at.0,
                     };
-                    self.check_kafka_response(&response, report);
+                    self.check_kafka_response(actor, &response, report);
                 }
             }
             Fact::Refused { .. } => {
-                if !reply.is_some_and(|reply| reply.is_indefinite) {
+                let is_indefinite = reply.is_some_and(|reply| reply.is_indefinite);
+                if !is_indefinite {
                     self.on_definite_failure(actor);
                 }
-                self.on_request_failed(actor, report);
+                self.on_request_failed(at, actor, is_indefinite, report);
             }
             Fact::Nonsense { text, why, node } => {
                 self.pending_requests.remove(&actor);
@@ -154,7 +176,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 report.violation(Invariant::ValidResponses, sentence);
             }
             Fact::GaveUp { .. } => {
-                self.on_request_failed(actor, report);
+                self.on_request_failed(at, actor, true, report);
                 report.goal_reached(Invariant::SometimesClientTimesOut);
             }
             _ => {}
@@ -162,15 +184,30 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
     }
 }
 
-/// Whether a read sent at `read_sent_at` must see a write acknowledged at `acknowledged_at`. It must if `allowed_convergence_time` has passed
-/// since both the acknowledgement and `healed_at`, when the last fault healed (`None` if a fault is still active).
-fn must_read_see_write(
-    healed_at: Option<Time>,
-    allowed_convergence_time: Span,
-    acknowledged_at: Time,
-    read_sent_at: Time,
-) -> bool {
-    healed_at.is_some_and(|at| at.max(acknowledged_at) + allowed_convergence_time <= read_sent_at)
+/// When one client's reads must see acknowledged writes: once the nodes have had time to converge, after all faults have healed
+/// or, if the data must survive it, after one node was lost.
+#[derive(Clone, Copy)]
+struct Convergence {
+    /// When that period began, or `None` outside one.
+    since: Option<Time>,
+    settle: Span,
+    lost_node: Option<ActorId>,
+}
+
+impl Convergence {
+    fn must_see(self, acknowledged_at: Time, read_sent_at: Time) -> bool {
+        self.since.is_some_and(|since| since.max(acknowledged_at) + self.settle <= read_sent_at)
+    }
+
+    /// Reports a read that missed a write, which violates `invariant` unless the loss of a node is to blame.
+    fn report_miss(self, invariant: Invariant, sentence: String, report: &mut MonitorReport) {
+        match self.lost_node {
+            Some(node) => {
+                report.violation(Requirement::SurvivesNodeLoss, format!("without {node}, {sentence}"))
+            }
+            None => report.violation(invariant, sentence),
+        }
+    }
 }
 
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
@@ -211,16 +248,34 @@ impl Monitor {
 
     /// Removes a client's pending request after it failed or timed out. Reports a violation if too many requests of its type fail
     /// in a row after the cluster has had time to recover from all faults.
-    fn on_request_failed(&mut self, client: ActorId, report: &mut MonitorReport) {
+    fn on_request_failed(
+        &mut self,
+        at: Time,
+        client: ActorId,
+        is_indefinite: bool,
+        report: &mut MonitorReport,
+    ) {
         let Some((request, sent_at)) = self.pending_requests.remove(&client) else { return };
         // A failed `acquire` or `cas` can be a valid result: the lock is taken, or the value has changed.
-        if matches!(request.function, "acquire" | "cas") || !self.must_read_see_write(Time::ZERO, sent_at) {
+        let is_valid = match request.function {
+            "acquire" if is_indefinite => {
+                self.possible_lock_holders.insert(client);
+                true
+            }
+            "acquire" => !self.possible_lock_holders.is_empty(),
+            function => function == "cas",
+        };
+        if is_valid {
+            return;
+        }
+        self.majority.on_failure(Attempt { client, request: &request, sent_at, ended_at: at }, report);
+        if self.health.healthy_since().is_none_or(|since| since + self.allowed_convergence_time > sent_at) {
             return;
         }
         let count = self.failure_streak_by_request_type.entry(request.function).or_insert(0);
         *count += 1;
         if *count == MAX_CONSECUTIVE_REQUEST_FAILURES {
-            let kind = request.body["type"].as_str().unwrap_or(request.function);
+            let kind = super::client::request_type(&request);
             let sentence = format!(
                 "{count} {kind} requests in a row have failed or timed out although no fault is active. The \
                  latest was sent by {client}"
@@ -242,10 +297,13 @@ impl Monitor {
         }
     }
 
-    /// Whether a read sent at `requested_at` must see a write acknowledged at `acknowledged_at`, because the nodes had time to converge.
-    fn must_read_see_write(&self, acknowledged_at: Time, requested_at: Time) -> bool {
-        let healed_at = self.health.healthy_since();
-        must_read_see_write(healed_at, self.allowed_convergence_time, acknowledged_at, requested_at)
+    fn convergence(&self, client: ActorId) -> Convergence {
+        let (lost_node, lost_at) = self.majority.lost_node(client).unzip();
+        Convergence {
+            since: lost_at.or(self.health.healthy_since()),
+            settle: self.allowed_convergence_time,
+            lost_node,
+        }
     }
 
     fn on_success(
@@ -281,7 +339,9 @@ impl Monitor {
                     report.violation(Invariant::MutualExclusion, sentence);
                 }
                 self.lock_holder = Some(client);
+                self.possible_lock_holders.insert(client);
             }
+            (WorkloadKind::Lock, "release", _) => _ = self.possible_lock_holders.remove(&client),
             (WorkloadKind::Election, "leader", _) => {
                 let conflict = self.leader_by_term.record_leader_returning_conflict(output);
                 if let Some((term, leader, first)) = conflict {
@@ -316,22 +376,28 @@ impl Monitor {
                 format!("{node} returned the value {other} to {client}, but no client ever added that value");
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
+        let convergence = self.convergence(client);
         let lost = self.set_adds.iter().find(|(value, added)| {
-            matches!(added, AddRequestOutcome::Acknowledged(at) if self.must_read_see_write(*at, sent_at))
+            matches!(added, AddRequestOutcome::Acknowledged(at) if convergence.must_see(*at, sent_at))
                 && returned.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
             let sentence = format!(
                 "the value {value} was acknowledged, but it is missing from {node}'s response to {client}'s read"
             );
-            report.violation(Invariant::NoLostWrites, sentence);
+            convergence.report_miss(Invariant::NoLostWrites, sentence, report);
         }
     }
 
-    fn check_kafka_response(&mut self, response: &SuccessfulResponse<'_>, report: &mut MonitorReport) {
+    fn check_kafka_response(
+        &mut self,
+        client: ActorId,
+        response: &SuccessfulResponse<'_>,
+        report: &mut MonitorReport,
+    ) {
         use LogAnomaly::*;
-        let (healed_at, settle) = (self.health.healthy_since(), self.allowed_convergence_time);
-        let is_due = |at| must_read_see_write(healed_at, settle, Time(at), Time(response.invoked_at));
+        let (healed_at, convergence) = (self.health.healthy_since(), self.convergence(client));
+        let is_due = |at| convergence.must_see(Time(at), Time(response.invoked_at));
         for (rule, sentence) in self.log_checker.check_response(response, &is_due) {
             let invariant = match rule {
                 // After a fault, the network may have delivered the request twice, and at-least-once logs are allowed.
@@ -339,7 +405,10 @@ impl Monitor {
                 FabricatedMessage | FabricatedCommittedOffset | AbortedRead => Invariant::NoFabricatedValues,
                 InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
                 NonMonotonicPoll | SkippedMessage => Invariant::NoSkippedMessages,
-                LostMessage => Invariant::NoLostWrites,
+                LostMessage | LostCommit => {
+                    convergence.report_miss(Invariant::NoLostWrites, sentence, report);
+                    continue;
+                }
                 _ => Invariant::ValidResponses,
             };
             report.violation(invariant, sentence);
@@ -348,13 +417,14 @@ impl Monitor {
 
     fn check_counter_read(&self, completed: CompletedRequest, sum: i64, report: &mut MonitorReport) {
         let CompletedRequest { client, node, sent_at, .. } = completed;
-        if !self.must_read_see_write(Time::ZERO, sent_at) {
+        let convergence = self.convergence(client);
+        if !convergence.must_see(Time::ZERO, sent_at) {
             return;
         }
         let (mut min_sum, mut max_sum) = (0, 0);
         for (value, _, added) in &self.counter_adds {
             match added {
-                AddRequestOutcome::Acknowledged(at) if self.must_read_see_write(*at, sent_at) => {
+                AddRequestOutcome::Acknowledged(at) if convergence.must_see(*at, sent_at) => {
                     min_sum += value;
                     max_sum += value;
                 }
@@ -372,7 +442,7 @@ impl Monitor {
                 format!("between {min_sum} and {max_sum}")
             };
             let sentence = format!("{client} read {sum} from {node}, but the counter should be {expected}");
-            report.violation(Invariant::CounterMatchesAdditions, sentence);
+            convergence.report_miss(Invariant::CounterMatchesAdditions, sentence, report);
         }
     }
 }

@@ -39,6 +39,20 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "Only nodes with clients are read",
         "Every node is read",
     ),
+    Name::switch("list_commits", "List committed offsets", "Commits are not checked", "Commits are checked"),
+    Name::switch("services", "Services", "Services are forbidden", "Services are allowed"),
+    Name::switch(
+        "majority_progress",
+        "Require progress on a majority",
+        "Progress only after healing",
+        "Progress on a majority",
+    ),
+    Name::switch(
+        "survive_node_loss",
+        "Require data to survive node loss",
+        "One copy is enough",
+        "Data outlives any one node",
+    ),
     Name::choice("workload=pn-counter", "PN-counter"),
     Name::choice("workload=echo", "Echo"),
     Name::choice("workload=unique-ids", "Unique IDs"),
@@ -74,6 +88,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("no-skipped-messages"),
     Name::guarantee("requests are served", "Availability", "Requests keep failing")
         .with_alias("availability"),
+    Name::guarantee("majority-progress", "Progress on a majority", "Majority makes no progress"),
+    Name::guarantee("survives-node-loss", "Data survives node loss", "Data lost with one node"),
     // Coverage goals
     Name::coverage("a node starts again", "A node restarts").with_alias("node-restarts"),
     Name::coverage("a client gives up", "A client times out").with_alias("client-times-out"),

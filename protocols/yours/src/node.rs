@@ -194,6 +194,9 @@ impl Node {
                 context.send_when_synced(sync, to, message);
             }
             HostEffect::CallService { name, body, size_bytes } => {
+                if !context.settings().more().services {
+                    return Err(format!("{name} cannot be used, because this run forbids services"));
+                }
                 let to = context.settings().service_actor(name).ok_or_else(|| {
                     format!("{name} is not running. A service starts only if the program contains its name as a string: \"{name}\"")
                 })?;

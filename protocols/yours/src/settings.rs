@@ -3,6 +3,7 @@
 use super::external::ExternalProgram;
 use super::invariants::Invariant;
 use super::program::Program;
+use super::requirements::MoreSettings;
 use sim::code::ProgramError;
 use sim::{ActorId, ParameterValue, Parameters, Span};
 use std::sync::{Arc, OnceLock};
@@ -52,6 +53,7 @@ pub enum ConsistencyModel {
 }
 
 #[derive(Clone, Debug, sim::Settings)]
+#[more(MoreSettings)]
 pub struct Settings {
     /// The requests that clients send and the guarantees that are checked. `echo` repeats a string, `unique-ids` generates IDs,
     /// `broadcast` and `g-set` replicate a set, `g-counter` and `pn-counter` replicate a counter (only `pn-counter` can
@@ -146,6 +148,10 @@ pub struct ParsedProgram {
     /// The external program that the nodes run in place of a script parsed by this crate, if any. When it is set, `parse_result`
     /// is not.
     pub(crate) external: Option<Arc<ExternalProgram>>,
+    /// Whether the learner supplied the program.
+    is_own: bool,
+    /// Kept here because [`Settings`] has no private fields.
+    more_settings: MoreSettings,
 }
 
 impl ParsedProgram {
@@ -218,16 +224,28 @@ impl WorkloadKind {
 impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
+        let more = MoreSettings::read(parameters);
+        (settings.program.is_own, settings.program.more_settings) = (parameters.code().is_some(), more);
         if let Some(external) = parameters.code().and_then(ExternalProgram::from_source) {
             settings.program.external = Some(external);
             // An executable does not show which services it uses.
-            settings.services = workload::MaelstromService::NAMES.to_vec();
+            settings.services.extend(workload::MaelstromService::NAMES.iter().filter(|_| more.services));
             return settings;
         }
         let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
         settings.program.parse_result = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
-        settings.services = parameters.code().map(|code| services_named_in(code.text())).unwrap_or_default();
+        let code = parameters.code().filter(|_| more.services);
+        settings.services = code.map(|code| services_named_in(code.text())).unwrap_or_default();
         settings
+    }
+
+    pub(crate) fn more(&self) -> &MoreSettings {
+        &self.program.more_settings
+    }
+
+    /// Whether the nodes run the learner's program instead of the built-in one.
+    pub(crate) fn has_own_program(&self) -> bool {
+        self.program.is_own
     }
 
     /// The total number of clients. It includes the read-only clients that `read_all_nodes` adds for nodes that would otherwise

@@ -61,7 +61,7 @@ fn what_learners_get_wrong_is_found() {
         assert!(own.contains(right), "{workload}: {right}");
         run.parameters.set_code(Some(ProgramSource::new(&own.replace(right, wrong))));
         assert!(
-            (0..60).any(|seed| violated_guarantees(&run, seed).contains(promise)),
+            (0..300).any(|seed| violated_guarantees(&run, seed).contains(promise)),
             "{workload}, {wrong:?}: nobody found that {promise} breaks"
         );
     }

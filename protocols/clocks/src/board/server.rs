@@ -235,7 +235,7 @@ impl Server {
     /// backwards only with the `set_back` bug.
     fn read_wall_clock(&mut self, context: &Context<'_>) -> Time {
         let may_go_back = context.settings().potholes.set_back;
-        self.wall_clock.read(context.wall_time(), context.monotonic_time(), may_go_back)
+        self.wall_clock.read(context.wall_clock(), context.monotonic_time(), may_go_back)
     }
 
     /// The current TrueTime interval, or `None` before the first synchronisation.
@@ -457,7 +457,10 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     fn nanos_behind_time_server(&self, context: &Context<'_>) -> i64 {
         let (monotonic, rate) = (context.monotonic_time(), context.settings().rate);
         let Some(likely) = self.truetime.estimated_current_time(monotonic, rate) else { return 0 };
-        signed_difference_nanos(likely, self.wall_clock.non_monotonic_reading(context.wall_time(), monotonic))
+        signed_difference_nanos(
+            likely,
+            self.wall_clock.non_monotonic_reading(context.wall_clock(), monotonic),
+        )
     }
 
     /// Handles the time server's response, which narrows the uncertainty and corrects the wall clock.

@@ -53,7 +53,7 @@ impl TimeServer {
     /// Builds a lease that starts now and lasts for the full lease duration.
     fn new_grant(epoch: u64, holder: ActorId, context: &Context<'_>) -> LeaseGrant {
         let duration = context.settings().lease;
-        let (until, until_wall) = (context.monotonic_time() + duration, context.wall_time() + duration);
+        let (until, until_wall) = (context.monotonic_time() + duration, context.wall_clock() + duration);
         LeaseGrant { epoch, holder, until, until_wall }
     }
 
@@ -96,7 +96,7 @@ impl TimeServer {
 
     fn has_lease_expired(grant: &LeaseGrant, context: &Context<'_>) -> bool {
         if context.settings().potholes.lease_on_wall {
-            context.wall_time() >= grant.until_wall
+            context.wall_clock() >= grant.until_wall
         } else {
             context.monotonic_time() >= grant.until
         }

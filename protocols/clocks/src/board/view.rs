@@ -84,7 +84,8 @@ pub(super) fn clocks_of_running_servers<'a>(
     let settings = cluster.settings;
     settings.server_ids().filter_map(move |id| {
         let server = cluster.actor_state(id)?.server()?;
-        let (monotonic, wall) = cluster.clock_readings(id)?;
+        let clock = cluster.clock(id)?;
+        let (monotonic, wall) = (clock.monotonic_time(cluster.now), clock.wall_clock(cluster.now));
         let reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
         Some((id, server, reading, server.truetime().now(monotonic, settings.rate)))
     })

@@ -17,7 +17,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Clients take turns editing a shared shopping list under a lock from a Chubby-style lock service or \
          from Redis's Redlock. The lock is a lease that expires, so a paused client can resume and write after \
          it has lost the lock. Fencing tokens let the store reject such writes.",
-    revision: 1,
+    revision: 2,
     lesson: "lock-expired",
     model: "kv",
     version: "token",

@@ -45,7 +45,11 @@ pub struct LockService {
 
 /// Reads the clock that leases expire by: the wall clock or the monotonic clock, depending on the settings.
 pub fn read_lease_clock(context: &Context<'_>) -> Time {
-    if context.settings().leases_use_wall_clock() { context.wall_time() } else { context.monotonic_time() }
+    // Both clocks count from the same epoch here, because the setting can change while a lease is held.
+    match context.settings().leases_use_wall_clock() {
+        true => context.wall_clock(),
+        false => context.monotonic_time().on_wall_clock(),
+    }
 }
 
 impl LockService {

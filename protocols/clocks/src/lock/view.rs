@@ -107,8 +107,9 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
-        let (monotonic, wall) = cluster.clock_readings(*id)?;
-        let clock = if cluster.settings.leases_use_wall_clock() { wall } else { monotonic };
+        let clocks = cluster.clock(*id)?;
+        let (monotonic, wall) = (clocks.monotonic_time(cluster.now), clocks.wall_clock(cluster.now));
+        let clock = if cluster.settings.leases_use_wall_clock() { wall } else { monotonic.on_wall_clock() };
         let of = |lock: u64, whose: ActorId, until: Time, now: Time| {
             let entry = TableEntry::new(whose.to_string());
             let entry = if lock > 0 { entry.with_version(lock) } else { entry };

@@ -12,7 +12,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Bank branches transfer money to each other while a client asks for the total. The Chandy-Lamport \
          algorithm sends a marker along every channel to record a consistent global state without stopping the \
          system. Apache Flink's checkpoints use a variant of it.",
-    revision: 2,
+    revision: 3,
     lesson: "moving-picture",
     model: "money",
     version: "",

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          work. A payment is never final, but each confirmation makes a reversal less likely. For comparison, a \
          signed log in the style of Certificate Transparency is final at once, provided that witnesses check its \
          operator.",
-    revision: 2,
+    revision: 3,
     lesson: "six-blocks-deep",
     model: "",
     version: "",

@@ -148,7 +148,8 @@ impl Miner {
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
         payments.extend(own);
         let interval = target_block_interval(context.settings());
-        let block = self.chain.build_next_block(context.me(), context.wall_time(), payments, interval);
+        let block =
+            self.chain.build_next_block(context.me(), context.wall_clock().to_virtual(), payments, interval);
         let id = block.id;
         context.rule("mine", || {
             let (height, payments) = (id.height, pluralize(block.payments.len() as u64, "payment"));

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "In Paxos, any node can propose a value, which is chosen once a majority of acceptors accepts it in the \
          same ballot. Every later ballot discovers that value and must propose it again. This lab runs Multi-Paxos, \
          as Chubby and Spanner do, and stays available while a majority can communicate.",
-    revision: 1,
+    revision: 2,
     lesson: "two-proposers",
     model: "kv",
     version: "ballot",

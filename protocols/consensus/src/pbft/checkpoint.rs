@@ -6,8 +6,8 @@
 
 use super::RejectionReason::{MalformedCertificate, StateDigestMismatch};
 use super::{
-    Context, Digest, DiskRecord, Fact, Message, Replica, Role, SequenceNumber, Settings, Snapshot, Vote,
-    VotePhase,
+    Context, Digest, DiskRecord, Fact, Message, Replica, Role, SequenceNumber, Settings, Snapshot, View,
+    Vote, VotePhase,
 };
 use sim::prelude::*;
 
@@ -25,9 +25,11 @@ fn is_checkpoint_proof_for_digest(
     // Every vote must be valid, because the number and digest are later read from the first. No signer may appear twice.
     let signer_count = settings.count_distinct_signers(proof.iter());
     settings.is_checkpoint_number(number)
-        && proof.iter().all(|vote| claims(vote) && settings.is_signed_by_member(vote))
         && signer_count == proof.len()
-        && signer_count >= usize::from(settings.quorum_size())
+        && settings.is_or_was_valid(View(0), number, |settings| {
+            proof.iter().all(|vote| claims(vote) && settings.is_signed_by_member(vote))
+                && signer_count >= usize::from(settings.quorum_size())
+        })
 }
 
 /// Whether `proof` shows that the checkpoint at sequence number `number` is stable: 2f+1 replicas have signed the same state

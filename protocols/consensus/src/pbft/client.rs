@@ -102,14 +102,14 @@ impl Requests for PbftClient {
         (request.record_invocation(context), request.only.unwrap_or(context.settings().primary(self.view)))
     }
 
-    /// A retry goes to all replicas (section 4.1). A direct read is retried as an ordered request (section 5.1).
+    /// A retry goes to all replicas (section 4.1), unless the request is pinned to one. A direct read is retried as an ordered request (section 5.1).
     fn send(&mut self, open: &mut OpenRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = open.request.label();
         if is_retry {
             if std::mem::take(&mut self.is_unordered_read) {
                 self.replies.clear();
             }
-            self.sends_to_all_replicas = true;
+            self.sends_to_all_replicas = open.request.only.is_none();
             context.report_fact(Fact::Retried { text });
         } else {
             let node = (!self.sends_to_all_replicas).then_some(open.node);
@@ -127,8 +127,7 @@ impl Requests for PbftClient {
         } else {
             context.send(open.node, message);
         }
-        // A request that is pinned to one replica is never retried.
-        open.request.only.is_none().then_some(context.settings().timeout)
+        Some(context.settings().timeout)
     }
 
     fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {

@@ -154,6 +154,8 @@ pub struct Keyring {
     /// Whether a signature is accepted whichever scheme it names. The `scheme_from_message` pothole sets this.
     accepts_any_scheme: bool,
     cache: Arc<Mutex<SignatureCache>>,
+    /// The smaller sets of signers that sufficed earlier in the run.
+    pub(super) former_quorums: Vec<super::former_quorums::FormerQuorum>,
 }
 
 impl fmt::Debug for Keyring {

@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Practical Byzantine Fault Tolerance (PBFT) lets 3f+1 replicas agree on the order of requests even if f of \
          them lie. Each decision needs a quorum of 2f+1, so any two quorums share at least one honest replica. \
          Tendermint and other blockchain protocols descend from PBFT.",
-    revision: 2,
+    revision: 3,
     lesson: "one-liar",
     model: "kv",
     version: "view",

@@ -36,6 +36,7 @@ pub mod client;
 pub mod durable;
 pub mod fact;
 mod figures;
+mod former_quorums;
 pub mod invariants;
 pub mod keys;
 mod lab;
@@ -117,6 +118,10 @@ impl Protocol for Pbft {
 
     fn write_quorums(settings: &Settings) -> Vec<Quorum> {
         vec![Quorum { voters: settings.replica_ids().collect(), required_size: Some(settings.quorum_size()) }]
+    }
+
+    fn adapt_settings(new: &mut Settings, cluster: &Cluster<'_, Self>) {
+        new.signers.former_quorums = former_quorums::after_change(cluster);
     }
 
     fn cast(settings: &Settings) -> Roster {

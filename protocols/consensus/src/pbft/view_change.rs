@@ -171,7 +171,9 @@ impl Replica {
         }
         let is_signed =
             || settings.signers.accepts_signature(by, &new_view.signed_statement(), &new_view.signature);
-        if by != settings.primary(view) || by == self.id || !is_signed() {
+        let is_primary =
+            settings.is_or_was_valid(view, SequenceNumber(0), |settings| by == settings.primary(view));
+        if !is_primary || by == self.id || !is_signed() {
             return Self::report_invalid_message(InvalidSignature, from, by, context);
         }
         let unchecked = settings.potholes.unchecked_new_view;
@@ -248,7 +250,7 @@ fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), Exp
                 format!("the certificate for sequence number {number} is out of range or out of order");
             return malformed(reason);
         }
-        if !is_valid_certificate(certificate, settings) {
+        if !settings.is_or_was_valid(view, number, |settings| is_valid_certificate(certificate, settings)) {
             return malformed(format!("the prepared certificate for sequence number {number} is invalid"));
         }
         last = number;
@@ -260,8 +262,11 @@ fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), Exp
 fn check_new_view(new_view: &NewView, settings: &Settings) -> Result<(), ExplainedRejection> {
     let invalid = |reason: String| Err((InvalidNewView, reason));
     let senders: SortedSet<ActorId> = new_view.changes.iter().map(|change| change.by).collect();
-    let quorum = usize::from(settings.quorum_size());
-    if senders.len() < quorum || senders.len() < new_view.changes.len() {
+    let is_quorum = |settings: &Settings| senders.len() >= usize::from(settings.quorum_size());
+    if !settings.is_or_was_valid(new_view.view, SequenceNumber(0), is_quorum)
+        || senders.len() < new_view.changes.len()
+    {
+        let quorum = settings.quorum_size();
         return invalid(format!("it does not contain one VIEW-CHANGE each from at least {quorum} replicas"));
     }
     for change in new_view.changes.iter() {

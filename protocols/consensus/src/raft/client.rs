@@ -60,10 +60,9 @@ impl Requests for RaftClient {
         (id, self.leader_search.restart_from_node(node))
     }
 
-    /// A request that is pinned to one node sets no retry timeout.
+    /// A retry goes to the next node, unless the request is pinned to one.
     fn send(&mut self, open: &mut OpenRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
-        let anyone = open.request.only.is_none();
-        if is_retry && anyone {
+        if is_retry && open.request.only.is_none() {
             self.leader = None;
             open.node = self.leader_search.next_node(context.node_count());
         }
@@ -78,7 +77,7 @@ impl Requests for RaftClient {
         }
         let body = MessageBody::Request { sequence: open.number, operation: open.request.operation.clone() };
         context.send(node, Message::new_without_term(body));
-        anyone.then_some(context.settings().timeout)
+        Some(context.settings().timeout)
     }
 
     fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {

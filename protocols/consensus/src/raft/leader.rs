@@ -151,7 +151,7 @@ impl RaftNode {
         let Role::Leader(leader) = &mut self.role else { return 0 };
         leader.round += 1;
         let round = leader.round;
-        leader.rounds.push_back((round, ClockReadings { monotonic: now, wall: context.wall_time() }));
+        leader.rounds.push_back((round, ClockReadings { monotonic: now, wall: context.wall_clock() }));
         let started = leader.start <= self.durable_state.log.last_entry_id().index;
         for peer in self.replication_targets() {
             let Role::Leader(leader) = &mut self.role else { return round };

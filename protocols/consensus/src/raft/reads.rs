@@ -60,7 +60,7 @@ impl RaftNode {
         }
         let trusts_wall = context.settings().potholes.lease_under_drift;
         leader.lease.is_some_and(|until| match trusts_wall {
-            true => context.wall_time() < until.wall,
+            true => context.wall_clock() < until.wall,
             false => context.monotonic_time() < until.monotonic,
         })
     }

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          they suspect a member, and spread the results by gossip. Heartbeats with a fixed timeout or a φ accrual \
          detector, as in Cassandra and Akka, are included for comparison. A silent member may only be slow, so \
          faster detection means more false positives.",
-    revision: 2,
+    revision: 3,
     lesson: "whom-will-it-bury",
     model: "",
     version: "incarnation",

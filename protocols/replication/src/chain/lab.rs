@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          all its standbys (primary-backup, as in PostgreSQL and Redis). If a write is acknowledged only once \
          every replica has it, any replica can serve reads and no failover loses data. A separate manager \
          detects failures and decides which replicas are members.",
-    revision: 2,
+    revision: 3,
     lesson: "ask-the-tail",
     model: "kv",
     version: "configuration",

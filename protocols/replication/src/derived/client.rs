@@ -131,7 +131,7 @@ impl Requests for ClientState {
                 }
                 if text.is_empty() || text.len() > MAX_DOCUMENT_TEXT_BYTES {
                     return Err(format!(
-                        "“{}” is not valid document text; use one word of at most {MAX_DOCUMENT_TEXT_BYTES} characters, \
+                        "“{}” is not valid document text; use one word of at most {MAX_DOCUMENT_TEXT_BYTES} bytes, \
                          as in “put c1 menu=milk”",
                         excerpt(text)
                     ));

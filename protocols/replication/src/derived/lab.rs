@@ -16,7 +16,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          all derive their data from one primary store. They stay consistent by following the store's change log, \
          which is known as change data capture (CDC). The lab covers dual writes, cache leases, bounded \
          staleness and embedding model upgrades.",
-    revision: 2,
+    revision: 3,
     lesson: "index-that-lagged",
     model: "kv",
     version: "",

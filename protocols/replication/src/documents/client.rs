@@ -6,8 +6,8 @@ use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Time
 use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
 
-/// The maximum length of an item, key or value, in bytes.
-const MAX_ARGUMENT_BYTES: usize = 60;
+/// The maximum length of an item, key or value, in characters.
+const MAX_ARGUMENT_CHARS: usize = 60;
 /// The list length above which users delete items instead of adding them.
 const WORKLOAD_TARGET_LIST_LEN: usize = 8;
 const WORKLOAD_TAGS: [&str; 3] = ["party", "soon", "cheap"];
@@ -115,10 +115,10 @@ impl Requests for UserState {
 
 /// Parses the arguments that follow the client's name in a command such as `add c1 milk`.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<UserRequest, String> {
-    if let Some(long) = arguments.iter().find(|word| word.len() > MAX_ARGUMENT_BYTES) {
+    if let Some(long) = arguments.iter().find(|word| word.chars().count() > MAX_ARGUMENT_CHARS) {
         let start = excerpt(long);
         return Err(format!(
-            "“{start}…” is too long; a word can have at most {MAX_ARGUMENT_BYTES} characters"
+            "“{start}…” is too long; a word can have at most {MAX_ARGUMENT_CHARS} characters"
         ));
     }
     let arguments: Vec<&str> = arguments.iter().map(|word| &**word).collect();
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn invalid_requests_are_rejected() {
-        let long = "y".repeat(MAX_ARGUMENT_BYTES + 1);
+        let long = "y".repeat(MAX_ARGUMENT_CHARS + 1);
         for (verb, words) in [
             ("add", ""),
             ("add", "milk below tea"),

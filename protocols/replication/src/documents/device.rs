@@ -132,7 +132,7 @@ impl Device {
             }
             UserRequest::Put { key, value } => {
                 let by_wall = context.settings().potholes.winner_by_wall_clock;
-                let stamp = if by_wall { context.wall_time().0 } else { self.replica.time + 1 };
+                let stamp = if by_wall { context.wall_clock().0 } else { self.replica.time + 1 };
                 Some(Edit::Put { key: Arc::clone(key), value: Arc::clone(value), stamp })
             }
             UserRequest::Tag { tag } => Some(Edit::Tag { tag: Arc::clone(tag) }),
@@ -170,7 +170,7 @@ impl Device {
         let (me, seen) = (context.me(), self.replica.have);
         let (id, time) = (ChangeId::new(me, seen.sequence_of(me) + 1), self.replica.time + 1);
         let change =
-            Arc::new(Change { id, seen, time, wall: context.wall_time(), request: request_id, edit });
+            Arc::new(Change { id, seen, time, wall: context.wall_clock(), request: request_id, edit });
         let sends_before_fsync = context.settings().potholes.send_before_durable;
         context.rule("edit", || {
             let when = if sends_before_fsync { "before" } else { "once" };

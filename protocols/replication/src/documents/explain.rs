@@ -46,7 +46,9 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
         Edit::Put { key, value, stamp } => match document.map.get(key) {
             Some(old) => {
                 let winner = if (old.stamp, old.id) > (*stamp, change.id) { &old.value } else { value };
-                format!("keeps {key} = {winner} after comparing the {clock} timestamps of {value} ({stamp}) and {} ({})", old.value, old.stamp)
+                // A wall-clock timestamp is shown relative to the start of the run.
+                let [stamp, old_stamp] = [*stamp, old.stamp].map(|stamp| sim::Time(stamp).signed_nanos());
+                format!("keeps {key} = {winner} after comparing the {clock} timestamps of {value} ({stamp}) and {} ({old_stamp})", old.value)
             }
             None => format!("sets {key} = {value}, because the key has no value yet"),
         },

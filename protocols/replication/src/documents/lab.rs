@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Each device edits its own copy of a shared document, even while offline, as in Automerge and Yjs. \
          Conflict-free replicated data types (CRDTs) merge the changes so that all copies converge. The document \
          has a Fugue list, last-write-wins registers, an add-wins set of tags and a grow-only counter.",
-    revision: 1,
+    revision: 2,
     lesson: "edited-on-the-train",
     model: "",
     version: "",

@@ -203,7 +203,7 @@ impl Requests for ClientState {
         (id, request.only.unwrap_or_else(|| pick_contact_node(key, context)))
     }
 
-    /// Sends the pending request. Unless it is pinned to one node, it times out and is retried on the next node.
+    /// Sends the pending request. A retry goes to the next node, unless the request is pinned to one.
     fn send(&mut self, pending: &mut Pending, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let request = &pending.request;
         let (key, text) = (Arc::clone(&request.key), request.label().into());
@@ -221,7 +221,7 @@ impl Requests for ClientState {
         }
         let (number, ask) = (pending.number, self.build_operation(context.me(), request));
         context.send(pending.node, Message::Request(message::KeyRequest { number, key, ask }));
-        request.only.is_none().then_some(context.settings().timeout)
+        Some(context.settings().timeout)
     }
 
     /// Abandons a request. A read has had no effect, but a write may have reached any node.

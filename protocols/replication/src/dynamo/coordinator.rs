@@ -188,7 +188,7 @@ impl Node {
         }
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
         context.report_fact(Fact::Made { key: Arc::clone(&key), text, dot, read, past: past.clone() });
-        let (stamp, by) = (context.wall_time(), (client, request.number));
+        let (stamp, by) = (context.wall_clock(), (client, request.number));
         context.rule("put", || {
             let source = if new_write_counter.is_some() { "its own counter" } else { "the client" };
             let replaces = if past.is_empty() { "nothing".to_owned() } else { past.to_string() };

@@ -16,7 +16,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          node accept any request. With a sloppy quorum, a write succeeds as long as any W nodes are reachable. \
          Concurrent writes are kept as siblings, and read repair, hinted handoff and anti-entropy bring stale \
          replicas up to date.",
-    revision: 2,
+    revision: 3,
     lesson: "quorum-overlap",
     model: "mv-register",
     version: "",

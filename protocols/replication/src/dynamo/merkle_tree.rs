@@ -76,7 +76,7 @@ impl MerkleTree {
 fn hash_entry(key: &Key, entry: &VersionSet) -> u64 {
     let one = |hash, version: &Arc<Version>| {
         let name = mix_u64(mix_u64(hash, u64::from(version.dot.who.raw())), version.dot.count);
-        mix_u64(name, version.stamp.0)
+        mix_u64(name, version.stamp.signed_nanos() as u64)
     };
     let named = entry.versions().iter().fold(u64::from(key_ring_position(key)), one);
     key.bytes().fold(named, |hash, byte| mix_u64(hash, u64::from(byte)))

@@ -99,7 +99,7 @@ impl Node {
     /// Purges the keys that have only tombstones older than the grace period. A replica that missed the deletion and returns
     /// later resurrects the value, because the others take it for a write that they missed.
     pub(super) fn purge_tombstones(&mut self, context: &mut Context<'_>) {
-        let (grace, now) = (context.settings().grace, context.wall_time());
+        let (grace, now) = (context.settings().grace, context.wall_clock());
         if grace == Span::ZERO {
             return;
         }

@@ -301,12 +301,10 @@ mod tests {
     }
 
     /// With R = W = 1, each extra replica is one more that may not have the write yet.
+    #[testkit::needs(deep)]
     #[test]
     fn more_replicas_make_reads_staler() {
         // At quick depth, the tests above compare this model with the paper.
-        if !testkit::is_deep_test_run() {
-            return;
-        }
         let fresh = |copies| simulate_staleness_with_replicas(1, copies, 100_000).fresh_fraction_after(0.0);
         for (copies, published) in [(2, 0.575), (3, 0.439), (10, 0.211)] {
             let ours = fresh(copies);

@@ -394,7 +394,7 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest,
     let fits = |value: &&str| value.len() <= MAX_VALUE_BYTES;
     let operation = match (verb, rest) {
         ("send", [value]) if fits(value) => Ok(ClientOperation::Send((*value).into())),
-        ("send", [_]) => Err(format!("a record can have at most {MAX_VALUE_BYTES} characters")),
+        ("send", [_]) => Err(format!("a record can have at most {MAX_VALUE_BYTES} bytes")),
         ("send", _) => Err("expected one record, as in “send c1 milk” or “send c1 milk to p2”".to_owned()),
         ("transact", [_, _, ..]) if rest.len() <= MAX_TRANSACTION_RECORDS && rest.iter().all(fits) => {
             Ok(ClientOperation::Transact(rest.iter().map(|value| (*value).into()).collect()))

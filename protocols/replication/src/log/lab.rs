@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          acks=all, the leader acknowledges a record once every in-sync replica has it, and a follower that falls \
          behind is dropped from the in-sync set (the ISR). The lab also covers idempotent producers, \
          transactions and consumer groups.",
-    revision: 2,
+    revision: 3,
     lesson: "in-sync-until-not",
     model: "kafka",
     version: "epoch",

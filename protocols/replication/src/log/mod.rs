@@ -130,6 +130,12 @@ impl Protocol for KafkaLogLab {
     type Durable = Durable;
     type Write = DiskRecord;
 
+    fn history_guarantees(settings: &Settings) -> Vec<&'static str> {
+        // With fewer acknowledgements, a producer may be told of an offset that another record then takes.
+        let durable = ["no-lost-write", "no-duplicate", "no-inconsistent-offsets", "no-G1a"];
+        durable.into_iter().filter(|_| settings.acks == settings::Acks::All).collect()
+    }
+
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();
         if me.is_client() {

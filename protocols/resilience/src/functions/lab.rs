@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          failed orders from a queue. All instances share one database, which does not scale with them. By \
          default only the failed orders are retried, whereas Lambda with SQS retries the whole batch \
          (queue=sqs).",
-    revision: 2,
+    revision: 3,
     lesson: "ten-each",
     model: "kv",
     version: "",

@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          records each completed activity so that another worker can replay the workflow after a crash, but an \
          activity whose result is lost runs again. Unlike Temporal, this service dead-letters a workflow whose \
          first task keeps timing out.",
-    revision: 3,
+    revision: 4,
     lesson: "agent-ran-twice",
     model: "log",
     version: "",

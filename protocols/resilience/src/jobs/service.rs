@@ -81,7 +81,7 @@ impl WorkflowService {
         match (job.pending_task(), job.to) {
             (WaitForTimer, _) => {
                 // Cap the wait at one full sleep, in case the wall clock was set back.
-                let left = job.due.since(context.wall_time()).min(context.settings().pause);
+                let left = job.due.since(context.wall_clock()).min(context.settings().pause);
                 if left == Span::ZERO {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
@@ -270,7 +270,7 @@ impl WorkflowService {
         match next {
             ReplayOutcome::Do(Activity::Sleep) => {
                 let pause = context.settings().pause;
-                self.apply_and_persist(DiskWrite::Wait(job, context.wall_time() + pause), context);
+                self.apply_and_persist(DiskWrite::Wait(job, context.wall_clock() + pause), context);
                 self.set_task_state_with_timeout(job, Sleeping, pause, context);
             }
             ReplayOutcome::Do(call) => {

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Adding servers to a replicated log, as in ZooKeeper or Raft, speeds up reads but slows down writes, \
          because every write must reach a majority. Splitting the same shop into microservices adds latency \
          and more ways to fail.",
-    revision: 1,
+    revision: 2,
     lesson: "ten-more-servers",
     model: "kv",
     version: "",

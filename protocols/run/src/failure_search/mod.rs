@@ -2,7 +2,8 @@
 //!
 //! [`FailureSearch`] is the whole search. It divides its effort among three strategies:
 //!
-//! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are independent runs, each determined by a number alone. Half use random faults
+//! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are independent runs, each determined by a number alone. After the lab's own
+//!   [fault scripts](sim::Protocol::fault_scripts), half use random faults
 //!   ([`sim::chaos`]), and half have up to three faults just after facts that the lab reports.
 //! - *Exploration* runs the cluster under an `adversary` that reacts to `trigger`s such as a role change or an acknowledgement.
 //!   Runs that reach a new kind of state (`novelty`) are kept in a `corpus`, and later runs fork from their keyframes (`origin`).
@@ -31,13 +32,15 @@ pub use single_faults::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH;
 
 use crate::guarantee_status::ViolationCause;
 use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution, run_checkers_to_completion};
-use crate::run::Run;
+use crate::run::{MAX_RUN_LENGTH, Run};
 use sim::chaos::ChaosLevel;
+use sim::command::TimedCommand;
 use sim::ids::EventId;
 use sim::lab::{InvariantMode, Lab};
 use sim::names::NameKind;
 use sim::time::{RunPosition, Time};
 use sim::trace::Trace;
+use std::sync::Arc;
 
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -143,6 +146,8 @@ pub struct SearchAttemptResult {
 pub struct CandidateRunGenerator {
     base_run: Run,
     goal: SearchGoal,
+    /// The lab's fault scripts, which are the candidates from number 1 on.
+    scripts: Arc<[Vec<TimedCommand>]>,
 }
 
 /// The number of events between checks of the invariants. Checking during the run lets a failing run stop early.
@@ -154,12 +159,13 @@ const MAX_EVENTS_PER_CANDIDATE: u64 = 2_000_000;
 const MIN_EVENTS_BETWEEN_GUARANTEE_CHECKS: u64 = 20_000;
 
 impl CandidateRunGenerator {
-    /// Creates a generator of runs that have the lab, parameters and commands of `base_run`, last no longer than it, and are
-    /// checked against `goal`.
+    /// Creates a generator of runs that have the lab, parameters and commands of `base_run` and are checked against `goal`.
+    /// Only a run of one of the lab's fault scripts can last longer than `base_run`.
     pub fn new(base_run: &Run, goal: SearchGoal) -> Self {
         let mut base_run = base_run.clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
-        Self { base_run, goal }
+        let scripts = base_run.lab().fault_scripts(&base_run.parameters).into();
+        Self { base_run, goal, scripts }
     }
 
     /// The property that the search tries to violate.
@@ -173,6 +179,14 @@ impl CandidateRunGenerator {
         let mut run = self.base_run.with_seed(seed);
         if number == 0 {
             // The base run may already fail.
+            return run;
+        }
+        if let Some(script) = usize::try_from(number - 1).ok().and_then(|index| self.scripts.get(index)) {
+            // Random faults would disturb the situation that the script sets up.
+            run.chaos = ChaosLevel::None;
+            run.end = script.iter().map(|timed| timed.at.at).fold(run.end, Time::max).min(MAX_RUN_LENGTH);
+            run.commands.extend(script.iter().filter(|timed| timed.at.at <= MAX_RUN_LENGTH).cloned());
+            run.sort_commands();
             return run;
         }
         if number % 2 == 1 {

@@ -17,7 +17,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          that assigns each shard to a server. Shards are placed by key range, as in Bigtable, or by a \
          scheme such as consistent hashing. The cluster rebalances and splits hot ranges while clients \
          keep sending requests, sometimes with a stale map.",
-    revision: 2,
+    revision: 3,
     lesson: "which-shard",
     model: "kv",
     version: "epoch",

@@ -28,6 +28,7 @@ pub use syntax::{
     LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand, command_id_for_alias,
     display_name_for_command, kernel_command_display_names,
 };
+pub(crate) use validate::built_in_program_refusal;
 pub use validate::{validate_command, validate_command_in_run};
 
 crate::deprecated::aliases!(command);

@@ -20,7 +20,8 @@ pub fn validate_command<P: Protocol>(command: &Command, parameters: &Parameters)
     build_command_validator::<P>(parameters, None).check_command_allowing_aliases(command)
 }
 
-/// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`.
+/// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`, and refuses
+/// a request that the lab's built-in program cannot serve.
 ///
 /// Use this only for newly typed commands. A saved list stays valid if the command that defined a site is removed; commands
 /// for that site then have no effect.
@@ -40,7 +41,25 @@ pub fn validate_command_in_run<P: Protocol>(
             _ => {}
         }
     }
-    build_command_validator::<P>(parameters, Some(&sites)).check_command_allowing_aliases(command)
+    let validator = CommandValidator {
+        lab_command_validator: |parameters, verb, words| {
+            P::check_verb_under(&P::settings(parameters), verb, words)?;
+            built_in_program_refusal::<P>(parameters, verb, words).map_or(Ok(()), Err)
+        },
+        ..build_command_validator::<P>(parameters, Some(&sites))
+    };
+    validator.check_command_allowing_aliases(command)
+}
+
+/// Returns why the lab's built-in program cannot serve a request, if the nodes run that program and it cannot. A learner's own
+/// program receives every request, because it may know more of them.
+pub(crate) fn built_in_program_refusal<P: Protocol>(
+    parameters: &Parameters,
+    verb: &str,
+    words: &[Arc<str>],
+) -> Option<String> {
+    P::code(parameters).filter(|_| parameters.code().is_none())?;
+    P::unsupported_request(&P::settings(parameters), verb, words)
 }
 
 fn build_command_validator<'a, P: Protocol>(

@@ -3,9 +3,11 @@
 //! [`Kernel::apply_command`] does the protocol-independent work, and returns the rest as [`ProtocolDependentEffect`]s.
 
 use super::in_flight::{DeliveryStage, PlannedDeliveryOutcome};
-use super::links::{Partition, PendingMessageDrops};
-use super::state::{ByzantineFault, ExpiringFault, QueuedActorInput};
+use super::links::PendingMessageDrops;
+use super::overrides::{Expires, FaultId, Lifetime};
+use super::state::{ActorFaults, ByzantineFault, FaultTarget, QueuedActorInput};
 use super::{ActorIndex, Kernel};
+use crate::clock::MAX_DRIFT_PPB;
 use crate::command::syntax::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MessageSelector,
@@ -36,15 +38,6 @@ pub(crate) enum ProtocolDependentEffect {
     NotifyMonitorOfHeal { is_whole_cluster: bool },
 }
 
-/// The maximum number of simultaneous partitions; adding more has no effect. The limit is needed because healing only some nodes
-/// of a large cluster can split one many-sided partition into a great many partitions.
-const MAX_PARTITIONS: usize = 256;
-
-const PAUSE_FAULT_INDEX: usize = 0;
-const SLOWDOWN_FAULT_INDEX: usize = 1;
-const DRIFT_FAULT_INDEX: usize = 2;
-const BYZANTINE_FAULT_INDEX: usize = 3;
-
 impl Kernel {
     /// Applies the protocol-independent part of a command. Returns whether the command had any effect, and the protocol-dependent
     /// work that the caller must still carry out.
@@ -56,12 +49,11 @@ impl Kernel {
     ) -> (bool, Vec<ProtocolDependentEffect>) {
         let mut effects = Vec::new();
         let done = match command {
-            Command::Cut { groups, span } => self.partition_into_groups(groups, *span),
-            Command::CutOneWay { from, to, span } => {
-                let sides = vec![self.resolve_actors(from), self.resolve_actors(to)];
-                self.add_partition(sides, true, *span)
+            Command::Cut { span, .. } | Command::CutOneWay { span, .. } => {
+                let lifetime = self.start_lifetime(*span, FaultTarget::Partition);
+                self.start_partition(command, lifetime)
             }
-            Command::Mend(which) => self.remove_partitions(which.as_deref()),
+            Command::Mend(which) => self.reconnect(which.as_deref()),
             Command::Crash { who, keep, torn } => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if runs {
@@ -80,24 +72,54 @@ impl Kernel {
                 }
                 !runs
             }),
-            Command::Pause { who, span } => self.apply_to_selected_actor(who, |k, actor_index| {
-                k.pause_actor(actor_index, *span, event, trace)
-            }),
-            Command::Resume(who) => self.apply_to_selected_actor(who, |k, actor_index| {
-                k.resume_paused_actor(actor_index, event, trace)
-            }),
-            Command::Slow { who, factor, span } => self
-                .apply_to_selected_actor(who, |k, actor_index| k.set_slowdown(actor_index, *factor, *span)),
-            Command::Clock { who, change, span } => self.apply_to_selected_actor(who, |k, actor_index| {
-                k.apply_clock_change(actor_index, change, *span)
-            }),
-            Command::Disk { who, change, span } => self.apply_to_selected_node(who, |k, actor_index| {
-                k.apply_disk_change(actor_index, change, *span, &mut effects)
+            Command::Pause { who, span } => {
+                self.resolve_actor(who).is_some_and(|actor_index| self.is_running(actor_index))
+                    && self.change_faults(who, *span, event, trace, |faults, lifetime| {
+                        faults.pause.add(lifetime, ());
+                        true
+                    })
+            }
+            Command::Resume(who) => {
+                self.change_faults(who, None, event, trace, |faults, _| faults.pause.clear())
+            }
+            Command::Slow { who, factor, span } => {
+                self.change_faults(who, *span, event, trace, |faults, lifetime| {
+                    faults.slowdown.add_or_repair(lifetime, (*factor).max(1), 1)
+                })
+            }
+            Command::Clock { who, change: ClockChange::Step(nanos), .. } => {
+                self.resolve_actor(who).is_some_and(|actor_index| {
+                    let actor = self.actor_mut(actor_index);
+                    actor.clock.step_wall_clock(*nanos);
+                    actor.total_clock_step_nanos = actor.total_clock_step_nanos.saturating_add(*nanos);
+                    *nanos != 0
+                })
+            }
+            Command::Clock { who, change: ClockChange::Drift(ppb), span } => {
+                self.resolve_actor(who).is_some_and(|actor_index| {
+                    let normal = self.actor(actor_index).inherent_clock_error.drift;
+                    self.change_faults(who, *span, event, trace, |faults, lifetime| {
+                        faults.drift.add_or_repair(
+                            lifetime,
+                            (*ppb).clamp(-MAX_DRIFT_PPB, MAX_DRIFT_PPB),
+                            normal,
+                        );
+                        true
+                    })
+                })
+            }
+            Command::Disk { who, change, span } => self.apply_to_selected_node(who, |kernel, actor_index| {
+                kernel.apply_disk_change(actor_index, change, *span, &mut effects);
+                true
             }),
             Command::Lie { who, how, to, span } => {
-                let to = self.resolve_actors(to);
-                self.apply_to_selected_actor(who, |k, actor_index| {
-                    k.set_byzantine_behaviour(actor_index, how, &to, *span)
+                let fault = (&**how != "off").then(|| ByzantineFault {
+                    behaviour: Arc::clone(how),
+                    targets: self.resolve_actors(to).into(),
+                });
+                self.change_faults(who, *span, event, trace, |faults, lifetime| {
+                    let starts = fault.is_some();
+                    faults.byzantine.add_or_repair(lifetime, fault, None) || starts
                 })
             }
             Command::Link { links, quality, span } => self.set_link_quality(links, quality.as_ref(), *span),
@@ -190,17 +212,6 @@ impl Kernel {
         true
     }
 
-    fn apply_to_selected_actor(
-        &mut self,
-        selector: &ActorSelector,
-        act: impl FnOnce(&mut Self, ActorIndex) -> bool,
-    ) -> bool {
-        match self.resolve_actor(selector) {
-            Some(actor_index) => act(self, actor_index),
-            None => false,
-        }
-    }
-
     fn apply_to_selected_node(
         &mut self,
         selector: &ActorSelector,
@@ -212,164 +223,59 @@ impl Kernel {
         }
     }
 
-    // --- partitions ---
-
-    fn partition_into_groups(&mut self, groups: &[Vec<ActorSelector>], span: Option<Span>) -> bool {
-        let sides = self.resolve_partition_sides(groups);
-        self.add_partition(sides, false, span)
-    }
-
-    /// Resolves each group of selectors to the actors on one side of a partition. If there is only one group, all other nodes
-    /// form the second side.
-    pub(crate) fn resolve_partition_sides(&self, groups: &[Vec<ActorSelector>]) -> Vec<Vec<ActorIndex>> {
-        let mut sides: Vec<Vec<ActorIndex>> = groups.iter().map(|group| self.resolve_actors(group)).collect();
-        if let [only] = &sides[..] {
-            let rest = self
-                .actor_indices()
-                .filter(|actor_index| self.actor_id(*actor_index).is_node() && !only.contains(actor_index));
-            sides.push(rest.collect());
-        }
-        sides
-    }
-
-    fn add_partition(&mut self, sides: Vec<Vec<ActorIndex>>, is_one_way: bool, span: Option<Span>) -> bool {
-        if sides.len() < 2 || sides.iter().filter(|side| !side.is_empty()).count() < 2 {
-            return false;
-        }
-        let stand = &self.links.partitions;
-        if stand.len() >= MAX_PARTITIONS
-            || stand.iter().any(|cut| cut.sides == sides && cut.is_one_way == is_one_way)
-        {
-            return false;
-        }
-        let cut = Partition { fault_generation: self.allocate_schedule_generation(), sides, is_one_way };
-        self.links.set_partition_links_blocked(&cut, true);
-        self.schedule_fault_end(span, ExpiringFault::Partition(cut.fault_generation));
-        self.links.partitions.push(cut);
-        true
-    }
-
-    fn remove_partitions(&mut self, partition: Option<&Command>) -> bool {
-        let (sides, one_way) = match partition {
-            None => {
-                let cuts = std::mem::take(&mut self.links.partitions);
-                cuts.iter().for_each(|cut| self.links.set_partition_links_blocked(cut, false));
-                return !cuts.is_empty();
-            }
-            Some(Command::Cut { groups, .. }) => (self.resolve_partition_sides(groups), false),
-            Some(Command::CutOneWay { from, to, .. }) => {
-                (vec![self.resolve_actors(from), self.resolve_actors(to)], true)
-            }
-            Some(_) => return false,
-        };
-        match self.links.partitions.iter().position(|cut| cut.sides == sides && cut.is_one_way == one_way) {
-            None => false,
-            Some(at) => {
-                let cut = self.links.partitions.remove(at);
-                self.links.set_partition_links_blocked(&cut, false);
-                true
-            }
-        }
-    }
-
     // --- pauses, slowdowns, clocks and Byzantine faults ---
 
-    fn supersede_actor_fault(&mut self, actor_index: ActorIndex, fault_kind_index: usize) -> u32 {
-        let generation = self.allocate_schedule_generation();
-        self.actor_mut(actor_index).latest_generation_by_fault_kind[fault_kind_index] = generation;
-        generation
-    }
-
-    fn pause_actor(
+    /// Lets `change` edit the selected actor's faults, given the lifetime of a fault that lasts for `span`. Returns what `change`
+    /// returns, or false if no actor is selected.
+    fn change_faults(
         &mut self,
-        actor_index: ActorIndex,
+        selector: &ActorSelector,
         span: Option<Span>,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
+        change: impl FnOnce(&mut ActorFaults, Lifetime) -> bool,
     ) -> bool {
-        if !self.is_running(actor_index) {
-            return false;
-        }
-        let generation = self.supersede_actor_fault(actor_index, PAUSE_FAULT_INDEX);
-        if self.actor(actor_index).status == ActorStatus::Up {
-            self.actor_mut(actor_index).status = ActorStatus::Paused;
-            self.record_actor_state_change(actor_index, TimelineActorState::Paused, event, trace);
-        }
-        self.schedule_fault_end(span, ExpiringFault::Pause(actor_index, generation));
-        true
+        let Some(actor_index) = self.resolve_actor(selector) else { return false };
+        let lifetime = self.start_lifetime(span, FaultTarget::Actor(actor_index));
+        let done = change(&mut self.actor_mut(actor_index).faults, lifetime);
+        self.follow_faults(actor_index, event, trace);
+        done
     }
 
-    fn resume_paused_actor(
+    /// Brings an actor's status and clock into line with its faults, after they have changed.
+    pub(super) fn follow_faults(
         &mut self,
         actor_index: ActorIndex,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-    ) -> bool {
-        if self.actor(actor_index).status != ActorStatus::Paused {
-            return false;
-        }
-        self.supersede_actor_fault(actor_index, PAUSE_FAULT_INDEX);
-        self.actor_mut(actor_index).status = ActorStatus::Up;
-        let state = self.actor(actor_index).role.map_or(TimelineActorState::Up, TimelineActorState::Role);
-        self.record_actor_state_change(actor_index, state, event, trace);
-        self.schedule_wakeup_if_needed(actor_index);
-        true
-    }
-
-    fn set_slowdown(&mut self, actor_index: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.supersede_actor_fault(actor_index, SLOWDOWN_FAULT_INDEX);
-        let before = std::mem::replace(&mut self.actor_mut(actor_index).slowdown_factor, factor.max(1));
-        self.schedule_fault_end(span, ExpiringFault::Slowdown(actor_index, generation));
-        before != factor
-    }
-
-    fn apply_clock_change(
-        &mut self,
-        actor_index: ActorIndex,
-        change: &ClockChange,
-        duration: Option<Span>,
-    ) -> bool {
-        match change {
-            ClockChange::Step(nanos) => {
-                let actor = self.actor_mut(actor_index);
-                actor.clock.step_wall_clock(*nanos);
-                actor.total_clock_step_nanos = actor.total_clock_step_nanos.saturating_add(*nanos);
-                *nanos != 0
-            }
-            ClockChange::Drift(ppb) => {
-                let generation = self.supersede_actor_fault(actor_index, DRIFT_FAULT_INDEX);
-                self.set_clock_drift(actor_index, *ppb);
-                self.schedule_fault_end(duration, ExpiringFault::ClockDrift(actor_index, generation));
-                true
-            }
-        }
-    }
-
-    fn set_clock_drift(&mut self, actor_index: ActorIndex, ppb: i64) {
+    ) {
         let now = self.now();
-        self.actor_mut(actor_index).clock.set_drift(now, ppb);
-        self.reschedule_timers_after_drift(actor_index);
-    }
-
-    fn set_byzantine_behaviour(
-        &mut self,
-        actor_index: ActorIndex,
-        behaviour: &Arc<str>,
-        targets: &[ActorIndex],
-        span: Option<Span>,
-    ) -> bool {
-        let generation = self.supersede_actor_fault(actor_index, BYZANTINE_FAULT_INDEX);
-        let lie = (behaviour.as_ref() != "off")
-            .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
-        let before = std::mem::replace(&mut self.actor_mut(actor_index).byzantine_fault, lie);
-        self.schedule_fault_end(span, ExpiringFault::Byzantine(actor_index, generation));
-        before.is_some() || behaviour.as_ref() != "off"
+        let actor = self.actor_mut(actor_index);
+        match (actor.status, actor.faults.pause.is_active()) {
+            (ActorStatus::Up, true) => {
+                actor.status = ActorStatus::Paused;
+                self.record_actor_state_change(actor_index, TimelineActorState::Paused, event, trace);
+            }
+            (ActorStatus::Paused, false) => {
+                actor.status = ActorStatus::Up;
+                let state = actor.role.map_or(TimelineActorState::Up, TimelineActorState::Role);
+                self.record_actor_state_change(actor_index, state, event, trace);
+                self.schedule_wakeup_if_needed(actor_index);
+            }
+            _ => {}
+        }
+        let actor = self.actor_mut(actor_index);
+        let drift = actor.faults.drift.get().copied().unwrap_or(actor.inherent_clock_error.drift);
+        if actor.clock.drift_ppb() != drift {
+            actor.clock.set_drift(now, drift);
+            self.reschedule_timers_after_drift(actor_index);
+        }
     }
 
     /// Returns the Byzantine behaviour that applies to messages from `from` to `to`, if any.
     #[inline]
     pub(crate) fn byzantine_behaviour_towards(&self, from: ActorIndex, to: ActorIndex) -> Option<Arc<str>> {
-        let lie = self.actor(from).byzantine_fault.as_ref()?;
+        let lie = self.actor(from).faults.byzantine_fault()?;
         (lie.targets.is_empty() || lie.targets.contains(&to)).then(|| Arc::clone(&lie.behaviour))
     }
 
@@ -377,13 +283,13 @@ impl Kernel {
     /// applies only towards some actors.
     #[inline]
     pub(crate) fn byzantine_behaviour_of(&self, actor_index: ActorIndex) -> Option<&str> {
-        self.actor(actor_index).byzantine_fault.as_ref().map(|lie| &*lie.behaviour)
+        self.actor(actor_index).faults.byzantine_fault().map(|lie| &*lie.behaviour)
     }
 
     /// Whether `client` is a victim of `byzantine_node`, assuming that the node's behaviour is to censor clients. The victims are
     /// the clients named in the `lie` command that made it Byzantine, or `c1` if it names none.
     pub(crate) fn is_censoring_client(&self, byzantine_node: ActorIndex, client: ActorId) -> bool {
-        let Some(lie) = &self.actor(byzantine_node).byzantine_fault else { return false };
+        let Some(lie) = self.actor(byzantine_node).faults.byzantine_fault() else { return false };
         let mut named = lie
             .targets
             .iter()
@@ -401,25 +307,17 @@ impl Kernel {
         change: &DiskFaultOrRepair,
         span: Option<Span>,
         effects: &mut Vec<ProtocolDependentEffect>,
-    ) -> bool {
-        let generation = self.allocate_schedule_generation();
+    ) {
+        let lifetime = self.start_lifetime(span, FaultTarget::Actor(actor_index));
         let runs = self.is_running(actor_index);
-        let disk = &mut self.actor_mut(actor_index).disk;
-        // Wiping and corrupting are instantaneous, and must not cancel the scheduled end of another disk fault.
-        if !matches!(change, DiskFaultOrRepair::Wipe | DiskFaultOrRepair::CorruptLatestDurableWrite) {
-            disk.active_fault_generation = generation;
-        }
+        let actor = self.actor_mut(actor_index);
+        let ActorFaults { disk_slowdown, disk_failing, disk_full, .. } = &mut actor.faults;
         match change {
-            DiskFaultOrRepair::Slow(factor) => disk.slowdown_factor = (*factor).max(1),
-            DiskFaultOrRepair::FailWritesAndSyncs => disk.is_failing = true,
-            DiskFaultOrRepair::Full => disk.is_full = true,
-            DiskFaultOrRepair::Healthy => {
-                (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false)
-            }
-            DiskFaultOrRepair::CorruptLatestDurableWrite => {
-                disk.is_corrupt = true;
-                return true;
-            }
+            DiskFaultOrRepair::Slow(factor) => _ = disk_slowdown.add_or_repair(lifetime, (*factor).max(1), 1),
+            DiskFaultOrRepair::FailWritesAndSyncs => _ = disk_failing.add(lifetime, ()),
+            DiskFaultOrRepair::Full => _ = disk_full.add(lifetime, ()),
+            DiskFaultOrRepair::Healthy => (*disk_slowdown, *disk_failing, *disk_full) = Default::default(),
+            DiskFaultOrRepair::CorruptLatestDurableWrite => actor.disk.is_corrupt = true,
             DiskFaultOrRepair::Wipe => {
                 if runs {
                     effects.push(ProtocolDependentEffect::CrashActor {
@@ -429,11 +327,8 @@ impl Kernel {
                     });
                 }
                 effects.push(ProtocolDependentEffect::WipeDisk(actor_index));
-                return true;
             }
         }
-        self.schedule_fault_end(span, ExpiringFault::Disk(actor_index, generation));
-        true
     }
 
     // --- links and messages ---
@@ -444,22 +339,14 @@ impl Kernel {
         quality: Option<&LinkQualityOverrides>,
         span: Option<Span>,
     ) -> bool {
-        let generation = self.allocate_schedule_generation();
+        let lifetime = self.start_lifetime(span, FaultTarget::Links);
         let directions = self.resolve_links(links);
-        for (from, to) in &directions {
-            let quality = quality.map_or_else(LinkQualityOverrides::default, |q| {
-                let old = self.links.quality(*from, *to);
-                LinkQualityOverrides {
-                    delay: q.delay.or(old.delay),
-                    loss: q.loss.or(old.loss),
-                    duplicate: q.duplicate.or(old.duplicate),
-                    reorder: q.reorder.or(old.reorder),
-                    bandwidth: q.bandwidth.or(old.bandwidth),
-                }
-            });
-            self.links.set_quality(*from, *to, quality, generation);
+        for &(from, to) in &directions {
+            match quality {
+                Some(quality) => self.links.degrade(from, to, lifetime, quality),
+                None => self.links.restore(from, to),
+            }
         }
-        self.schedule_fault_end(span, ExpiringFault::LinkQualityOverride(generation));
         !directions.is_empty()
     }
 
@@ -482,7 +369,7 @@ impl Kernel {
 
     /// Delivers the messages that a `hold` command stopped on these links. They arrive from now on, one nanosecond apart, in
     /// their original arrival order. Returns whether there were any.
-    fn deliver_held_messages(&mut self, directions: &[(ActorIndex, ActorIndex)]) -> bool {
+    pub(super) fn deliver_held_messages(&mut self, directions: &[(ActorIndex, ActorIndex)]) -> bool {
         let mut held: Vec<u32> = self.in_flight_messages.matching_handles(|flight| {
             flight.stage == DeliveryStage::HeldOnLink && directions.contains(&(flight.from, flight.to))
         });
@@ -533,209 +420,29 @@ impl Kernel {
 
     // --- fault expiry ---
 
-    pub(crate) fn is_expiring_fault_still_active(&self, fault: ExpiringFault) -> bool {
-        match fault {
-            ExpiringFault::Partition(generation) => {
-                self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
-            }
-            ExpiringFault::Pause(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[PAUSE_FAULT_INDEX] == generation
-            }
-            ExpiringFault::Slowdown(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[SLOWDOWN_FAULT_INDEX] == generation
-            }
-            ExpiringFault::ClockDrift(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[DRIFT_FAULT_INDEX] == generation
-            }
-            ExpiringFault::Byzantine(actor_index, generation) => {
-                self.actor(actor_index).latest_generation_by_fault_kind[BYZANTINE_FAULT_INDEX] == generation
-            }
-            ExpiringFault::Disk(actor_index, generation) => {
-                self.actor(actor_index).disk.active_fault_generation == generation
-            }
-            ExpiringFault::LinkQualityOverride(generation) => {
-                !self.links.links_overridden_by_fault(generation).is_empty()
-            }
+    /// Whether a temporary fault, which is the next one due to expire, has not been repaired or superseded.
+    pub(super) fn is_fault_active(&self, fault: FaultId) -> bool {
+        match self.fault_targets[fault as usize] {
+            FaultTarget::Actor(actor_index) => self.actor(actor_index).faults.has(fault),
+            FaultTarget::Partition => self.links.partitions.iter().any(|it| it.lifetime.is_of(fault)),
+            FaultTarget::Links => self.links.has_override(fault),
         }
     }
 
     /// Ends a fault whose duration has elapsed, and returns the resulting event.
-    pub(crate) fn end_fault(&mut self, ending: ExpiringFault, trace: &mut TraceRecorder<'_>) -> EventId {
-        let actor_index = match ending {
-            ExpiringFault::Pause(actor_index, _)
-            | ExpiringFault::Slowdown(actor_index, _)
-            | ExpiringFault::ClockDrift(actor_index, _)
-            | ExpiringFault::Byzantine(actor_index, _)
-            | ExpiringFault::Disk(actor_index, _) => Some(actor_index),
-            ExpiringFault::Partition(_) | ExpiringFault::LinkQualityOverride(_) => None,
-        };
+    pub(super) fn expire_fault(&mut self, fault: FaultId, trace: &mut TraceRecorder<'_>) -> EventId {
+        let target = self.fault_targets[fault as usize];
+        let actor_index = if let FaultTarget::Actor(actor_index) = target { Some(actor_index) } else { None };
         let event = self.begin_event(actor_index, EventKind::FaultEnded, None, 0, trace);
-        match ending {
-            ExpiringFault::Partition(generation) => {
-                if let Some(at) =
-                    self.links.partitions.iter().position(|cut| cut.fault_generation == generation)
-                {
-                    let cut = self.links.partitions.remove(at);
-                    self.links.set_partition_links_blocked(&cut, false);
-                }
+        match target {
+            FaultTarget::Actor(actor_index) => {
+                self.actor_mut(actor_index).faults.expire(fault);
+                self.follow_faults(actor_index, event, trace);
             }
-            ExpiringFault::Pause(actor_index, _) => {
-                self.resume_paused_actor(actor_index, event, trace);
-            }
-            ExpiringFault::Slowdown(actor_index, _) => self.actor_mut(actor_index).slowdown_factor = 1,
-            ExpiringFault::ClockDrift(actor_index, _) => {
-                self.set_clock_drift(actor_index, self.actor(actor_index).inherent_clock_error.drift)
-            }
-            ExpiringFault::Byzantine(actor_index, _) => self.actor_mut(actor_index).byzantine_fault = None,
-            ExpiringFault::Disk(actor_index, _) => {
-                let disk = &mut self.actor_mut(actor_index).disk;
-                (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false);
-            }
-            ExpiringFault::LinkQualityOverride(generation) => {
-                for (from, to) in self.links.links_overridden_by_fault(generation) {
-                    self.links.set_quality(from, to, LinkQualityOverrides::default(), generation);
-                }
-            }
+            FaultTarget::Partition => _ = self.remove_partitions(|it| it.lifetime.is_of(fault)),
+            FaultTarget::Links => self.links.expire_override(fault),
         }
         event
-    }
-
-    // --- heal ---
-
-    /// Resumes random fault injection, which every `heal` stops. Called after each randomly generated command, so that a
-    /// generated `heal` does not cancel the Byzantine faults planned after it. A user's `heal` stops random faults permanently.
-    pub(crate) fn resume_random_faults(&mut self) {
-        if std::mem::take(&mut self.is_chaos_stopped) {
-            self.update_next_command();
-        }
-    }
-
-    /// Carries out a `heal` command: stops random fault injection, ends the active faults and restarts crashed nodes. That covers
-    /// partitions, degraded or held links, pauses, slowdowns, clock drift, Byzantine behaviour and disk faults. Lost data and
-    /// clock offsets remain. If `selectors` is not empty, only the selected nodes, the clients and the links among them are
-    /// healed.
-    ///
-    /// A node with an unreported disk failure would abort later, and nothing would restart it, so it is crashed and restarted
-    /// now.
-    fn heal_faults(
-        &mut self,
-        selectors: &[ActorSelector],
-        event: EventId,
-        trace: &mut TraceRecorder<'_>,
-        effects: &mut Vec<ProtocolDependentEffect>,
-    ) {
-        let is_whole_cluster = selectors.is_empty();
-        let chosen = self.resolve_actors(selectors);
-        let healed: Vec<ActorIndex> = self
-            .actor_indices()
-            .filter(|s| is_whole_cluster || self.actor_id(*s).is_client() || chosen.contains(s))
-            .collect();
-        self.is_chaos_stopped = true;
-        self.update_next_command();
-        if is_whole_cluster {
-            self.cluster_healed_at = Some(self.now());
-            self.remove_partitions(None);
-            self.links.pending_message_drops.clear();
-        } else {
-            self.heal_partitions_among(&healed);
-        }
-        let directions: Vec<(ActorIndex, ActorIndex)> = healed
-            .iter()
-            .flat_map(|a| healed.iter().map(move |b| (*a, *b)))
-            .filter(|(a, b)| a != b)
-            .collect();
-        for (from, to) in &directions {
-            if self.links.get(*from, *to).is_holding_messages {
-                self.links.get_mut(*from, *to).is_holding_messages = false;
-            }
-            self.links.set_quality(*from, *to, LinkQualityOverrides::default(), 0);
-        }
-        self.deliver_held_messages(&directions);
-        for actor_index in healed {
-            self.resume_paused_actor(actor_index, event, trace);
-            let actor = self.actor_mut(actor_index);
-            actor.slowdown_factor = 1;
-            actor.byzantine_fault = None;
-            (actor.disk.slowdown_factor, actor.disk.is_failing, actor.disk.is_full) = (1, false, false);
-            let natural = self.actor(actor_index).inherent_clock_error.drift;
-            if self.actor(actor_index).clock.drift_ppb() != natural {
-                self.set_clock_drift(actor_index, natural);
-            }
-            // The node would abort when its disk failure is reported.
-            let doomed = self.actor(actor_index).disk.has_unreported_failure;
-            if doomed {
-                effects.push(ProtocolDependentEffect::CrashActor {
-                    actor_index,
-                    surviving_writes: None,
-                    has_torn_write: false,
-                });
-            }
-            if doomed || self.actor(actor_index).status == ActorStatus::Down {
-                effects.push(ProtocolDependentEffect::StartActor(actor_index));
-            }
-        }
-        effects.push(ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster });
-    }
-
-    /// Whether no fault is active and random fault injection is off or has been stopped by `heal`. It does not matter whether
-    /// earlier faults were healed or ended by themselves.
-    pub fn is_cluster_fault_free(&self) -> bool {
-        let is_well = |actor_index: ActorIndex| {
-            let actor = self.actor(actor_index);
-            matches!(actor.status, ActorStatus::Up | ActorStatus::NotStarted)
-                && actor.slowdown_factor <= 1
-                && actor.byzantine_fault.is_none()
-                && actor.disk.slowdown_factor <= 1
-                && !actor.disk.is_failing
-                && !actor.disk.is_full
-                && !actor.disk.has_unreported_failure
-                && actor.clock.drift_ppb() == actor.inherent_clock_error.drift
-        };
-        (self.is_chaos_stopped || self.chaos_commands.is_empty())
-            && self.links.are_all_links_healthy()
-            && self.actor_indices().all(is_well)
-    }
-
-    /// Reconnects the `healed` actors with each other. A healed actor that was cut off from an actor outside that list stays cut
-    /// off from it, so one partition may be split into several.
-    fn heal_partitions_among(&mut self, healed: &[ActorIndex]) {
-        let cuts = std::mem::take(&mut self.links.partitions);
-        for cut in cuts {
-            self.links.set_partition_links_blocked(&cut, false);
-            let inside: Vec<Vec<ActorIndex>> = cut
-                .sides
-                .iter()
-                .map(|side| side.iter().copied().filter(|actor_index| healed.contains(actor_index)).collect())
-                .collect();
-            let touched = inside.iter().filter(|side| !side.is_empty()).count() > 1;
-            if !touched {
-                self.links.set_partition_links_blocked(&cut, true);
-                self.links.partitions.push(cut);
-                continue;
-            }
-            let outside: Vec<Vec<ActorIndex>> = cut
-                .sides
-                .iter()
-                .map(|side| {
-                    side.iter().copied().filter(|actor_index| !healed.contains(actor_index)).collect()
-                })
-                .collect();
-            let mut pieces: Vec<(Vec<Vec<ActorIndex>>, bool)> = Vec::new();
-            for (a, from) in outside.iter().enumerate() {
-                for (b, to) in inside.iter().enumerate().filter(|(b, _)| *b != a) {
-                    if cut.is_one_way {
-                        let (left, right) = if a < b { (from, to) } else { (to, from) };
-                        pieces.push((vec![left.clone(), right.clone()], true));
-                    } else {
-                        pieces.push((vec![from.clone(), to.clone()], false));
-                    }
-                }
-            }
-            pieces.push((outside.clone(), cut.is_one_way));
-            for (sides, one_way) in pieces {
-                self.add_partition(sides, one_way, None);
-            }
-        }
     }
 
     /// Crashes a node, discarding its volatile state. Messages still in flight to it will find it down.
@@ -756,6 +463,8 @@ impl Kernel {
         }
         let actor = self.actor_mut(actor_index);
         actor.status = ActorStatus::Down;
+        // A pause freezes the process, which is now gone. The other faults belong to the machine.
+        actor.faults.pause.clear();
         actor.incarnation += 1;
         actor.timers.clear();
         actor.is_wakeup_scheduled = false;

@@ -1,6 +1,8 @@
 //! The state of the network links: partitions, holds, degraded conditions and pending drops.
 
 use super::ActorIndex;
+use super::overrides::{Expires, FaultId, Lifetime, Overrides, expires_by_field};
+use super::partitions::Partition;
 use crate::command::syntax::LinkQualityOverrides;
 use crate::ordered::SortedMap;
 use crate::time::{Span, Time};
@@ -24,12 +26,37 @@ impl Link {
     }
 }
 
-/// The conditions (such as delay and loss) that commands have set on a link in place of the lab's defaults, with the generation
-/// number of the fault that last set them.
-#[derive(Clone, Debug)]
-struct QualityOverride {
-    quality: LinkQualityOverrides,
-    fault_generation: u32,
+/// The active faults that override a link's conditions. Each condition is overridden separately.
+#[derive(Clone, Debug, Default)]
+struct LinkFaults {
+    delay: Overrides<Span>,
+    loss: Overrides<u32>,
+    duplicate: Overrides<u32>,
+    reorder: Overrides<u32>,
+    bandwidth: Overrides<u64>,
+}
+
+expires_by_field!(LinkFaults { delay, loss, duplicate, reorder, bandwidth });
+
+impl LinkFaults {
+    fn add(&mut self, lifetime: Lifetime, quality: &LinkQualityOverrides) {
+        let LinkQualityOverrides { delay, loss, duplicate, reorder, bandwidth } = *quality;
+        delay.map(|value| self.delay.add(lifetime, value));
+        loss.map(|value| self.loss.add(lifetime, value));
+        duplicate.map(|value| self.duplicate.add(lifetime, value));
+        reorder.map(|value| self.reorder.add(lifetime, value));
+        bandwidth.map(|value| self.bandwidth.add(lifetime, value));
+    }
+
+    fn quality(&self) -> LinkQualityOverrides {
+        LinkQualityOverrides {
+            delay: self.delay.get().copied(),
+            loss: self.loss.get().copied(),
+            duplicate: self.duplicate.get().copied(),
+            reorder: self.reorder.get().copied(),
+            bandwidth: self.bandwidth.get().copied(),
+        }
+    }
 }
 
 /// The queueing state of a link with limited bandwidth or in-order delivery.
@@ -40,15 +67,6 @@ pub(crate) struct LinkQueueState {
     /// When the last message sent on this in-order link is due to arrive. The next message is scheduled after it, so that it
     /// cannot overtake.
     pub latest_scheduled_arrival: Time,
-}
-
-/// An active network partition.
-#[derive(Clone, Debug)]
-pub(crate) struct Partition {
-    pub fault_generation: u32,
-    /// The groups of actors. A one-way partition blocks messages from the first to the second.
-    pub sides: Vec<Vec<ActorIndex>>,
-    pub is_one_way: bool,
 }
 
 /// A pending `drop next` command, which will drop `drops_remaining` more matching messages.
@@ -66,7 +84,7 @@ pub(crate) struct PendingMessageDrops {
 pub(crate) struct LinkTable {
     actor_count: usize,
     links: Arc<Vec<Link>>,
-    quality_overrides: SortedMap<(ActorIndex, ActorIndex), QualityOverride>,
+    quality_overrides: Arc<SortedMap<(ActorIndex, ActorIndex), LinkFaults>>,
     /// The queueing state of every link, indexed by `link_index`. Empty until an in-order or bandwidth-limited link first needs
     /// it.
     queue_states: Arc<Vec<LinkQueueState>>,
@@ -82,7 +100,7 @@ impl LinkTable {
         Self {
             actor_count,
             links: Arc::new(vec![Link::default(); actor_count * actor_count]),
-            quality_overrides: SortedMap::new(),
+            quality_overrides: Arc::default(),
             queue_states: Arc::default(),
             inter_site_latencies: Arc::default(),
             partitions: Vec::new(),
@@ -142,43 +160,52 @@ impl LinkTable {
     pub fn quality(&self, from: ActorIndex, to: ActorIndex) -> LinkQualityOverrides {
         match self.get(from, to).has_quality_override {
             false => LinkQualityOverrides::default(),
-            true => self
-                .quality_overrides
-                .get(&(from, to))
-                .map(|changed| changed.quality.clone())
-                .unwrap_or_default(),
+            true => self.quality_overrides.get(&(from, to)).map(LinkFaults::quality).unwrap_or_default(),
         }
     }
 
-    pub fn set_quality(
+    /// Overrides the conditions that `quality` names on one link.
+    pub fn degrade(
         &mut self,
         from: ActorIndex,
         to: ActorIndex,
-        quality: LinkQualityOverrides,
-        generation: u32,
+        lifetime: Lifetime,
+        quality: &LinkQualityOverrides,
     ) {
-        let changed = quality != LinkQualityOverrides::default();
-        if self.get(from, to).has_quality_override != changed {
-            self.get_mut(from, to).has_quality_override = changed;
+        if *quality != LinkQualityOverrides::default() {
+            self.get_mut(from, to).has_quality_override = true;
+            Arc::make_mut(&mut self.quality_overrides).entry((from, to)).or_default().add(lifetime, quality);
         }
-        if changed {
-            self.quality_overrides
-                .insert((from, to), QualityOverride { quality, fault_generation: generation });
-        } else {
-            self.quality_overrides.remove(&(from, to));
+    }
+
+    /// Ends every fault that overrides a link's conditions.
+    pub fn restore(&mut self, from: ActorIndex, to: ActorIndex) {
+        if self.get(from, to).has_quality_override {
+            self.get_mut(from, to).has_quality_override = false;
+            Arc::make_mut(&mut self.quality_overrides).remove(&(from, to));
         }
+    }
+
+    /// Whether the `link` command with this ID, which is the next fault due to expire, still applies to any link.
+    pub fn has_override(&self, fault: FaultId) -> bool {
+        self.quality_overrides.values().any(|faults| faults.has(fault))
+    }
+
+    /// Ends the `link` command with this ID.
+    pub fn expire_override(&mut self, fault: FaultId) {
+        let mut restored = Vec::new();
+        Arc::make_mut(&mut self.quality_overrides).retain(|link, faults| {
+            faults.expire(fault);
+            let is_degraded = faults.quality() != LinkQualityOverrides::default();
+            restored.extend((!is_degraded).then_some(*link));
+            is_degraded
+        });
+        restored.into_iter().for_each(|(from, to)| self.get_mut(from, to).has_quality_override = false);
     }
 
     /// Iterates over the links, as `(from, to)`, whose delay, loss, duplication, reordering or bandwidth a command has changed.
     pub fn links_with_quality_override(&self) -> impl Iterator<Item = (ActorIndex, ActorIndex)> {
         self.quality_overrides.keys().copied()
-    }
-
-    /// Returns the links, as `(from, to)`, whose current conditions (such as delay and loss) were set by one particular fault.
-    /// `fault_generation` is the number that identifies that fault.
-    pub fn links_overridden_by_fault(&self, fault_generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
-        let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == fault_generation;
-        self.quality_overrides.iter().filter(by).map(|(link, _)| *link).collect()
     }
 
     /// Returns the links, as `(from, to)`, on which a `hold` command is holding back messages.

@@ -12,12 +12,21 @@
 //! | `transmission`, `links`, `in_flight` | message transmission, link state, messages in flight |
 //! | `timers` | scheduling timers and disk syncs |
 //! | `pending_timers` | the pending timers of one actor |
-//! | `faults`, `select` | applying commands and resolving their selectors |
+//! | `faults`, `partitions`, `heal` | applying commands |
+//! | `overrides` | the lifetimes of overlapping faults |
+//! | `majority` | which nodes form a connected majority |
+//! | `select` | resolving the selectors in commands |
 //! | `records` | recording an actor's operations, facts and roles |
 
+#[cfg(test)]
+mod fault_model_tests;
 pub(crate) mod faults;
+mod heal;
 pub(crate) mod in_flight;
 pub(crate) mod links;
+mod majority;
+mod overrides;
+pub(crate) mod partitions;
 pub(crate) mod pending_timers;
 mod queue;
 mod records;
@@ -39,9 +48,10 @@ use crate::trace::{EventKind, EventRecord, TraceRecorder};
 use crate::view::ActorStatus;
 use in_flight::InFlightMessages;
 use links::LinkTable;
+use overrides::{FaultId, Lifetime};
 use pending_timers::PendingTimers;
 use queue::{EventQueue, EventQueueKey, ScheduledEvent};
-use state::{ActorState, DiskState, ExpiringFault, IssuedLabCommand, QueuedActorInput};
+use state::{ActorFaults, ActorState, DiskState, FaultTarget, IssuedLabCommand, QueuedActorInput};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use step::NextCommand;
@@ -89,7 +99,8 @@ pub struct Kernel {
     pub(crate) in_flight_messages: InFlightMessages,
     pub(crate) links: LinkTable,
     pub(crate) sites: Arc<Sites>,
-    scheduled_fault_ends: Vec<ExpiringFault>,
+    /// The target of each temporary fault so far, indexed by [`FaultId`].
+    fault_targets: Vec<FaultTarget>,
     last_allocated_generation: u32,
     allocated_message_id_count: u64,
     invoked_operation_count: u64,
@@ -128,8 +139,7 @@ impl Kernel {
             .map(|(at, id)| ActorState {
                 id,
                 status: ActorStatus::NotStarted,
-                latest_generation_by_fault_kind: [0; 4],
-                slowdown_factor: 1,
+                faults: ActorFaults::default(),
                 clock: Clock::default(),
                 inherent_clock_error: InherentClockError::default(),
                 total_clock_step_nanos: 0,
@@ -143,8 +153,7 @@ impl Kernel {
                 last_event: EventId(u64::MAX),
                 boot_count: 0,
                 incarnation: 0,
-                disk: DiskState { slowdown_factor: 1, ..DiskState::default() },
-                byzantine_fault: None,
+                disk: DiskState::default(),
                 abort_reason: None,
                 role: None,
                 history_process_id: at as u64,
@@ -171,7 +180,7 @@ impl Kernel {
             in_flight_messages: InFlightMessages::default(),
             links: LinkTable::new(count),
             sites: Arc::default(),
-            scheduled_fault_ends: Vec::new(),
+            fault_targets: Vec::new(),
             last_allocated_generation: 0,
             allocated_message_id_count: 0,
             invoked_operation_count: 0,
@@ -283,8 +292,8 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn wall_time(&self, actor_index: ActorIndex) -> Time {
-        self.actor(actor_index).clock.wall_time(self.now)
+    pub(crate) fn wall_clock(&self, actor_index: ActorIndex) -> Time {
+        self.actor(actor_index).clock.wall_clock(self.now)
     }
 
     // --- order and randomness ---
@@ -355,12 +364,13 @@ impl Kernel {
         key
     }
 
-    pub(crate) fn schedule_fault_end(&mut self, span: Option<Span>, ending: ExpiringFault) {
-        let Some(span) = span else { return };
-        let at = self.scheduled_fault_ends.len() as u32;
-        self.scheduled_fault_ends.push(ending);
-        let key = EventQueueKey::new(self.now + span, 0, 0, at, self.now);
-        self.enqueue(key, ScheduledEvent::FaultEnd(at));
+    /// Returns the lifetime of a fault that starts now and lasts for `span`, and schedules its end.
+    fn start_lifetime(&mut self, span: Option<Span>, target: FaultTarget) -> Lifetime {
+        let Some(span) = span else { return Lifetime::Permanent };
+        let (end, id) = (self.now + span, self.fault_targets.len() as FaultId);
+        self.fault_targets.push(target);
+        self.enqueue(EventQueueKey::new(end, 0, 0, id, self.now), ScheduledEvent::FaultEnd(id));
+        Lifetime::Until(end, id)
     }
 
     // --- events ---

@@ -73,7 +73,7 @@ pub(crate) enum ScheduledEvent {
     ActorBecomesIdle { actor_index: ActorIndex, incarnation: u32 },
     /// An actor starts.
     Boot { actor_index: ActorIndex },
-    /// A temporary fault ends. Holds an index into `Kernel::scheduled_fault_ends`.
+    /// A temporary fault ends. Holds its ID.
     FaultEnd(u32),
 }
 

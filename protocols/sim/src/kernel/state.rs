@@ -1,6 +1,7 @@
 //! The kernel's state for actors, disks and faults, as plain data.
 
 use super::ActorIndex;
+use super::overrides::{Overrides, expires_by_field};
 use super::pending_timers::PendingTimers;
 use crate::clock::{Clock, InherentClockError};
 use crate::ids::{ActorId, EventId, SyncId};
@@ -50,7 +51,7 @@ pub(crate) struct PendingSync {
     pub triggering_event: EventId,
 }
 
-/// The kernel's state for one node's disk: its syncs in progress, the messages that wait for them, and its faults.
+/// The kernel's state for one node's disk: its syncs in progress, the messages that wait for them, and any damage.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DiskState {
     pub pending_syncs: VecDeque<PendingSync>,
@@ -58,16 +59,10 @@ pub(crate) struct DiskState {
     /// The number of completed syncs. All syncs with a lower ID are complete.
     pub completed_sync_count: u64,
     pub last_sync_completes_at: Time,
-    pub slowdown_factor: u32,
-    pub is_failing: bool,
-    pub is_full: bool,
     /// Whether the next recovery reports a torn write.
     pub has_torn_write: bool,
     pub is_corrupt: bool,
     pub was_wiped: bool,
-    /// The generation number that identifies the latest disk fault. A scheduled fault end with a different generation is stale
-    /// and is ignored.
-    pub active_fault_generation: u32,
     /// The handles of the messages that wait for a sync, each with that sync's ID.
     pub messages_awaiting_sync: VecDeque<(SyncId, u32)>,
     /// Whether a write or sync has failed and the node has not been notified yet.
@@ -75,11 +70,58 @@ pub(crate) struct DiskState {
 }
 
 /// An actor's active Byzantine behaviour.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ByzantineFault {
     pub behaviour: Arc<str>,
     /// The actors towards which the faulty actor misbehaves. Empty means all actors.
     pub targets: SmallVec<[ActorIndex; 4]>,
+}
+
+/// The active faults of one actor and its disk.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ActorFaults {
+    pub pause: Overrides<()>,
+    pub slowdown: Overrides<u32>,
+    /// The clock's drift, in parts per billion.
+    pub drift: Overrides<i64>,
+    /// `None` makes a Byzantine actor honest for a while.
+    pub byzantine: Overrides<Option<ByzantineFault>>,
+    pub disk_slowdown: Overrides<u32>,
+    pub disk_failing: Overrides<()>,
+    pub disk_full: Overrides<()>,
+}
+
+expires_by_field!(ActorFaults { pause, slowdown, drift, byzantine, disk_slowdown, disk_failing, disk_full });
+
+impl ActorFaults {
+    /// How many times longer the actor's processing takes.
+    #[inline]
+    pub fn slowdown_factor(&self) -> u32 {
+        self.slowdown.get().copied().unwrap_or(1)
+    }
+
+    /// How many times longer a sync takes.
+    pub fn disk_slowdown_factor(&self) -> u32 {
+        self.disk_slowdown.get().copied().unwrap_or(1)
+    }
+
+    #[inline]
+    pub fn byzantine_fault(&self) -> Option<&ByzantineFault> {
+        self.byzantine.get()?.as_ref()
+    }
+
+    pub fn has_disk_fault(&self) -> bool {
+        self.disk_slowdown.is_active() || self.disk_failing.is_active() || self.disk_full.is_active()
+    }
+
+    /// Whether any fault is active, even one that is overridden by the normal value for now.
+    pub fn is_any_active(&self) -> bool {
+        self.pause.is_active()
+            || self.slowdown.is_active()
+            || self.drift.is_active()
+            || self.byzantine.is_active()
+            || self.has_disk_fault()
+    }
 }
 
 /// The kernel's state for one actor.
@@ -87,10 +129,7 @@ pub(crate) struct ByzantineFault {
 pub(crate) struct ActorState {
     pub id: ActorId,
     pub status: ActorStatus,
-    /// The generation numbers that identify the actor's latest pause, slowdown, clock drift and Byzantine fault, in that order. A
-    /// scheduled fault end with a different generation is stale and is ignored.
-    pub latest_generation_by_fault_kind: [u32; 4],
-    pub slowdown_factor: u32,
+    pub faults: ActorFaults,
     pub clock: Clock,
     /// The clock's inherent skew and drift.
     pub inherent_clock_error: InherentClockError,
@@ -109,7 +148,6 @@ pub(crate) struct ActorState {
     /// Incremented by each crash, which invalidates the events scheduled before it.
     pub incarnation: u32,
     pub disk: DiskState,
-    pub byzantine_fault: Option<ByzantineFault>,
     pub abort_reason: Option<AbortReason>,
     pub role: Option<Role>,
     /// The Jepsen-style process ID under which a client's operations appear in the history. The client gets a new one after an
@@ -117,15 +155,10 @@ pub(crate) struct ActorState {
     pub history_process_id: u64,
 }
 
-/// A temporary fault whose end is scheduled. The `u32` in each variant is the fault's generation number, which shows whether the
-/// fault has since been replaced or removed.
+/// Where a temporary fault is held, so that it can be found when it expires.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum ExpiringFault {
-    Partition(u32),
-    Pause(ActorIndex, u32),
-    Slowdown(ActorIndex, u32),
-    ClockDrift(ActorIndex, u32),
-    Byzantine(ActorIndex, u32),
-    Disk(ActorIndex, u32),
-    LinkQualityOverride(u32),
+pub(crate) enum FaultTarget {
+    Actor(ActorIndex),
+    Partition,
+    Links,
 }

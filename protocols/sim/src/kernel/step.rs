@@ -237,9 +237,7 @@ impl Kernel {
                 self.actor(actor_index).incarnation == incarnation
             }
             ScheduledEvent::Boot { actor_index } => self.actor(actor_index).boot_count == 0,
-            ScheduledEvent::FaultEnd(at) => {
-                self.is_expiring_fault_still_active(self.scheduled_fault_ends[at as usize])
-            }
+            ScheduledEvent::FaultEnd(fault) => self.is_fault_active(fault),
         }
     }
 
@@ -281,8 +279,10 @@ impl Kernel {
             ScheduledEvent::SyncCompletion { actor_index, .. } => KernelStep::CompleteSync { actor_index },
             ScheduledEvent::DiskFailed { actor_index, .. } => {
                 let actor = self.actor(actor_index);
-                let (is_disk_full, triggering_event) =
-                    (actor.disk.is_full && !actor.disk.is_failing, actor.last_event);
+                let (is_disk_full, triggering_event) = (
+                    actor.faults.disk_full.is_active() && !actor.faults.disk_failing.is_active(),
+                    actor.last_event,
+                );
                 self.dispatch_or_queue(
                     actor_index,
                     QueuedActorInput::DiskFailed { is_disk_full, triggering_event },
@@ -292,9 +292,7 @@ impl Kernel {
                 self.dispatch_next_queued_input(actor_index)
             }
             ScheduledEvent::Boot { actor_index } => KernelStep::BootActor { actor_index },
-            ScheduledEvent::FaultEnd(at) => {
-                KernelStep::FaultEnded(self.end_fault(self.scheduled_fault_ends[at as usize], trace))
-            }
+            ScheduledEvent::FaultEnd(fault) => KernelStep::FaultEnded(self.expire_fault(fault, trace)),
         }
     }
 
@@ -412,6 +410,6 @@ impl Kernel {
 
     #[inline]
     pub(crate) fn scale_by_slowdown(&self, actor_index: ActorIndex, span: Span) -> Span {
-        span * u64::from(self.actor(actor_index).slowdown_factor.max(1))
+        span * u64::from(self.actor(actor_index).faults.slowdown_factor())
     }
 }

@@ -2,7 +2,7 @@
 
 use super::pending_timers::{PendingTimer, TimerQueueEntry};
 use super::queue::{EventQueueKey, ScheduledEvent};
-use super::state::{PendingSync, QueuedActorInput};
+use super::state::{ActorState, PendingSync, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::ids::{EventId, SyncId};
 use crate::random::RandomPurpose;
@@ -126,8 +126,8 @@ impl Kernel {
     /// Returns whether the disk accepts a write, and schedules a failure notification if not. All writes are rejected until
     /// the node is notified, so that a later write cannot survive without an earlier one.
     pub(crate) fn try_accept_disk_write(&mut self, actor_index: ActorIndex) -> bool {
-        let disk = &self.actor(actor_index).disk;
-        if !disk.is_failing && !disk.is_full {
+        let ActorState { disk, faults, .. } = self.actor(actor_index);
+        if !faults.disk_failing.is_active() && !faults.disk_full.is_active() {
             return !disk.has_unreported_failure;
         }
         self.queue_disk_failure(actor_index);
@@ -169,8 +169,8 @@ impl Kernel {
         let disk = &mut actor.disk;
         let id = SyncId(disk.next_sync_id);
         disk.next_sync_id += 1;
-        let done =
-            (start + Span(latency) * u64::from(disk.slowdown_factor.max(1))).max(disk.last_sync_completes_at);
+        let done = (start + Span(latency) * u64::from(actor.faults.disk_slowdown_factor()))
+            .max(disk.last_sync_completes_at);
         disk.last_sync_completes_at = done;
         disk.pending_syncs.push_back(PendingSync { id, cumulative_writes_covered, triggering_event });
         let incarnation = actor.incarnation;
@@ -185,9 +185,9 @@ impl Kernel {
 
     /// Completes the oldest sync. If the disk is failing, schedules a failure notification and returns `None`.
     pub(crate) fn finish_sync(&mut self, actor_index: ActorIndex) -> Option<PendingSync> {
-        let disk = &mut self.actor_mut(actor_index).disk;
-        let sync = disk.pending_syncs.pop_front();
-        if disk.is_failing {
+        let actor = self.actor_mut(actor_index);
+        let sync = actor.disk.pending_syncs.pop_front();
+        if actor.faults.disk_failing.is_active() {
             self.queue_disk_failure(actor_index);
             return None;
         }

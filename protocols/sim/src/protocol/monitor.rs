@@ -100,6 +100,17 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         false
     }
 
+    /// Whether the monitor needs [`Monitor::on_majority`], which is otherwise not called.
+    fn watches_majority(&self) -> bool {
+        false
+    }
+
+    /// Called whenever the connected majority may have changed, with its nodes and the clients that can reach all of them.
+    ///
+    /// A connected majority is more than half of the nodes, with no fault on them or on the links between them, while every other
+    /// node is down, paused or partitioned from all of them in both directions. `members` is empty if there is none.
+    fn on_majority(&mut self, _at: Time, _members: &[ActorId]) {}
+
     /// Called with the new settings when a parameter changes during the run.
     fn set(&mut self, _settings: &P::Settings) {}
 

@@ -1,7 +1,7 @@
 //! Executes commands. Protocol-dependent commands are handled here, and the rest in [`crate::kernel::faults`].
 
 use super::World;
-use crate::command::{ActorSelector, Command, MessageSelector};
+use crate::command::{ActorSelector, Command, MessageSelector, built_in_program_refusal};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
 use crate::kernel::faults::ProtocolDependentEffect;
@@ -58,6 +58,7 @@ impl<P: Protocol> World<P> {
         }
         // Some faults are instantaneous, such as dropping a message or firing a timer.
         self.mark_healed_if_faults_ended(event, recorder);
+        self.report_majority();
     }
 
     fn try_execute_resolved_command(
@@ -71,7 +72,8 @@ impl<P: Protocol> World<P> {
             Command::Set { parameter, value } => self.try_set_live_parameter(parameter, value),
             Command::Bend { which, how } => self.try_tamper_with_message(which, how),
             Command::Verb { verb, who, words } => {
-                self.try_issue_lab_command(verb, who, words, event, recorder)
+                built_in_program_refusal::<P>(&self.parameters, verb, words).is_none()
+                    && self.try_issue_lab_command(verb, who, words, event, recorder)
             }
             other => {
                 let (done, effects) = self.kernel.apply_command(other, event, recorder);
@@ -177,7 +179,9 @@ impl<P: Protocol> World<P> {
         if !live || self.parameters.set(parameter, value).is_err() || self.parameters == before {
             return false;
         }
-        self.settings = P::settings(&self.parameters);
+        let mut settings = P::settings(&self.parameters);
+        P::adapt_settings(&mut settings, &self.cluster());
+        self.settings = settings;
         self.monitor.set(&self.settings);
         self.kernel.network = P::network(&self.settings).into();
         true

@@ -141,7 +141,10 @@ impl<P: Protocol> World<P> {
                 self.dispatch_input(actor_index, self.kernel.input_awaiting_dispatch, recorder)
             }
             KernelStep::HandledByKernel => {}
-            KernelStep::FaultEnded(event) => self.mark_healed_if_faults_ended(event, recorder),
+            KernelStep::FaultEnded(event) => {
+                self.mark_healed_if_faults_ended(event, recorder);
+                self.report_majority();
+            }
             KernelStep::ReachedTargetTime => return Some(StopReason::ReachedTargetTime),
             KernelStep::NoMoreEvents => return Some(StopReason::NoMoreEvents),
             KernelStep::EventOrMessageLimitHit => {
@@ -203,6 +206,7 @@ impl<P: Protocol> World<P> {
         let (processing_time, aborted) = context.into_handler_outcome();
         self.actors[usize::from(slot)] = Some(actor);
         self.notify_monitor(slot, event, &MonitorEvent::Started, recorder);
+        self.report_majority();
         self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
     }
 
@@ -453,6 +457,13 @@ impl<P: Protocol> World<P> {
         self.kernel.actor_mut(slot).disk.has_torn_write = tore;
         self.kernel.trace_hash = mix_u64(self.kernel.trace_hash, u64::from(kept) << 1 | u64::from(tore));
         self.notify_monitor(slot, event, &MonitorEvent::Crashed, recorder);
+        self.report_majority();
+    }
+
+    fn report_majority(&mut self) {
+        if self.monitor.watches_majority() {
+            self.monitor.on_majority(self.kernel.now(), &self.kernel.connected_majority());
+        }
     }
 
     fn init_trace_if_empty(&self, recorder: &mut TraceRecorder<'_>) {

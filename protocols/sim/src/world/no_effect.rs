@@ -1,7 +1,8 @@
 //! Explains why a command had no effect. This is called right after the command, while the state is unchanged.
 
 use super::World;
-use crate::command::{ActorSelector, Command};
+use crate::command::{ActorSelector, Command, built_in_program_refusal};
+use crate::kernel::partitions::MAX_PARTITIONS;
 use crate::kernel::{ActorIndex, Kernel};
 use crate::names::{DisplayNames, NameKind};
 use crate::protocol::{Protocol, display_names_for};
@@ -19,7 +20,10 @@ impl<P: Protocol> World<P> {
             return explain_unmatched_selector(&self.kernel, display_names_for::<P>(), command, who);
         }
         match expanded_commands.first() {
-            Some(Command::Verb { verb, who, .. }) => self.explain_unhandled_lab_command(verb, who),
+            Some(Command::Verb { verb, who, words }) => {
+                built_in_program_refusal::<P>(&self.parameters, verb, words)
+                    .unwrap_or_else(|| self.explain_unhandled_lab_command(verb, who))
+            }
             Some(expanded_command) => {
                 explain_ineffective_resolved_command(&self.kernel, display_names_for::<P>(), expanded_command)
             }
@@ -111,6 +115,11 @@ fn explain_ineffective_resolved_command(
         }
         Command::Cut { groups, .. } if kernel.resolve_partition_sides(groups).iter().any(Vec::is_empty) => {
             "one side of the partition was empty".to_owned()
+        }
+        Command::Cut { .. } | Command::CutOneWay { .. }
+            if kernel.links.partitions.len() >= MAX_PARTITIONS =>
+        {
+            format!("there were already {MAX_PARTITIONS} partitions, which is the limit")
         }
         Command::Cut { .. } | Command::CutOneWay { .. } => "that partition already existed".to_owned(),
         Command::Mend(None) => "there was no partition".to_owned(),

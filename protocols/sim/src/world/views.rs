@@ -7,7 +7,9 @@ use crate::command::{
 };
 use crate::ids::ActorId;
 use crate::kernel::in_flight::DeliveryStage;
-use crate::kernel::links::{Partition, PendingMessageDrops};
+use crate::kernel::links::PendingMessageDrops;
+use crate::kernel::partitions::Partition;
+use crate::kernel::state::ActorState;
 use crate::kernel::{ActorIndex, Kernel};
 use crate::names::{DisplayNames, NameKind};
 use crate::ordered::SortedMap;
@@ -69,13 +71,13 @@ fn protocol_independent_actor_view(kernel: &Kernel, slot: ActorIndex) -> ActorVi
     view.status = state.status;
     view.role = if kernel.is_running(slot) { state.role } else { None };
     view.queue = state.queued_inputs.len() as u32;
-    view.slow = state.slowdown_factor;
+    view.slow = state.faults.slowdown_factor();
     view.clock_offset = state.clock.wall_error_nanos(kernel.now());
     view.clock_drift = state.clock.drift_ppb();
     view.aborted = state.abort_reason.clone();
     view.disk = describe_disk_faults(kernel, slot);
     view.site = site_view(kernel, slot);
-    view.lies = state.byzantine_fault.as_ref().map(|lie| lie.behaviour.to_string()).unwrap_or_default();
+    view.lies = state.faults.byzantine_fault().map(|lie| lie.behaviour.to_string()).unwrap_or_default();
     let nodes = kernel.actor_indices().filter(|other| kernel.actor_id(*other).is_node());
     view.reaches = nodes
         .filter(|other| {
@@ -106,15 +108,15 @@ fn default_actor_headline(view: &ActorView, kernel: &Kernel, names: DisplayNames
 }
 
 fn describe_disk_faults(kernel: &Kernel, slot: ActorIndex) -> String {
-    let disk = &kernel.actor(slot).disk;
+    let ActorState { disk, faults, .. } = kernel.actor(slot);
     let mut words = Vec::new();
-    if disk.slowdown_factor > 1 {
-        words.push(format!("{}x slower", disk.slowdown_factor));
+    if faults.disk_slowdown.is_active() {
+        words.push(format!("{}x slower", faults.disk_slowdown_factor()));
     }
-    if disk.is_failing {
+    if faults.disk_failing.is_active() {
         words.push("failing".to_owned());
     }
-    if disk.is_full {
+    if faults.disk_full.is_active() {
         words.push("full".to_owned());
     }
     if disk.is_corrupt {
@@ -285,9 +287,9 @@ fn collect_active_faults_of_actor(
         ActorStatus::Paused => chip(format!("{id} paused"), "resume", Command::Resume(me.clone())),
         ActorStatus::Up | ActorStatus::NotStarted => {}
     }
-    if state.slowdown_factor > 1 {
+    if state.faults.slowdown_factor() > 1 {
         let mend = Command::Slow { who: me.clone(), factor: 1, span: None };
-        chip(format!("{id} {}x slower", state.slowdown_factor), "fix", mend);
+        chip(format!("{id} {}x slower", state.faults.slowdown_factor()), "fix", mend);
     }
     let natural = state.inherent_clock_error.drift;
     if state.clock.drift_ppb() != natural {
@@ -312,12 +314,11 @@ fn collect_active_faults_of_actor(
         };
         chip(text, "reset", mend);
     }
-    let disk = &state.disk;
-    if disk.slowdown_factor > 1 || disk.is_failing || disk.is_full {
+    if state.faults.has_disk_fault() {
         let mend = Command::Disk { who: me.clone(), change: DiskFaultOrRepair::Healthy, span: None };
         chip(format!("{id} disk {}", describe_disk_faults(kernel, slot)), "fix", mend);
     }
-    if let Some(lie) = &state.byzantine_fault {
+    if let Some(lie) = state.faults.byzantine_fault() {
         let mend = Command::Lie { who: me, how: "off".into(), to: Vec::new(), span: None };
         chip(
             format!("{id} Byzantine: {}", names.title(NameKind::ByzantineBehaviour, &lie.behaviour)),

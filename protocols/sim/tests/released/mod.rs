@@ -23,5 +23,6 @@ fn hash(seed: u64, chaos: Level, end: u64, set: &str) -> String {
 #[test]
 fn a_lab_of_an_earlier_release_compiles_and_runs_as_it_did() {
     assert_eq!(hash(0, Level::None, 3_000, "nodes=4"), "9c7be79005d98721");
-    assert_eq!(hash(1, Level::High, 10_000, "nodes=4"), "06f78c297dc986e9");
+    // This run's faults overlap, so its hash is the one since each fault has had its own lifetime.
+    assert_eq!(hash(1, Level::High, 10_000, "nodes=4"), "9e37ed9b477c566e");
 }

@@ -18,7 +18,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          the batch, and a ring all-reduce or a parameter server sums the gradients. Synchronous training learns the \
          same model as a single machine but runs at the pace of the slowest worker, while stale gradients trade \
          accuracy for speed. Bandwidth matters only if you set gradient_size.",
-    revision: 1,
+    revision: 2,
     lesson: "all-wait-for-one",
     model: "counter",
     version: "",

@@ -5,7 +5,7 @@ use sim::prelude::*;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "percolator",
-    title: "Percolator (serializable)",
+    title: "Percolator",
     subtitle: "snapshot isolation plus conflict checks",
     family: "transactions",
     source: "Peng and Dabek, “Large-scale Incremental Processing Using Distributed Transactions and Notifications”, OSDI 2010; \
@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          primary lock, as in Google's Percolator and TiDB. Percolator provides only snapshot isolation, \
          which allows write skew; set isolation=snapshot to see it. By default this lab is serializable, \
          because it adds a conflict check like PostgreSQL's serializable snapshot isolation (SSI).",
-    revision: 2,
+    revision: 3,
     lesson: "write-skew",
     model: "list-append",
     version: "",

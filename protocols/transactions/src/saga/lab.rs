@@ -13,7 +13,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          immediately. If a step fails, the orchestrator undoes the earlier steps with compensating \
          transactions. Idempotency keys and a transactional outbox make retries safe, as they do in many \
          microservice systems.",
-    revision: 2,
+    revision: 3,
     lesson: "undoing",
     model: "orders",
     version: "",

@@ -95,7 +95,7 @@ impl Requests for HouseholdClient {
         } else {
             (Locking, self.leader_cache.leader(coordinator_group(order, groups), groups))
         };
-        let (since, client, what) = (context.wall_time(), context.me(), Arc::clone(&self.workload.what));
+        let (since, client, what) = (context.wall_clock(), context.me(), Arc::clone(&self.workload.what));
         let txn = TransactionAttempt { since, client, number: self.attempt_count, what };
         self.current_attempt = Some(ClientAttempt {
             txn,

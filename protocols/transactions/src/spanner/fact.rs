@@ -99,6 +99,6 @@ pub enum Fact {
     Client(ClientFact),
 }
 
-fn time_in_micros(time: Time) -> u64 {
-    time.0 / 1_000
+fn time_in_micros(time: Time) -> i64 {
+    (time.signed_nanos() / 1_000) as i64
 }

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          uncertainty. A leader acknowledges a commit only once its timestamp is certainly in the past \
          (commit wait), so a transaction that starts later always gets a later timestamp. Any replica \
          can serve reads up to its safe time without taking locks.",
-    revision: 3,
+    revision: 4,
     lesson: "only-the-second",
     model: "list-append",
     version: "",

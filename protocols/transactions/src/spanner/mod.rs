@@ -80,7 +80,7 @@ pub struct Spanner;
 
 /// The actor's current TrueTime interval, `TT.now()`.
 fn truetime_now(context: &Context<'_>) -> TimeInterval {
-    context.settings().truetime_interval(context.wall_time())
+    context.settings().truetime_interval(context.wall_clock())
 }
 
 #[derive(Clone, Debug, Serialize, sim::Actor)]

@@ -84,7 +84,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
 /// commit wait, as offsets from true time.
 fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
-        let (_, wall) = cluster.clock_readings(actor)?;
+        let wall = cluster.clock(actor)?.wall_clock(cluster.now);
         let now = cluster.settings.truetime_interval(wall);
         let offset = |time: Time| signed_difference_nanos(time, cluster.now);
         let mark = |time, name: Arc<str>, tone| ClockReading { at: offset(time), name, tone };
@@ -123,7 +123,7 @@ fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     committed.sort_by_key(|(_, (at, _))| std::cmp::Reverse(*at));
     let rows = committed.iter().take(MAX_SHOWN_TRANSACTIONS).map(|(txn, (at, writes))| {
         let writes = writes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
-        let tone = if *at > cluster.now { Emphasis::InTransition } else { Emphasis::Plain };
+        let tone = if *at > cluster.now.on_wall_clock() { Emphasis::InTransition } else { Emphasis::Plain };
         let entries =
             [TableEntry::new(at.to_string()).emphasised(tone), TableEntry::new(join_with(writes, ", "))];
         TableRow::with_label(Some(txn.client), &txn.what, entries)

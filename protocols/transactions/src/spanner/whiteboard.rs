@@ -74,7 +74,9 @@ impl CommitTiming {
     /// The label and style of the timeline bar for commit wait, which runs from when the leader chose the commit timestamp until
     /// it acknowledged the commit.
     fn commit_wait_bar(&self, settings: &Settings, past: &TraceSoFar<'_>) -> DiagramItem {
-        if past.violation().is_some() && self.acknowledged_at.is_some_and(|at| at < self.timestamp) {
+        if past.violation().is_some()
+            && self.acknowledged_at.is_some_and(|at| at.on_wall_clock() < self.timestamp)
+        {
             return DiagramItem::new("acknowledged before its timestamp", Violation);
         }
         let text = if settings.potholes.no_commit_wait { "no commit wait" } else { "commit wait" };
@@ -142,7 +144,8 @@ fn timeline_panel(
         lane.add_bar(transaction.operation.invoked, end, request_bar(transaction, cluster));
         (from, to) = (from.min(transaction.operation.invoked), to.max(end));
         if let Some(at) = snapshot_read_timestamp(transaction, facts) {
-            lane.points.push((at, DiagramItem::new(&format!("read timestamp {at}"), Plain)));
+            let (item, at) = (DiagramItem::new(&format!("read timestamp {at}"), Plain), at.to_virtual());
+            lane.points.push((at, item));
             (from, to) = (from.min(at), to.max(at));
         }
         let Some(commit) = latest_commit_attempt_timing(transaction, facts) else { continue };
@@ -153,8 +156,8 @@ fn timeline_panel(
         lane.add_bar(timestamp_chosen_at, wait_end, commit.commit_wait_bar(settings, past));
         let name = transaction.recorded_transaction_name();
         let text = format!("“{}” timestamp {timestamp}", name.unwrap_or_default());
-        lane.points.push((timestamp, DiagramItem::new(&text, Leader)));
-        to = to.max(timestamp);
+        lane.points.push((timestamp.to_virtual(), DiagramItem::new(&text, Leader)));
+        to = to.max(timestamp.to_virtual());
     }
     let mut lanes = Swimlanes::new(padded_time_axis(from, to));
     lanes.lanes =
@@ -200,7 +203,10 @@ fn versions_panel(
     let of = |account: Account| {
         let all = most_caught_up_replica_state(cluster, groups.group_storing(account))
             .map_or(&[][..], |disk| disk.store.versions(account));
-        &all[..all.iter().rposition(|it| it.txn.since <= until + settings.doubt).map_or(0, |last| last + 1)]
+        &all[..all
+            .iter()
+            .rposition(|it| it.txn.since <= until.on_wall_clock() + settings.doubt)
+            .map_or(0, |last| last + 1)]
     };
     let written = accounts.iter().flat_map(|account| of(*account).iter().rev().take(SHOWN_VERSION_COUNT));
     let stamps = newest_timestamps(written.map(|version| version.at), SHOWN_VERSION_COUNT);

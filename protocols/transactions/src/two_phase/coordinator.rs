@@ -225,7 +225,7 @@ impl Coordinator {
         self.begun_transaction_count += 1;
         let (coordinator, life) = (self.id, self.incarnation());
         let id = TransactionId { coordinator, life, number: self.begun_transaction_count };
-        let age = WaitDiePriority { began: context.wall_time(), id };
+        let age = WaitDiePriority { began: context.wall_clock(), id };
         let parts = split_by_shard(request, &context.settings().account_placement());
         let text = request.label().into();
         context.report_fact(Fact::Begun { id, client, text, reads: request == BankRequest::AuditBalances });

@@ -93,6 +93,15 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
     if error.text.contains("not terminated") && line.trim_start().starts_with("\"\"\"") {
         return with_hint(error, "Rhai has no docstrings. Start a comment with //");
     }
+    // Elsewhere such a space is accepted, so this one is inside `${…}`.
+    if error.text.starts_with("Unexpected '")
+        && error.text.contains(|c: char| !c.is_ascii() && c.is_whitespace())
+    {
+        return with_hint(
+            error,
+            "this is a no-break space or a similar character. Replace it with an ordinary space",
+        );
+    }
     // These errors point into a string.
     if ["escape sequence", "not terminated"].iter().any(|part| error.text.contains(part)) {
         return None;

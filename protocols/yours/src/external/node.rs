@@ -215,7 +215,7 @@ impl ExternalNode {
     ) -> Result<(), NodeHaltReason> {
         context.report_real_cpu_cost(PROCESS_STEP_COST_IN_EVENTS);
         let now_ns = context.monotonic_time().0;
-        let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
+        let wall_ns = RUN_START_UNIX_NS.saturating_add_signed(context.wall_clock().signed_nanos() as i64);
         let input = ProcessInput { monotonic_ns: now_ns, wall_ns, stdin_line };
         let stepped = self.program.feed_input(context.me(), &self.history, input);
         self.history = stepped.map_err(NodeHaltReason::OutputUnavailable)?;

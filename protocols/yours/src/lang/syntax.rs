@@ -164,13 +164,27 @@ impl Expr {
     }
 }
 
+/// Replaces the no-break, zero-width and other Unicode spaces between tokens, which get into a program when it is copied from a web
+/// page or a PDF. Strings keep theirs, and columns do not move.
+fn with_plain_spaces(text: &str) -> String {
+    let is_space = |c: char| {
+        !c.is_ascii() && c.is_whitespace() || matches!(c, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
+    };
+    let mut plain = String::with_capacity(text.len());
+    for (range, kind) in sim::code::tokenize(text) {
+        let is_between_tokens = kind == sim::code::TokenKind::Punctuation;
+        plain.extend(text[range].chars().map(|c| if is_between_tokens && is_space(c) { ' ' } else { c }));
+    }
+    plain
+}
+
 impl Script {
     /// Parses a program without running any of it.
     ///
     /// # Errors
     /// Rhai's description of a syntax error.
     pub fn parse(text: &str) -> Result<Self, ParseError> {
-        let ast = rhai_engine().compile(text)?;
+        let ast = rhai_engine().compile(with_plain_spaces(text))?;
         let mut lowering = AstLowering::default();
         // Rhai keeps functions in a hash map, whose order must not reach a run.
         let mut definitions: Vec<_> = ast.iter_fn_def().collect();
