@@ -21,6 +21,8 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
             step.first.first().and_then(parse_lab_switch_action)
         {
             step.first.remove(0);
+            // Unlike the header, an action that names no revision runs the current one.
+            let revision = revision.or_else(|| Some(catalog::lab(&lab_id)?.about().revision));
             scenes.push(Lesson {
                 lab: lab_id,
                 revision: revision.unwrap_or(1),

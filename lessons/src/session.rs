@@ -330,7 +330,8 @@ impl LessonSession {
         let mut run = checkpoint.run.clone();
         run.commands.clear();
         run.parameters = checkpoint.parameters.clone();
-        run.parameters.set_code(learner_run.parameters.code().cloned());
+        // A run without a program must not pass on the lab's built-in solution.
+        run.parameters.set_code(learner_run.parameters.code().or(checkpoint.parameters.code()).cloned());
         for action in &self.step().solution {
             if let StepAction::Command(text) = action
                 && let Ok(sim::Command::Set { parameter, .. }) = sim::command::parse_command(text)
@@ -698,8 +699,16 @@ impl LessonSession {
             StepAction::Program(name) => {
                 let code = match self.lesson.node_program_source(name) {
                     Some(text) => Some(ProgramSource::new(text)),
-                    // `own` is the lab's built-in program for this workload.
-                    None if name == "own" => None,
+                    // `own` is the lab's built-in program for this workload. A challenge tests only a program that the run holds.
+                    None if name == "own" => {
+                        let is_challenge =
+                            self.step().until.as_ref().is_some_and(|it| it.calls_function("survived"));
+                        playback
+                            .lab()
+                            .code(playback.parameters())
+                            .filter(|_| is_challenge)
+                            .map(ProgramSource::new)
+                    }
                     None => {
                         let why = "the lesson has no program with that name";
                         return Err(self.solution_error(format!("program {name}"), why));

@@ -1,13 +1,14 @@
 //! Warnings for the author of a lesson or an assignment: conditions that name a fact, message, field or role that the lab does
-//! not seem to have. A file with warnings still opens.
+//! not seem to have, and tasks that a trivial program passes. A file with warnings still opens.
 
-use crate::assignment::Assignment;
+use crate::assignment::{Assignment, AssignmentStartingRun, Grader};
 use crate::check::{LessonProblem, step_expressions};
 use crate::condition::Condition;
 use crate::condition::vocabulary::KnownLabNames;
 use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession, StepPhase, starting_run};
 use run::Run;
+use sim::{ProgramSource, RunPosition};
 
 /// Returns a warning for each fact, message, field or role that the lesson's conditions name but that its lab does not seem to
 /// have.
@@ -70,6 +71,23 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
         .into_iter()
         .map(|warning| format!("in the goal: {warning}"))
         .collect()
+}
+
+/// Returns a warning for each program that passes a programming assignment while dodging the task, and for each of its settings
+/// that has no effect. This grades several programs, so it can take seconds.
+pub fn trivial_program_warnings(assignment: &Assignment) -> Vec<String> {
+    let may_change_program = |given: &&AssignmentStartingRun| given.change.iter().any(|it| it == "program");
+    let Some(given) = assignment.given.as_ref().filter(may_change_program) else { return Vec::new() };
+    let (lab, parameters) = (given.run.lab(), &given.run.parameters);
+    let passing = lab.trivial_programs(parameters).into_iter().filter(|program| {
+        let mut run = given.run.clone();
+        // The comment keeps a copy of the built-in program from being refused as such.
+        run.parameters.set_code(Some(ProgramSource::new(&format!("{}\n// mine", program.source.text()))));
+        Grader::new(assignment, &run, RunPosition::START).grade_to_completion().done == Some(true)
+    });
+    let passing =
+        passing.map(|program| format!("a trivial program that {} passes. {}", program.what, program.advice));
+    passing.chain(lab.setting_warnings(parameters)).collect()
 }
 
 /// Returns a warning for each fact, message, field or role that `condition` names but that the lab of `run` does not seem to

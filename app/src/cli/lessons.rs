@@ -174,13 +174,15 @@ fn check_lesson_file(path: &str, text: &str) -> LessonCheckResult {
     match CourseFileKind::detect(&name, text) {
         Some(CourseFileKind::Assignment) => match Assignment::parse(&name, text) {
             Ok(assignment) => {
-                let is_goal = |line: &str| {
-                    line.split(':').next().is_some_and(|key| key.trim().eq_ignore_ascii_case("goal"))
+                let at = |key: &str, reasons: Vec<String>| {
+                    let has_key = |line: &str| {
+                        line.split(':').next().is_some_and(|it| it.trim().eq_ignore_ascii_case(key))
+                    };
+                    let line = text.lines().position(has_key).map_or(1, |index| index + 1);
+                    reasons.into_iter().map(move |reason| LessonDiagnostic { line, reason })
                 };
-                let line = text.lines().position(is_goal).map_or(1, |index| index + 1);
-                let warnings = warnings::assignment_warnings(&assignment)
-                    .into_iter()
-                    .map(|reason| LessonDiagnostic { line, reason });
+                let warnings = at("lab", warnings::trivial_program_warnings(&assignment))
+                    .chain(at("goal", warnings::assignment_warnings(&assignment)));
                 LessonCheckResult { warnings: warnings.collect(), ..check_assignment(&assignment) }
             }
             Err(error) => LessonCheckResult::from_optional_error(Some(error.into())),

@@ -330,8 +330,10 @@ fn show_program_menu(
     buffer: &EditorBuffer,
     actions: &mut Vec<UiAction>,
 ) -> Option<EditorButtonAction> {
+    // In a challenge, the built-in program is the solution.
     if let Some(default) = state
         .built_in_program_source()
+        .filter(|_| !state.is_program_challenge())
         .filter(|default| !buffer.is_modified() && *default != buffer.running_program_at_load)
     {
         let restore = ui.button("Restore the default program");

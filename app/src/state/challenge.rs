@@ -90,6 +90,11 @@ impl State {
         }
     }
 
+    /// Whether the open assignment or lesson step asks for a program that survives a search.
+    pub(crate) fn is_program_challenge(&self) -> bool {
+        self.base_run_for_violation_search().is_some()
+    }
+
     /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, and then
     /// of this exercise's earlier failing runs.
     pub(super) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> FailingRunRetests {

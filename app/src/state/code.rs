@@ -50,8 +50,8 @@ impl State {
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.
     pub(super) fn run_program(&mut self, text: &str) {
         let before = self.playback.current_branch_index();
-        self.playback
-            .set_program((self.built_in_program_source() != Some(text)).then(|| ProgramSource::new(text)));
+        let is_own = self.is_program_challenge() || self.built_in_program_source() != Some(text);
+        self.playback.set_program(is_own.then(|| ProgramSource::new(text)));
         self.save_program();
         self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
         // There is nothing to see this early in the run, so start playing.

@@ -121,6 +121,11 @@ impl Assignment {
         if assignment.survives > 0 && !given.change.iter().any(|word| word == "program") {
             given.change.push("program".to_owned());
         }
+        if assignment.survives > 0 && given.run.parameters.code().is_none() {
+            // Otherwise students would start from the lab's built-in solution.
+            let blank = given.run.lab().trivial_programs(&given.run.parameters).into_iter().next();
+            given.run.parameters.set_code(blank.map(|program| program.source));
+        }
         if is_solved {
             let solving = programs
                 .solution

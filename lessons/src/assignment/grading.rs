@@ -109,7 +109,11 @@ impl Grader {
             if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
-            pending_checks.extend((0..assignment.survives).map(GradingCheck::GeneratedRunHasNoViolation));
+            // However few runs the assignment asks for, they include the unchanged run and all of the lab's fault scripts.
+            let run = &checked.normalized_run;
+            let scripted = 1 + run.lab().fault_scripts(&run.parameters).len() as u64;
+            let runs = if assignment.survives > 0 { assignment.survives.max(scripted) } else { 0 };
+            pending_checks.extend((0..runs).map(GradingCheck::GeneratedRunHasNoViolation));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {

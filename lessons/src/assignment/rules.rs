@@ -66,7 +66,23 @@ fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
 fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
     let is_pothole = run.lab().potholes().iter().any(|pothole| pothole.id == id);
     let kind = if is_pothole { "mistakes" } else { "settings" };
-    allowed_changes.iter().any(|word| word == id || word == kind)
+    let is_requirement = TASK_SETTINGS.contains(&id);
+    allowed_changes.iter().any(|word| word == id || word == kind && !is_requirement)
+}
+
+/// The settings that say what a program must do. `change: settings` does not let students relax them.
+const TASK_SETTINGS: [&str; 3] = ["services", "majority_progress", "survive_node_loss"];
+
+/// Gives a program submitted from an earlier release the current defaults of the starting run, where it still has that release's. The
+/// student did not change those settings; the lab did.
+fn adopt_changed_defaults(submitted: &mut Parameters, starting: &AssignmentStartingRun) {
+    for (index, spec) in submitted.specs().iter().enumerate() {
+        let is_former = spec.earlier.iter().any(|(_, former)| submitted.value_at(index) == Some(*former));
+        let is_fixed = !may_student_change_setting(&starting.run, spec.id, &starting.change);
+        if is_former && is_fixed && starting.run.parameters.value_at(index) == Some(spec.default) {
+            submitted.set_value(index, spec.default);
+        }
+    }
 }
 
 /// The result of checking a submission against an assignment's rules. It holds the rules that were broken, and the cleaned-up run
@@ -216,6 +232,17 @@ impl SubmissionRuleReport {
         }
         if normalized_run.parameters.code() != starting.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
+        }
+        let built_in = normalized_run.lab().code(&normalized_run.parameters).map(str::trim);
+        let is_built_in =
+            |run: &Run| run.parameters.code().is_none_or(|code| Some(code.text().trim()) == built_in);
+        if may("program") && is_built_in(normalized_run) && !is_built_in(&starting.run) {
+            broken_rules.push(
+                "the run has no program of your own. The lab's built-in program does not count".to_owned(),
+            );
+        }
+        if may("program") {
+            adopt_changed_defaults(&mut normalized_run.parameters, starting);
         }
         for (id, is, was) in differing_settings(&normalized_run.parameters, &starting.run.parameters) {
             if !may_student_change_setting(normalized_run, id, &starting.change) {

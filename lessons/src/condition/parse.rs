@@ -34,7 +34,7 @@ pub(super) fn parse_condition(text: &str) -> Result<Condition, ConditionSyntaxEr
     if text.len() > MAX_CONDITION_BYTES {
         return Err(ConditionSyntaxError {
             at: 1,
-            reason: format!("it is longer than the limit of {MAX_CONDITION_BYTES} characters"),
+            reason: format!("it is longer than the limit of {MAX_CONDITION_BYTES} bytes"),
         });
     }
     let tokens = tokenize(text)?;
