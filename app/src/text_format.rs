@@ -30,6 +30,14 @@ pub fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
     text.chars().take(max_chars.saturating_sub(1)).chain(['…']).collect()
 }
 
+/// Names the anomaly that violates a checked guarantee, such as `Fractured read`.
+pub(crate) fn violation_name(result: &check::check::GuaranteeResult) -> String {
+    let basic = result.evidence.as_ref().and_then(|proof| run::guarantees::basic_anomaly(&proof.sentence));
+    let usual =
+        || run::guarantees::describe_standard_guarantee(result.guarantee.name()).violation_name.into_owned();
+    basic.map_or_else(usual, str::to_owned)
+}
+
 crate::deprecated::aliases!(text_format);
 
 #[cfg(test)]

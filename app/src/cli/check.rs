@@ -12,7 +12,8 @@ use ::check::check::{GuaranteeResult, HistoryCheck, HistoryCheckOptions};
 use ::check::isolation::lattice::Model;
 use ::check::names::{DataModelName, Guarantee};
 use ::check::read::{
-    Format, HistoryContents, HistoryReadOptions, ImportedHistory, IndependentKeysMode, NilReadMeaning,
+    Format, HistoryContents, HistoryFile, HistoryReadOptions, ImportedHistory, IndependentKeysMode,
+    NilReadMeaning,
 };
 use ::check::{Outcome, Value};
 use serde::{Serialize, Serializer};
@@ -168,29 +169,20 @@ fn check_history_file(
         run_spec::print_run_load_warning(link, out);
         let run = run_spec::load_run(link)?.run;
         let execution = super::run::simulate_with_guarantee_checks(&run, out);
-        let history = ::run::history::export_history(execution.trace(), run.lab().model(&run.parameters));
-        let promised = ::run::live_checker::checker_time_bounds(run.lab(), &run.parameters);
-        let mut check_options = check_options.clone();
-        (check_options.checker_options.bound, check_options.checker_options.settle) =
-            (promised.bound, promised.settle);
-        return check_history(
-            "the linked run",
-            path,
-            history.map_err(CliError::from_display)?,
-            &check_options,
-            out,
-        );
+        let file =
+            ::run::history::export_run_history(&run, execution.trace()).map_err(CliError::from_display)?;
+        return check_history("the linked run", path, file, check_options, out);
     }
     let (name, imported) = if path == Path::new("-") {
         out.show_progress("Reading standard input");
         let imported =
-            ::check::read::read_history("-", &mut io::stdin().lock(), &check_options.import_options);
+            ::check::read::read_history_file("-", &mut io::stdin().lock(), &check_options.import_options);
         ("standard input".to_owned(), imported)
     } else {
         out.show_progress(&format!("Reading {}", path.display()));
         let mut file = open_history_file(path)?;
         let name = path.display().to_string();
-        let imported = ::check::read::read_history(&name, &mut file, &check_options.import_options);
+        let imported = ::check::read::read_history_file(&name, &mut file, &check_options.import_options);
         (name, imported)
     };
     let imported = imported.map_err(|error| {
@@ -206,13 +198,14 @@ fn check_history_file(
 fn check_history(
     name: &str,
     path: &Path,
-    imported: ImportedHistory,
+    file: HistoryFile,
     check_options: &CheckOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<HistoryReport, CliError> {
     let started = Instant::now();
-    let mut checking = HistoryCheck::new(imported, &check_options.checker_options)
-        .map_err(|error| CliError::Other(format!("{name}: {error}")))?;
+    let mut checking =
+        HistoryCheck::new(file.history, &file.limits.applied_to(check_options.checker_options.clone()))
+            .map_err(|error| CliError::Other(format!("{name}: {error}")))?;
     let interrupted = out.interrupt_flag();
     let (mut last, mut steps) = (started.elapsed(), MAX_CHECKER_STEPS_PER_BATCH / 16);
     while !checking.advance(steps) {
@@ -419,10 +412,18 @@ impl HistoryReport {
         self.required_guarantees.is_empty() || self.required_guarantees.contains(&claim.guarantee)
     }
 
+    /// Whether the history can say nothing about the guarantees that its file requires: none of them can be checked, and the
+    /// history does not satisfy all the others either.
+    fn is_beside_the_point(&self) -> bool {
+        let claims = &self.guarantee_results;
+        !claims.iter().any(|claim| self.is_guarantee_required(claim))
+            && claims.iter().any(|claim| claim.holds != Some(true))
+    }
+
     fn exit_code(&self) -> u8 {
         let required = self.guarantee_results.iter().filter(|claim| self.is_guarantee_required(claim));
         let any = |holds: Option<bool>| required.clone().any(|claim| claim.holds == holds);
-        match (any(Some(false)), any(None)) {
+        match (any(Some(false)), any(None) || self.is_beside_the_point()) {
             (true, _) => EXIT_VIOLATION,
             (false, true) => EXIT_INCONCLUSIVE,
             (false, false) => EXIT_OK,
@@ -439,7 +440,13 @@ impl HistoryReport {
         let noun = if self.data_model.is_transactional() { "transaction" } else { "operation" };
         let inferred = if self.is_model_inferred { ", inferred from the operations" } else { "" };
         let mut lines = vec![
-            verdicts::format_verdict(required),
+            match self.is_beside_the_point() {
+                true => {
+                    "Not decided: none of the guarantees that are expected here can be judged from a history."
+                        .to_owned()
+                }
+                false => verdicts::format_verdict(required),
+            },
             format!("{} (format {}, model {}{inferred})", self.file, self.history_format, self.data_model),
             wording::format_outcome_counts(noun, [ok_count, failed_count, unknown_count, in_progress_count]),
         ];

@@ -2,20 +2,36 @@
 
 use std::path::Path;
 
-use ::check::write::{OutputFormat, write_history};
+use ::check::names::Guarantee;
+use ::check::write::OutputFormat;
+use run::Run;
 use sim::Trace;
 
+use super::terminal::Console;
 use super::{CliError, atomic_write};
 
-/// Writes the operation history in `trace` to `path`. `model` names the lab's data model. The extension selects EDN or JSON, and
-/// any other gives JSON Lines.
-pub(super) fn write_history_file(trace: &Trace, model: &str, path: &Path) -> Result<(), CliError> {
-    let history = ::run::history::export_history(trace, model).map_err(CliError::from_display)?;
+/// Writes the operation history in `trace` to `path`. The extension selects EDN or JSON, and any other gives JSON Lines.
+pub(super) fn write_history_file(
+    run: &Run,
+    trace: &Trace,
+    path: &Path,
+    out: &mut Console<'_, '_>,
+) -> Result<(), CliError> {
+    let file = ::run::history::export_run_history(run, trace).map_err(CliError::from_display)?;
+    if file.history.asked == [Guarantee::Progress] {
+        out.print_error(&format!(
+            "potholes: note: none of this run's guarantees can be judged from its history, so “potholes check {}” cannot \
+             confirm them",
+            path.display()
+        ));
+    }
     let has_extension = |ending: &str| path.extension().is_some_and(|end| end.eq_ignore_ascii_case(ending));
     let form = match (has_extension("edn"), has_extension("json")) {
         (true, _) => OutputFormat::Edn,
         (_, true) => OutputFormat::Json,
         _ => OutputFormat::JsonLines,
     };
-    atomic_write::write_atomically_with(path, |file| write_history(&history, form, file))
+    atomic_write::write_atomically_with(path, |writer| {
+        ::check::write::write_history_file(&file, form, writer)
+    })
 }

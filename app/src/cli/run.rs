@@ -136,7 +136,7 @@ pub(super) fn write_output_files(
         external::save_run(run, RunPosition::end_of(run.end), execution.trace_digest(), path, out)?;
     }
     if let Some(path) = &output_options.history {
-        history::write_history_file(execution.trace(), run.lab().model(&run.parameters), path)?;
+        history::write_history_file(run, execution.trace(), path, out)?;
     }
     output_options.export.iter().try_for_each(|path| export_run(run, execution, output_options, path))
 }

@@ -144,6 +144,10 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
             stale_read::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
         {
             name.violation_name = anomaly.into();
+        } else if let Some(anomaly) =
+            status.broken.as_ref().and_then(|it| guarantees::basic_anomaly(&it.sentence))
+        {
+            name.violation_name = anomaly.to_owned().into();
         }
         GuaranteeRow::from_status(status, name)
     });

@@ -127,17 +127,16 @@ fn history_summary(history: &ImportedHistorySession) -> String {
 fn show_verdict_badge(ui: &mut Ui, history: &ImportedHistorySession) {
     let Some(judged) = history.consistency_check() else { return };
     let broken = history.violated_at().is_some_and(|at| at <= history.playhead_position().at);
-    let name = history
-        .selected_guarantee()
-        .map(|chosen| describe_standard_guarantee(chosen.name()).violation_name)
-        .unwrap_or_default();
+    let chosen =
+        judged.guarantee_results().iter().find(|claim| Some(claim.guarantee) == history.selected_guarantee());
+    let name = chosen.map(crate::text_format::violation_name).unwrap_or_default();
     let mut asked =
         judged.guarantee_results().iter().filter(|claim| history.is_expected_to_satisfy(claim.guarantee));
     let all_hold = asked.all(|claim| claim.holds == Some(true));
     let is_asked = history.selected_guarantee().is_none_or(|chosen| history.is_expected_to_satisfy(chosen));
     let (verdict, words) = match (broken, history.violated_at(), judged.is_done()) {
         (true, ..) if !is_asked => (Verdict::NotGuaranteed, format!("{name} (allowed)")),
-        (true, ..) => (Verdict::Violated, name.into_owned()),
+        (true, ..) => (Verdict::Violated, name),
         (false, Some(at), _) => (Verdict::Holds, format!("No violation before {at}")),
         (false, None, true) if all_hold => (Verdict::Holds, "All guarantees hold".to_owned()),
         (false, None, true) => (Verdict::Undecided, "Some checks undecided".to_owned()),

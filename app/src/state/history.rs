@@ -8,7 +8,7 @@ mod messages;
 
 use check::isolation::lattice::OperationGranularity;
 use check::names::Guarantee;
-use check::read::{HistoryContents, HistoryReadOptions, read_history_from_bytes};
+use check::read::{HistoryContents, HistoryReadOptions, read_history_file};
 use sim::{OperationId, RunPosition, Time, TimelineData};
 
 use self::convert::{ConvertedHistory, convert_to_timeline_data};
@@ -55,8 +55,9 @@ impl ImportedHistorySession {
                  command line"
             ));
         }
-        let imported = read_history_from_bytes(file_name, bytes, &HistoryReadOptions::default())
+        let file = read_history_file(file_name, &mut &*bytes, &HistoryReadOptions::default())
             .map_err(|error| format!("{file_name}: {error}"))?;
+        let imported = &file.history;
         let count = imported.subject.len();
         if count > MAX_DRAWN_OPERATIONS {
             return Err(format!(
@@ -68,10 +69,10 @@ impl ImportedHistorySession {
             HistoryContents::Transactions(_) => OperationGranularity::Transactions,
         };
         let ConvertedHistory { timeline_data, has_timestamps, timeline_index_by_history_index } =
-            convert_to_timeline_data(&imported);
+            convert_to_timeline_data(imported);
         let format_name = imported.format.name();
         let playhead_position = RunPosition::end_of(timeline_data.end);
-        let consistency_check = IncrementalHistoryCheck::new(imported);
+        let consistency_check = IncrementalHistoryCheck::of_file(file);
         let (selection, selected_guarantee, is_playing) = (Selection::None, None, false);
         let file_name = file_name.to_owned();
         Ok(Self {

@@ -26,9 +26,15 @@ impl IncrementalHistoryCheck {
     /// # Errors
     /// A message for the user, if the history cannot be checked.
     pub fn new(imported: ImportedHistory) -> Result<Self, String> {
+        Self::of_file(imported.into())
+    }
+
+    /// Like [`Self::new`], but applies the time limits that the file states.
+    pub(super) fn of_file(file: check::read::HistoryFile) -> Result<Self, String> {
         let request =
             HistoryCheckOptions { steps: Some(MAX_CHECKER_STEPS), ..HistoryCheckOptions::default() };
-        let checker = HistoryCheck::new(imported, &request).map_err(|error| error.to_string())?;
+        let checker = HistoryCheck::new(file.history, &file.limits.applied_to(request))
+            .map_err(|error| error.to_string())?;
         let (guarantee_results, model_status_map) =
             (checker.guarantee_results(), checker.consistency_model_statuses());
         Ok(Self {

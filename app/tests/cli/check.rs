@@ -6,14 +6,16 @@ use super::*;
 fn transactions_are_judged_by_their_link_as_by_their_file() {
     let folder = Folder::new();
     let file = folder.file("history.jsonl");
-    for (isolation, code) in [("isolation=serializable", EXIT_OK), ("isolation=snapshot", EXIT_VIOLATION)] {
+    for (isolation, is_serializable) in [("isolation=serializable", true), ("isolation=snapshot", false)] {
         let both = ["--at", "1s take c1 ann 150", "--at", "1s take c2 bob 150"];
         let run = ["run", "percolator", "--for", "3s", "--set", "load=off", "--set", isolation];
         let ran = json(&[&run[..], &both, &["--history", &file, "--json"]].concat()).1;
         let verdicts = |history: &str| {
             let (said, judged) = json(&["check", history, "--json"]);
-            assert_eq!(said, code, "{isolation}: {judged}");
+            assert_eq!(said, EXIT_OK, "{isolation} gives what it offers: {judged}");
             let claims = judged["claims"].as_array().unwrap().iter();
+            let serializable = claims.clone().find(|claim| claim["guarantee"] == "serializable").unwrap();
+            assert_eq!(serializable["holds"], is_serializable, "{isolation}");
             claims.map(|claim| (claim["guarantee"].clone(), claim["holds"].clone())).collect::<Vec<_>>()
         };
         assert_eq!(verdicts(&format!("#{}", ran["link"].as_str().unwrap())), verdicts(&file));

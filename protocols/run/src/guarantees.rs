@@ -60,8 +60,28 @@ pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
         .is_some_and(|name| name.takes_headline_from_violation_text());
     match sentence.split_once(": ") {
         Some((clause, _)) if quotes && clause.chars().count() <= MAX_HEADLINE_CHARS => capitalized(clause),
-        _ => describe_guarantee(lab, id).violation_name.into_owned(),
+        _ => basic_anomaly(sentence)
+            .map_or_else(|| describe_guarantee(lab, id).violation_name.into_owned(), str::to_owned),
     }
+}
+
+/// Returns the name of the anomaly that `sentence` describes, if it is more basic than the one that any isolation level is known
+/// for. A transaction that misses its own write violates read atomic, for example, but is not a fractured read.
+#[doc(hidden)]
+pub fn basic_anomaly(sentence: &str) -> Option<&str> {
+    use check::isolation::lattice::Anomaly::*;
+    let basic = [
+        Internal,
+        FutureRead,
+        DuplicateElements,
+        IncompatibleOrder,
+        CyclicVersions,
+        UnwrittenRead,
+        DirtyUpdate,
+        NonRepeatableRead,
+    ];
+    let (name, _) = sentence.split_once(": ")?;
+    basic.iter().any(|anomaly| anomaly.description().starts_with(&format!("{name}: "))).then_some(name)
 }
 
 /// The display text of each standard guarantee, as `(ID, title, violation name, definition)`.

@@ -3,8 +3,12 @@
 use sim::ordered::SortedMap;
 use std::sync::Arc;
 
+use crate::offered_guarantees::{guarantees_after_events, settings_after_each_change};
+use crate::run::Run;
 use check::HistoryError;
-use check::read::ImportedHistory;
+use check::check::HistoryCheck;
+use check::names::Guarantee;
+use check::read::{HistoryFile, ImportedHistory};
 use check::write::{OutputFormat, write_history};
 use sim::ids::{ActorId, EventId, OperationId};
 use sim::timeline_data;
@@ -95,6 +99,44 @@ pub fn feed_step_to_checkers(
 /// If the history is inconsistent, which never happens with traces from the simulator.
 pub fn export_history(trace: &Trace, model: &str) -> Result<ImportedHistory, HistoryError> {
     export_history_until(trace, model, EventId(u64::MAX))
+}
+
+/// Like [`export_history`], for the trace of `run`. The result also lists the guarantees that the lab offers in that run, as far as
+/// a history can show them, and their time limits. If there are none, it lists only [`Guarantee::Progress`].
+///
+/// # Errors
+/// As for [`export_history`].
+#[doc(hidden)]
+pub fn export_run_history(run: &Run, trace: &Trace) -> Result<HistoryFile, HistoryError> {
+    let lab = run.lab();
+    let mut file = HistoryFile::from(export_history(trace, lab.model(&run.parameters))?);
+    let mut offered = guarantees_after_events(lab, &run.parameters, trace, EventId(u64::MAX));
+    offered.retain(|term| term.not_guaranteed_reason.is_none());
+    let limit = |guarantee: Guarantee| {
+        let term = offered.iter().find(|term| term.claimed_by_lab.guarantee == guarantee.name());
+        term?.claimed_by_lab.within.map(|span| span.0)
+    };
+    (file.limits.staleness, file.limits.settle) =
+        (limit(Guarantee::BoundedStaleness), limit(Guarantee::Convergent));
+    let mut implied = lab.history_guarantees(&run.parameters);
+    for parameters in settings_after_each_change(&run.parameters, trace, EventId(u64::MAX)) {
+        let still = lab.history_guarantees(&parameters);
+        implied.retain(|id| still.contains(id));
+    }
+    let ids = offered.iter().map(|term| term.claimed_by_lab.guarantee).chain(implied);
+    let history = &mut file.history;
+    for guarantee in ids.filter_map(|id| id.parse().ok()) {
+        if !history.guessed
+            && HistoryCheck::can_check(history, guarantee)
+            && !history.asked.contains(&guarantee)
+        {
+            history.asked.push(guarantee);
+        }
+    }
+    if history.asked.is_empty() {
+        history.asked.push(Guarantee::Progress);
+    }
+    Ok(file)
 }
 
 /// Like [`export_history`], for the first `event_count` events only.

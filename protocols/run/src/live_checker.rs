@@ -116,7 +116,15 @@ struct CounterexampleSearch {
     /// The index in [`Trace::history`] of the step at which the guarantee was first violated.
     violation_history_index: u64,
     live_search: LiveCounterexampleSearch,
+    /// The steps after which the search is abandoned.
+    steps_left: u64,
 }
+
+/// The search steps per history event that may go into deciding guarantees that the lab does not offer. Those are only of
+/// interest, so they must not delay the verdict.
+const UNOFFERED_STEPS_PER_EVENT: u64 = 10;
+/// The search steps that may go into the counterexample to such a guarantee. The violation is reported even without one.
+const UNOFFERED_PROOF_STEPS: u64 = 10_000;
 
 /// The incremental history checkers of one run.
 pub struct LiveChecker {
@@ -126,8 +134,8 @@ pub struct LiveChecker {
     /// The guarantees that can be decided from the history of client operations, without looking at the nodes' state. The first
     /// is the one that [`Self::main`] returns.
     checked_guarantees: Vec<Guarantee>,
-    /// Whether the lab promises the first of `checked_guarantees` with the run's settings.
-    is_main_guarantee_claimed: bool,
+    /// Those of `checked_guarantees` that the lab promises with the run's settings.
+    offered_guarantees: Vec<Guarantee>,
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
     history_steps_fed: usize,
@@ -145,14 +153,14 @@ pub struct LiveChecker {
     pub(crate) lost_write_detector: LostWriteDetector,
 }
 
-/// Chooses which guarantees to check against the history of client operations. Returns `(guarantees, whether the lab promises the
-/// first one, the checkers' time limits)`, with the promised guarantees first. A register or key-value lab that has no such
+/// Chooses which guarantees to check against the history of client operations. Returns `(guarantees, those of them that the lab
+/// promises, the checkers' time limits)`, with the promised guarantees first. A register or key-value lab that has no such
 /// guarantee is checked for linearizability anyway.
 fn choose_guarantees_to_check(
     lab: &dyn Lab,
     parameters: &Parameters,
-) -> (Vec<Guarantee>, bool, ConsistencyOptions) {
-    let nothing = || (Vec::new(), false, ConsistencyOptions::default());
+) -> (Vec<Guarantee>, Vec<Guarantee>, ConsistencyOptions) {
+    let nothing = || (Vec::new(), Vec::new(), ConsistencyOptions::default());
     let Ok(model) = lab.model(parameters).parse::<DataModelName>() else { return nothing() };
     let is_known = |guarantee: &Guarantee| {
         let own = lab.invariants().iter().any(|invariant| invariant.name == guarantee.name());
@@ -166,7 +174,7 @@ fn choose_guarantees_to_check(
     let terms = offered_guarantees::initial_guarantees(lab, parameters);
     let known: Vec<(Guarantee, bool)> =
         terms.iter().filter_map(of).filter(|(guarantee, _)| is_known(guarantee)).collect();
-    let promised = known.first().is_some_and(|(_, claimed)| *claimed);
+    let promised = known.iter().filter(|(_, claimed)| *claimed).map(|(guarantee, _)| *guarantee).collect();
     let mut judged: Vec<Guarantee> = known.into_iter().map(|(guarantee, _)| guarantee).collect();
     let is_register = matches!(
         model,
@@ -202,17 +210,19 @@ pub fn checker_time_bounds(lab: &dyn Lab, parameters: &Parameters) -> Consistenc
 impl LiveChecker {
     /// Creates the checkers for an empty history of this lab.
     pub fn new(lab: &'static dyn Lab, parameters: &Parameters) -> Self {
-        let (checked_guarantees, is_main_guarantee_claimed, setting) =
-            choose_guarantees_to_check(lab, parameters);
+        let (checked_guarantees, offered_guarantees, setting) = choose_guarantees_to_check(lab, parameters);
         let name = lab.model(parameters);
         let model = name.parse::<DataModelName>().ok().filter(|_| !checked_guarantees.is_empty());
-        let checkers =
+        let mut checkers =
             model.and_then(|model| LiveCheckers::with_options(model, &checked_guarantees, &setting));
+        if let Some(checkers) = &mut checkers {
+            checkers.limit_search(UNOFFERED_STEPS_PER_EVENT, &offered_guarantees);
+        }
         Self {
             lab,
             model_name: name,
             checked_guarantees,
-            is_main_guarantee_claimed,
+            offered_guarantees,
             checkers,
             history_steps_fed: 0,
             response_count_by_history_index: Vec::new(),
@@ -233,7 +243,7 @@ impl LiveChecker {
     /// Whether the lab promises [`Self::main`], the first guarantee that is checked, with the run's settings. The history is
     /// checked against it either way.
     pub fn is_main_guarantee_claimed(&self) -> bool {
-        self.is_main_guarantee_claimed
+        self.offered_guarantees.contains(&self.main())
     }
 
     /// The guarantees that this checker decides from the history of client operations alone. The first is the main guarantee.
@@ -315,8 +325,14 @@ impl LiveChecker {
             if let Some((guarantee, violation_history_index)) = unproven {
                 match judges.start_counterexample_search(guarantee) {
                     Some(live_search) => {
-                        self.current_counterexample_search =
-                            Some(CounterexampleSearch { guarantee, violation_history_index, live_search })
+                        let is_offered = self.offered_guarantees.contains(&guarantee);
+                        let steps_left = if is_offered { u64::MAX } else { UNOFFERED_PROOF_STEPS };
+                        self.current_counterexample_search = Some(CounterexampleSearch {
+                            guarantee,
+                            violation_history_index,
+                            live_search,
+                            steps_left,
+                        })
                     }
                     None => {
                         self.finished_counterexample_searches.push((guarantee, violation_history_index, None))
@@ -324,9 +340,10 @@ impl LiveChecker {
                 }
             }
         }
-        if let Some(proving) = &mut self.current_counterexample_search
-            && proving.live_search.advance(judges, left.max(1))
-        {
+        let Some(proving) = &mut self.current_counterexample_search else { return found };
+        let steps = left.min(proving.steps_left).max(1);
+        proving.steps_left -= steps;
+        if proving.live_search.advance(judges, steps) || proving.steps_left == 0 {
             self.finished_counterexample_searches.push((
                 proving.guarantee,
                 proving.violation_history_index,

@@ -51,13 +51,7 @@ pub(crate) fn guarantees_after_events(
     event_count: EventId,
 ) -> Vec<GuaranteeToCheck> {
     let mut terms = initial_guarantees(lab, parameters);
-    let mut parameters = parameters.clone();
-    let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && &*mark.word == "set");
-    for mark in marks {
-        let Ok(Command::Set { parameter, value }) = command::parse_command(&mark.text) else { continue };
-        if parameters.set(&parameter, &value).is_err() {
-            continue;
-        }
+    for parameters in settings_after_each_change(parameters, trace, event_count) {
         let now = lab.claims(&parameters);
         for term in terms.iter_mut().filter(|term| term.not_guaranteed_reason.is_none()) {
             match now.iter().find(|claim| claim.guarantee == term.claimed_by_lab.guarantee) {
@@ -70,6 +64,20 @@ pub(crate) fn guarantees_after_events(
         }
     }
     terms
+}
+
+/// Iterates over the settings after each `set` command among the first `event_count` events, given the `initial` ones.
+pub(crate) fn settings_after_each_change(
+    initial: &Parameters,
+    trace: &Trace,
+    event_count: EventId,
+) -> impl Iterator<Item = Parameters> {
+    let mut parameters = initial.clone();
+    let marks = trace.story.marks.iter().filter(move |mark| mark.event < event_count && &*mark.word == "set");
+    marks.filter_map(move |mark| {
+        let Ok(Command::Set { parameter, value }) = command::parse_command(&mark.text) else { return None };
+        parameters.set(&parameter, &value).ok().map(|_| parameters.clone())
+    })
 }
 
 /// Returns a [`GuaranteeClaim`] with no tolerated faults and no time limit. It stands in for a guarantee that the lab does not

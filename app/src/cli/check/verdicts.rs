@@ -1,5 +1,6 @@
 //! Formats the checker's verdicts and proofs for `potholes check` and `potholes node`.
 
+use crate::text_format::violation_name;
 use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
 use ::run::guarantees;
 use sim::kit::{join_as_prose_list, pluralize};
@@ -22,10 +23,7 @@ pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
 /// specific anomaly. `claims` must be ordered from strongest to weakest.
 pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     if let Some(claim) = claims.iter().rfind(|claim| claim.holds == Some(false)) {
-        return format!(
-            "Violation: {}",
-            guarantees::describe_standard_guarantee(claim.guarantee.name()).violation_name
-        );
+        return format!("Violation: {}", violation_name(claim));
     }
     let undecided: Vec<String> =
         claims.iter().filter(|claim| claim.holds.is_none()).map(guarantee_title).collect();
