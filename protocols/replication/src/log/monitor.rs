@@ -26,8 +26,9 @@ struct PartitionHistory {
     acked_records: ChunkedVec<(u64, RequestKey)>,
     /// The record at each committed offset, according to the first broker that considered it committed.
     committed_records: ChunkedVec<Record>,
-    /// The request ID of each producer's latest committed record.
-    last_committed_request_ids: SortedMap<ActorId, u64>,
+    /// The request ID of each producer's latest committed record. A client has two producers, for which the key's flag is true
+    /// and false: one for its transactions and one for its other records.
+    last_committed_request_ids: SortedMap<(ActorId, bool), u64>,
     /// For each broker, the offset up to which its log has been compared with `committed_records`.
     compared_end_offset_by_broker: SortedMap<ActorId, u64>,
     /// For each offset that clients have learned about: the record there, and when a client first learned of it.
@@ -326,7 +327,8 @@ impl PartitionHistory {
         report: &mut MonitorReport,
     ) {
         let (client, number) = record.by;
-        if let Some(latest) = self.last_committed_request_ids.get(&client).filter(|it| number <= **it) {
+        let producer = (client, record.transactional_producer().is_some());
+        if let Some(latest) = self.last_committed_request_ids.get(&producer).filter(|it| number <= **it) {
             let value = record.display_text();
             let place = format!("at offset {offset} of partition p{partition}");
             let how = match number == *latest {
@@ -336,7 +338,7 @@ impl PartitionHistory {
             let sentence = format!("{client} sent {value} once, but it appears {how}");
             report.violation(Invariant::RecordsAppendedOnce, sentence);
         }
-        self.last_committed_request_ids.insert(client, number);
+        self.last_committed_request_ids.insert(producer, number);
         self.committed_records.push(record.clone());
         let is_value = matches!(record.content, RecordContent::Value(_));
         self.is_offset_visible.push(is_value && record.transactional_producer().is_none());
