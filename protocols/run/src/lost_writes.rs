@@ -2,7 +2,6 @@
 
 use crate::breach::GuaranteeViolation;
 use sim::ids::{ActorId, EventId, OperationId};
-use sim::ordered::SortedMap;
 use sim::time::Time;
 use sim::timeline_data::{ActorStatePeriod, OperationOutcome, OperationRecord, TimelineActorState, Value};
 use sim::trace::{HistoryStep, Trace};
@@ -17,7 +16,7 @@ use std::sync::Arc;
 /// the write or from a node whose role has a later version (such as a Raft term).
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
-    writes_by_key: SortedMap<Arc<str>, KeyWriteHistory>,
+    writes_by_key: BTreeMap<Arc<str>, KeyWriteHistory>,
     lost_writes: Vec<LostWrite>,
 }
 

@@ -19,6 +19,7 @@ pub use super::signature_schemes::{Signature, SignatureScheme};
 use sha2::{Digest as _, Sha512};
 use sim::prelude::*;
 use smallvec::SmallVec;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, PoisonError};
 
@@ -125,7 +126,7 @@ type SignerAndStatement = (ActorId, SignedStatement);
 struct SignatureCache {
     key_pairs: SortedMap<(ActorId, SignatureScheme), KeyPair>,
     /// The signatures created through this cache, each with its signer's real key.
-    created_signatures: SortedMap<SignerAndStatement, Signature>,
+    created_signatures: BTreeMap<SignerAndStatement, Signature>,
     /// The cached result (true if valid) of verifying each signature that was not found in `created_signatures`.
     verifications: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
 }

@@ -12,6 +12,7 @@ use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
 use InvocationResult::Done;
 use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
+use std::collections::BTreeMap;
 
 /// The first delay before the platform redelivers a postponed order: one that found no free instance, or whose instance stopped
 /// responding. It doubles up to `MAX_POSTPONEMENT_DELAY`. AWS uses one second to five minutes.
@@ -62,7 +63,7 @@ pub struct FaasPlatform {
     invocations_by_id: SortedMap<u64, DispatchedInvocation>,
     /// The orders that the platform has yet to send to a function, sorted by when they are due. The value is how many times in a
     /// row the order found no free instance or an unresponsive one, which determines its backoff.
-    orders_by_due_time: SortedMap<(Time, OrderId), PostponementCount>,
+    orders_by_due_time: BTreeMap<(Time, OrderId), PostponementCount>,
     /// When the batch that is being collected is due for delivery. Orders accepted before then join it, so that one
     /// invocation can serve several.
     next_batch_due_at: Time,
@@ -403,7 +404,7 @@ impl FaasPlatform {
     /// Then sets the timer for the next delivery.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
-        let is_due = |orders: &SortedMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
+        let is_due = |orders: &BTreeMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
         while self.order_delivery_paused_until <= now && is_due(&self.orders_by_due_time) {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
             while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.orders_by_due_time) {
