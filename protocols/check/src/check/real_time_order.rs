@@ -362,7 +362,10 @@ impl CheckJob for RealTimeOrderCheckJob {
         if self.replayed_event_count < self.events_to_replay.len() {
             return false;
         }
-        left = self.checker.work(left);
+        // One violation decides the check, so the other keys need no search.
+        if self.checker.verdict_at(u64::MAX) == LinearizabilityVerdict::NotDecided {
+            left = self.checker.work(left);
+        }
         match self.checker.verdict_at(u64::MAX) {
             LinearizabilityVerdict::Holds => self.is_finished = true,
             LinearizabilityVerdict::NotDecided => {

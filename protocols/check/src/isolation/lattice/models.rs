@@ -8,8 +8,11 @@
 //! Bailis et al. 2012). Anomalies that the papers forbid but Elle does not are listed separately in
 //! [`Model::forbidden_anomalies_elle_omits`].
 
+use std::sync::LazyLock;
+
 use serde::{Deserialize, Serialize};
 
+use super::ModelSet;
 use super::anomalies::{Anomaly, CycleShape, ExtraOrderingEdges};
 
 /// Defines [`Model`] from a table of each model's name, optional short name (such as Adya's) and definition.
@@ -420,8 +423,10 @@ impl Model {
     /// that it implies. Any model that forbids lost updates or write skew is unavailable, because a partitioned node
     /// cannot prevent them (Bailis et al.).
     pub fn availability_under_partition(self) -> PartitionAvailability {
-        let beyond = [Anomaly::LostUpdate, Anomaly::WriteSkew];
-        if beyond.iter().any(|anomaly| anomaly.ruled_out_models().contains(self))
+        static TOO_STRONG: LazyLock<ModelSet> = LazyLock::new(|| {
+            Anomaly::LostUpdate.ruled_out_models().union(Anomaly::WriteSkew.ruled_out_models())
+        });
+        if TOO_STRONG.contains(self)
             || self
                 .all_implied_models()
                 .iter()
