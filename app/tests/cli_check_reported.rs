@@ -171,3 +171,24 @@ fn a_search_over_many_objects_stops_at_the_memory_limit() {
         assert!(peak < 5_000_000, "{model}: {peak}");
     }
 }
+
+#[test]
+fn a_transaction_that_misses_its_own_append_is_internally_inconsistent() {
+    let said = say_if(&["check", &path("own-append-unseen.edn")], false);
+    assert_eq!(said.out.lines().next(), Some("Violation: Internal inconsistency"));
+}
+
+#[test]
+fn typographic_quotes_are_named_as_the_cause() {
+    let said = run(&path("smart-quotes.edn"), &["--guarantee", "linearizable"]);
+    assert!(said.code == 2 && said.err.contains(":4:") && said.err.contains("quot"), "{}", said.err);
+}
+
+#[test]
+fn an_initial_value_is_assumed_whether_or_not_the_model_is_named() {
+    let folder = Folder::new();
+    let file = folder.file("initial.edn");
+    let lines = ["invoke :f :txn :value [[:read :x nil]]", "ok :f :txn :value [[:read :x 0]]"];
+    std::fs::write(&file, lines.map(|line| format!("{{:process 0 :type :{line}}}\n")).concat()).unwrap();
+    assert_eq!([run(&file, &[]).code, run(&file, &["--model", "multi-register"]).code], [0, 0]);
+}

@@ -47,7 +47,7 @@ fn uses_knossos_names(imported: &ImportedHistory) -> bool {
     let HistoryContents::Objects(history) = &imported.subject else { return false };
     fn is_named(value: &Value) -> bool {
         let Value::List(items) = value else { return false };
-        matches!(items.first(), Some(Value::Word(name) | Value::Text(name)) if matches!(&**name, "read" | "write"))
+        matches!(items.first(), Some(Value::Word(name) | Value::Text(name)) if matches!(name.trim_start_matches(':'), "read" | "write"))
             || items.iter().any(is_named)
     }
     let transactions = history.operations().iter().filter(|operation| &*operation.function == "txn");
