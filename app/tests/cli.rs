@@ -4,6 +4,7 @@
 
 mod aliases;
 mod check;
+mod faults;
 mod general;
 mod images;
 mod lab;

@@ -38,3 +38,19 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     scenes.retain(|scene| !scene.steps.is_empty());
     scenes
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lab_action_without_a_revision_means_the_current_one() {
+        let revision = |action: &str| {
+            let mut lesson = crate::find("lost-write").unwrap().clone();
+            lesson.steps[0].first = vec![StepAction::Command(action.to_owned())];
+            split_by_lab(&lesson)[0].revision
+        };
+        assert_eq!(revision("lab yours"), catalog::lab("yours").unwrap().about().revision);
+        assert_eq!(revision("lab yours 2"), 2);
+    }
+}

@@ -7,6 +7,7 @@
 mod random;
 
 mod aliases;
+mod dodging;
 mod fuzz;
 mod lessons;
 mod staged_challenges;

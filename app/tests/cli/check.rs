@@ -118,3 +118,56 @@ fn a_check_respects_its_memory_and_time_limits() {
     assert!(first_slice.bytes_total < 25_000_000, "{first_slice:?}");
     assert_eq!(say(&["check", &lists, "--budget", "1ms"]).code, EXIT_INCONCLUSIVE);
 }
+
+/// The labs whose operations fit none of the checker's data models.
+const WITHOUT_MODEL: [&str; 6] = ["documents", "saga", "clocks", "snapshot", "blocks", "swim"];
+
+#[test]
+fn every_labs_history_gets_the_verdict_of_its_run_in_all_three_formats() {
+    let folder = Folder::new();
+    let labs = catalog::LABS.iter().map(|lab| vec![lab.about().id]);
+    let workloads = yours::settings::WorkloadKind::WORDS.iter().map(|it| vec!["yours", "-w", it]);
+    for lab in labs.chain(workloads) {
+        for seed in 0..testkit::pick_by_test_depth(1, 10) {
+            let verdicts = ["h.jsonl", "h.edn", "h.json"].map(|name| {
+                let chaos = if seed == 0 { "none" } else { "high" };
+                let (file, seed) = (folder.file(name), seed.to_string());
+                let length = testkit::pick_by_test_depth("5s", "20s");
+                let run =
+                    [&["run"], &lab[..], &["--seed", &seed, "--for", length, "--chaos", chaos]].concat();
+                let ran = say(&[&run[..], &["--history", &file]].concat());
+                assert_eq!(ran.code, EXIT_OK, "{run:?}");
+                let checked = say(&["check", &file, "--json"]);
+                if checked.code == EXIT_INVALID_REQUEST {
+                    let is_announced =
+                        ran.err.contains("cannot confirm") && checked.err.contains("no history model");
+                    assert!(is_announced, "{run:?}, {name}: {}{}", ran.err, checked.err);
+                    return None;
+                }
+                let report: Value = serde_json::from_str(&checked.out).unwrap();
+                // A history decides nothing if faults kept it from having reads, or if the lab's guarantees are about other things.
+                let may_be_open =
+                    chaos == "high" || ["derived", "index", "resilience", "yours"].contains(&lab[0]);
+                let expected: &[u8] = if may_be_open { &[EXIT_OK, EXIT_INCONCLUSIVE] } else { &[EXIT_OK] };
+                assert!(expected.contains(&checked.code), "{run:?}, {name}: {report}");
+                Some((checked.code, report["model"].clone(), report["asked"].clone()))
+            });
+            assert!(verdicts.iter().all(|it| *it == verdicts[0]), "{lab:?}: {verdicts:?}");
+            if let [lab] = lab[..] {
+                assert_eq!(verdicts[0].is_none(), WITHOUT_MODEL.contains(&lab), "{lab}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_runs_violation_is_found_in_its_history_in_all_three_formats() {
+    let folder = Folder::new();
+    for id in ["stale-leader", "write-skew", "forgotten-write", "causal-reverse"] {
+        for name in ["h.jsonl", "h.edn", "h.json"] {
+            let (run, file) = (format!("{}/gallery/{id}.txt", env!("CARGO_MANIFEST_DIR")), folder.file(name));
+            let ran = say(&["replay", &run, "--history", &file]);
+            assert_eq!(say(&["check", &file]).code, ran.code, "{id}, {name}: {}", ran.err);
+        }
+    }
+}

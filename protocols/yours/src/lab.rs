@@ -99,10 +99,10 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// The guarantees of `potholes check` that the workload's invariants imply. A set or a counter has none: it need only converge,
-/// which a history can show only if it ends with final reads.
+/// which a history can show only if it ends with final reads. Nor has a lock, whose holder may acquire it again.
 pub(super) fn history_guarantees(settings: &Settings) -> Vec<&'static str> {
     match settings.workload {
-        WorkloadKind::UniqueIds | WorkloadKind::Lock => vec!["linearizable"],
+        WorkloadKind::UniqueIds => vec!["linearizable"],
         WorkloadKind::Kafka => {
             vec!["no-lost-write", "no-inconsistent-offsets", "no-poll-skip", "no-nonmonotonic-poll"]
         }

@@ -9,4 +9,5 @@ mod hints;
 mod language;
 mod limits;
 mod programs;
+mod requirements;
 mod workloads;

@@ -53,3 +53,9 @@ fn a_hint_leaves_the_stable_error_unchanged() {
     let error = Program::parse("fn request(r) {\n let a = 1\n let b = 2;\n}").unwrap_err();
     assert_eq!(error.to_string(), "line 3: Expecting ';' to terminate this statement");
 }
+
+#[test]
+fn a_no_break_space_is_a_space_except_in_a_string() {
+    assert_eq!(first_error("let\u{a0}b\u{202f}=\u{200b}1;"), None);
+    assert_eq!(first_error("if \"\u{a0}\" == \" \" { throw 1; }"), None);
+}

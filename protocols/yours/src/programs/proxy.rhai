@@ -19,7 +19,9 @@ fn message(m) {
     }
     if m.type == "error" {
         fail(r, m.code, m.text);
-    } else {
+    } else if r.type == "read" {
         reply(r, #{ value: m.value });
+    } else {
+        reply(r);
     }
 }

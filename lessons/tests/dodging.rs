@@ -1,0 +1,127 @@
+//! A pass is earned: programs that dodge the task fail the built-in challenges and the manual's assignments.
+
+use lessons::assignment::Grader;
+use lessons::warnings::trivial_program_warnings;
+use lessons::{Assignment, LessonSession};
+use run::Run;
+use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use sim::{ProgramSource, RunPosition};
+
+/// The run that a built-in lesson's challenge tests, if the learner's run has no program.
+fn challenge(id: &str) -> Run {
+    let (mut session, mut playback) = LessonSession::begin(lessons::find(id).unwrap()).unwrap();
+    session.skip_solution_program_tests();
+    loop {
+        let mut empty = playback.run().clone();
+        empty.parameters.set_code(None);
+        if let Some(run) = session.base_run_for_testing_program(&empty) {
+            return run;
+        }
+        session.skip_step(&mut playback);
+        assert!(session.advance_to_next_step(&mut playback).unwrap(), "{id} has no challenge");
+    }
+}
+
+fn fails_challenge(run: &Run) -> bool {
+    let candidates = CandidateRunGenerator::new(run, SearchGoal::AnyViolation);
+    (0..30).any(|number| candidates.run_candidate(number).found.is_some())
+}
+
+fn with_program(run: &Run, program: Option<ProgramSource>) -> Run {
+    let mut run = run.clone();
+    run.parameters.set_code(program);
+    run
+}
+
+#[test]
+fn trivial_programs_fail_the_replication_challenges() {
+    for id in [
+        "one-leader",
+        "more-than-half",
+        "tell-everybody",
+        "count-once",
+        "build-raft-election",
+        "build-raft-log",
+        "build-raft-persistence",
+        "build-raft-store",
+    ] {
+        let run = challenge(id);
+        assert!(run.parameters.code().is_some(), "{id} would test the built-in solution");
+        let programs = run.lab().trivial_programs(&run.parameters);
+        assert!(programs.len() >= 3, "{id}");
+        for program in programs {
+            assert!(
+                fails_challenge(&with_program(&run, Some(program.source))),
+                "{id}: one that {}",
+                program.what
+            );
+        }
+    }
+}
+
+/// The manual's programming assignments: echo, the replicated store and the election.
+fn examples() -> [Assignment; 3] {
+    let blocks = include_str!("../README.md").split("~~~exercise\n").skip(1);
+    let parse = |block: &str| Assignment::parse("example.md", block.split_once("~~~\n").unwrap().0).unwrap();
+    blocks.map(parse).collect::<Vec<_>>().try_into().unwrap()
+}
+
+fn starting_run(assignment: &Assignment) -> &Run {
+    &assignment.given.as_ref().unwrap().run
+}
+
+fn passes(assignment: &Assignment, run: &Run) -> bool {
+    Grader::new(assignment, run, RunPosition::START).grade_to_completion().done.unwrap()
+}
+
+#[test]
+fn the_manuals_assignments_need_a_real_program() {
+    for assignment in examples() {
+        let start = starting_run(&assignment);
+        let built_in = start.lab().code(&start.parameters).map(ProgramSource::new);
+        for run in [start.clone(), with_program(start, None), with_program(start, built_in)] {
+            assert!(!passes(&assignment, &run), "{}", assignment.title);
+        }
+        assert_eq!(trivial_program_warnings(&assignment), [""; 0], "{}", assignment.title);
+    }
+}
+
+#[test]
+fn correct_programs_pass_the_manuals_assignments() {
+    let [_, store, election] = examples();
+    let election_source = starting_run(&election).lab().code(&starting_run(&election).parameters).unwrap();
+    let raft = lessons::find("build-raft-store").unwrap().node_program_source("model").unwrap();
+    for (mut assignment, program) in [(store, raft), (election, election_source)] {
+        assignment.survives = testkit::pick_by_test_depth(6, assignment.survives);
+        let program = ProgramSource::new(&format!("// A student's copy.\n{program}"));
+        let run = with_program(starting_run(&assignment), Some(program));
+        assert!(passes(&assignment, &run), "{}", assignment.title);
+    }
+}
+
+fn store_assignment(settings: &str, lines: &str) -> Assignment {
+    let text = format!(
+        "---\ntitle: Store\nlab: yours workload=lin-kv {settings}\nfor: 10s\n{lines}\n---\nReplicate.\n"
+    );
+    Assignment::parse("store.md", &text).unwrap()
+}
+
+#[test]
+fn a_teacher_is_warned_of_each_trivial_program_that_passes() {
+    let warnings = |settings| trivial_program_warnings(&store_assignment(settings, "survives: 1"));
+    let lax = warnings("nodes=3");
+    assert!(lax.len() == 2 && lax[0].contains("only copy") && lax[1].contains("services=off"), "{lax:?}");
+    // One run is too few to lose every node, so this also shows that grading runs all the fault scripts.
+    assert_eq!(warnings("nodes=3 survive_node_loss=on"), lax[1..]);
+}
+
+#[test]
+fn a_student_cannot_relax_the_requirements() {
+    let assignment = store_assignment("majority_progress=on", "survives: 1\nchange: settings");
+    let start = starting_run(&assignment);
+    let single_copy = format!("// Mine.\n{}", start.lab().code(&start.parameters).unwrap());
+    let mut run = with_program(start, Some(ProgramSource::new(&single_copy)));
+    run.parameters.assign("majority_progress=off").unwrap();
+    let grade = Grader::new(&assignment, &run, RunPosition::START).grade_to_completion();
+    assert!(grade.done == Some(false) && grade.why[0].contains("majority_progress"), "{grade:?}");
+}
