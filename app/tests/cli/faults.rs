@@ -63,3 +63,15 @@ fn a_request_of_another_workload_is_refused() {
     let said = say(&["run", "yours", "-w", "txn-list-append", "--for", "3s", "--at", "1s write c1 1 2"]);
     assert!(said.code == EXIT_INVALID_REQUEST && said.err.contains("txn-list-append"), "{}", said.err);
 }
+
+#[test]
+fn a_pothole_that_changes_the_design_is_refused_in_mid_run() {
+    for (lab, pothole) in
+        [("sharding", "modulo_placement"), ("pbft", "weak_reads"), ("blocks", "sign_too_soon")]
+    {
+        for (time, refusals) in [("0s", 0), ("1s", 1)] {
+            let (_, report) = run(&format!("{lab} --for 2s"), &[&format!("{time} set {pothole}=on")]);
+            assert_eq!(report["nothing_to_do"].as_array().unwrap().len(), refusals, "{lab} at {time}");
+        }
+    }
+}

@@ -124,7 +124,7 @@ struct CounterexampleSearch {
 /// interest, so they must not delay the verdict.
 const UNOFFERED_STEPS_PER_EVENT: u64 = 10;
 /// The search steps that may go into the counterexample to such a guarantee. The violation is reported even without one.
-const UNOFFERED_PROOF_STEPS: u64 = 10_000;
+const UNOFFERED_PROOF_STEPS: u64 = 30_000;
 
 /// The incremental history checkers of one run.
 pub struct LiveChecker {

@@ -4,6 +4,7 @@
 use crate::support;
 
 use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
+use run::live_checker::{LiveChecker, LiveVerdict};
 use run::{Playback, PlaybackProgress, Run, execute_run};
 use sim::command::parse_timed_command;
 use sim::{RunPosition, Time};
@@ -91,4 +92,28 @@ fn site_latency_voids_only_liveness() {
         .to_owned();
     assert_eq!(promise(&far, "progress").promised, GuaranteeOfferStatus::Outside(told));
     assert_eq!(promise(&far, "linearizable").promised, GuaranteeOfferStatus::Offered);
+}
+
+/// Dynamo does not offer linearizability. For some of these runs, an unlimited search for its proof takes minutes.
+#[test]
+fn a_guarantee_that_is_not_offered_gets_a_bounded_search() {
+    let mut run = Run::new(catalog::lab("dynamo").unwrap());
+    (run.chaos, run.end) = (sim::chaos::ChaosLevel::High, Time::millis(45_000));
+    let mut violations = 0;
+    for seed in 0..testkit::pick_by_test_depth(3, 100) {
+        let mut trace = sim::Trace::default();
+        let mut world = run.lab().start(run.with_seed(seed).simulator_setup());
+        world.advance(
+            RunPosition::end_of(run.end),
+            u64::MAX,
+            &mut sim::trace::TraceRecorder::for_trace(&mut trace),
+        );
+        let mut checker = LiveChecker::new(run.lab(), &run.parameters);
+        checker.feed_new_history_steps(&trace);
+        (0..30).for_each(|_| _ = checker.poll_for_new_result(10_000));
+        assert!(checker.is_finished(), "seed {seed}");
+        let verdict = checker.main_guarantee_verdict(&trace, sim::ids::EventId(u64::MAX));
+        violations += u32::from(matches!(verdict, LiveVerdict::Broken { .. }));
+    }
+    assert!(violations > 0);
 }

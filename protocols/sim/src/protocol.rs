@@ -390,6 +390,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         None
     }
 
+    /// Names what would differ between the `old` and `new` settings but cannot change while the cluster runs, such as "the kind of
+    /// ledger". A `set` command then has no effect. Implement this if a pothole overrides a setting that is not live.
+    fn fixed_by_start(_old: &Self::Settings, _new: &Self::Settings) -> Option<&'static str> {
+        None
+    }
+
     /// Adjusts the `new` settings that a `set` command is about to put into force. `cluster` still has the old ones.
     fn adapt_settings(_new: &mut Self::Settings, _cluster: &Cluster<'_, Self>) {}
 

@@ -161,6 +161,10 @@ impl Protocol for LedgerProtocol {
         }
     }
 
+    fn fixed_by_start(old: &Settings, new: &Settings) -> Option<&'static str> {
+        (old.ledger != new.ledger).then_some("the kind of ledger")
+    }
+
     fn start(durable: &Durable, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {
             return Actor::Client(Box::new(Client::start(Buyer::default(), context)));

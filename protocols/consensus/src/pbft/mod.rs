@@ -120,6 +120,11 @@ impl Protocol for Pbft {
         vec![Quorum { voters: settings.replica_ids().collect(), required_size: Some(settings.quorum_size()) }]
     }
 
+    fn fixed_by_start(old: &Settings, new: &Settings) -> Option<&'static str> {
+        // Direct reads add to the replicated state, so replicas that switched at different requests would disagree.
+        (old.reads != new.reads).then_some("how reads are served")
+    }
+
     fn adapt_settings(new: &mut Settings, cluster: &Cluster<'_, Self>) {
         new.signers.former_quorums = former_quorums::after_change(cluster);
     }

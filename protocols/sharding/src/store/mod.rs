@@ -101,6 +101,11 @@ impl Protocol for ShardingLab {
     type Durable = DurableShards;
     type Write = DiskRecord;
 
+    fn fixed_by_start(old: &Settings, new: &Settings) -> Option<&'static str> {
+        (old.is_range_partitioned() != new.is_range_partitioned())
+            .then_some("whether shards are key ranges or hashes")
+    }
+
     fn start(durable: &DurableShards, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();
         if me.is_client() {

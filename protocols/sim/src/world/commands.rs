@@ -1,6 +1,7 @@
 //! Executes commands. Protocol-dependent commands are handled here, and the rest in [`crate::kernel::faults`].
 
 use super::World;
+use crate::Time;
 use crate::command::{ActorSelector, Command, MessageSelector, built_in_program_refusal};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
@@ -173,7 +174,18 @@ impl<P: Protocol> World<P> {
         }
     }
 
+    /// What this assignment would change that cannot change once the run is under way.
+    pub(super) fn fixed_by_start(&self, parameter: &str, value: &str) -> Option<&'static str> {
+        let mut parameters = self.parameters.clone();
+        parameters.set(parameter, value).ok()?;
+        P::fixed_by_start(&self.settings, &P::settings(&parameters))
+            .filter(|_| self.kernel.now() > Time::ZERO)
+    }
+
     fn try_set_live_parameter(&mut self, parameter: &str, value: &str) -> bool {
+        if self.fixed_by_start(parameter, value).is_some() {
+            return false;
+        }
         let before = self.parameters.clone();
         let live = self.parameters.find(parameter).is_ok_and(|(_, spec)| spec.live);
         if !live || self.parameters.set(parameter, value).is_err() || self.parameters == before {

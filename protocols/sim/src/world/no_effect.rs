@@ -24,6 +24,12 @@ impl<P: Protocol> World<P> {
                 built_in_program_refusal::<P>(&self.parameters, verb, words)
                     .unwrap_or_else(|| self.explain_unhandled_lab_command(verb, who))
             }
+            Some(Command::Set { parameter, value }) => match self.fixed_by_start(parameter, value) {
+                Some(what) => {
+                    format!("that would change {what} in mid-run. Change it at the start of the run instead")
+                }
+                None => "the setting already had that value".to_owned(),
+            },
             Some(expanded_command) => {
                 explain_ineffective_resolved_command(&self.kernel, display_names_for::<P>(), expanded_command)
             }
@@ -134,7 +140,6 @@ fn explain_ineffective_resolved_command(
             Some(_) => "that message cannot be tampered with in that way".to_owned(),
             None => "there was no such message".to_owned(),
         },
-        Command::Set { .. } => "the setting already had that value".to_owned(),
         Command::Site { name, .. } => format!("those nodes were already at site {name}"),
         Command::Apart { sites, .. } => {
             match sites.iter().find(|site| kernel.sites.members_of(site).is_empty()) {
