@@ -26,6 +26,13 @@ macro_rules! aliases {
         }
     } };
     (index::fact) => { sim::renamed! { impl Fact { Serves => IndexLoaded; Failed => ClientGaveUp; } } };
+    (index::message) => { sim::renamed! {
+        struct Hard => DurableRestartState;
+        struct Ordered => RestartCommand;
+    } };
+    (index::monitor) => { sim::renamed! {
+        struct Watch => Monitor;
+    } };
     (index::server) => { sim::renamed! {
         impl IndexServer {
             fn is_away_by_order(&self) -> bool => is_in_planned_restart;
@@ -114,7 +121,18 @@ macro_rules! aliases {
             fn epoch(&self) -> u64 => max_served_epoch;
         }
     } };
-    (store::message) => { sim::renamed! { impl ServerResponse { Stored => WriteStored; } } };
+    (store::message) => { sim::renamed! {
+        struct Request => KeyOperation;
+        use Answer => ServerResponse;
+        use Order => ShardCommand;
+        impl ServerResponse { Stored => WriteStored; }
+    } };
+    (store::fact) => { sim::renamed! {
+        struct Named => ShardIdWithRange;
+    } };
+    (store::monitor) => { sim::renamed! {
+        struct Watch => Monitor;
+    } };
     (store::metadata_service) => { sim::renamed! {
         struct Keeper => MetadataService;
         impl MetadataService {
@@ -130,6 +148,7 @@ macro_rules! aliases {
         }
     } };
     (store::settings) => { sim::renamed! {
+        use Load => KeyDistribution;
         impl KeyDistribution { Even => Uniform; Celebrity => SingleHotKey; Off => NoRequests; }
         impl Settings {
             const KEEPER: ActorId => METADATA_SERVICE;

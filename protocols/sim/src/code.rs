@@ -19,6 +19,10 @@ pub const EXTERNAL_PROGRAM_HEADER: &str = "//! The nodes run an external program
 #[derive(Clone)]
 pub struct ProgramSource(Arc<ProgramTextAndOrigin>);
 
+// The parsed program is written once and never changed, so a panic cannot leave it half updated.
+impl std::panic::UnwindSafe for ProgramSource {}
+impl std::panic::RefUnwindSafe for ProgramSource {}
+
 struct ProgramTextAndOrigin {
     source: Box<str>,
     /// The name of the file that the program was loaded from, if any.
@@ -179,6 +183,7 @@ pub enum TokenKind {
 /// A program that dodges a task instead of solving it.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
+#[doc(hidden)]
 pub struct TrivialProgram {
     /// Completes “a program that …”, as in `never responds`.
     pub what: &'static str,

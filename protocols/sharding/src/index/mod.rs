@@ -29,19 +29,26 @@
 
 mod client;
 pub mod console;
-mod fact;
-mod invariants;
 mod lab;
 mod measure;
-mod message;
-mod monitor;
 mod names;
 mod notes;
 pub mod server;
-mod settings;
 pub mod storage;
 mod view;
 mod whiteboard;
+
+// The first release had these modules, so their paths still work. Their contents are internal.
+#[doc(hidden)]
+pub mod fact;
+#[doc(hidden)]
+pub mod invariants;
+#[doc(hidden)]
+pub mod message;
+#[doc(hidden)]
+pub mod monitor;
+#[doc(hidden)]
+pub mod settings;
 
 use client::StatelessClient;
 use console::OperatorConsole;

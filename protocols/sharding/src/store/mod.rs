@@ -29,22 +29,29 @@
 
 pub mod client;
 mod durable;
-mod fact;
-mod invariants;
 mod lab;
 mod measure;
-mod message;
 pub mod metadata_service;
-mod monitor;
 mod names;
 mod notes;
 mod plan;
 mod scan;
 pub mod server;
-mod settings;
 pub mod shard_map;
 mod view;
 mod whiteboard;
+
+// The first release had these modules, so their paths still work. Their contents are internal.
+#[doc(hidden)]
+pub mod fact;
+#[doc(hidden)]
+pub mod invariants;
+#[doc(hidden)]
+pub mod message;
+#[doc(hidden)]
+pub mod monitor;
+#[doc(hidden)]
+pub mod settings;
 
 use client::ClientState;
 use durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};

@@ -225,6 +225,8 @@ impl Monitor {
     }
 }
 
+crate::deprecated::aliases!(store::monitor);
+
 #[cfg(test)]
 mod tests {
     use super::super::settings::tests::settings;
