@@ -290,6 +290,7 @@ pub trait Lab: Sync + Send {
         Vec::new()
     }
     /// Programs that dodge the task; see [`Protocol::trivial_programs`].
+    #[doc(hidden)]
     fn trivial_programs(&self, _parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }

@@ -413,6 +413,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// Programs that dodge the task, if the nodes run a [program](Protocol::code). The first should do nothing at all: it is the
     /// starter program of an assignment that gives none.
+    #[doc(hidden)]
     fn trivial_programs(_settings: &Self::Settings) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }

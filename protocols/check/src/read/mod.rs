@@ -73,6 +73,7 @@ pub use error::{ReadError, ReadErrorCause};
 pub use format::Format;
 pub use imported::{HistoryContents, ImportedHistory, NemesisEvent, NetworkMessage};
 pub use origin::OperationFileMetadata;
+#[doc(hidden)]
 pub use time_limits::{HistoryFile, TimeLimits};
 
 /// The maximum nesting depth of values.
@@ -140,6 +141,7 @@ pub fn read_history(
 ///
 /// # Errors
 /// The same as [`read_history`].
+#[doc(hidden)]
 pub fn read_history_file(
     file_name: &str,
     file: &mut dyn Read,

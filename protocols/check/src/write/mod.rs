@@ -87,6 +87,7 @@ pub fn write_history(
 ///
 /// # Errors
 /// If writing to `writer` fails.
+#[doc(hidden)]
 pub fn write_history_file(
     file: &HistoryFile,
     format: OutputFormat,

@@ -6,7 +6,8 @@ use std::process::Command;
 /// Marks a test as ignored, with the reason, unless everything that it needs is there. Put it above `#[test]`.
 ///
 /// `#[testkit::needs(deep, "go")]` needs full depth and a program called `go` on the `PATH`, and `ptrace` stands for Linux on
-/// x86-64. All are looked up when the test is compiled. A test must never return early instead, because it would then report success without having run.
+/// x86-64. All are looked up when the test is compiled. A test must never return early instead, because it would then report
+/// success without having run.
 #[proc_macro_attribute]
 pub fn needs(needs: TokenStream, test: TokenStream) -> TokenStream {
     let needs = needs
