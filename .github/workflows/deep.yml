@@ -11,24 +11,31 @@ permissions:
 
 jobs:
   deep:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: rustup update stable && rustup default stable
-      - run: cargo deep
+          # The comparison with the newest release needs its commit.
+          fetch-depth: 0
+      - uses: ./.github/actions/rust
+      - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go nodejs perl python3 strace
+      - run: cargo install --locked cargo-semver-checks@0.51.0
+      - name: cargo deep, with no test ignored for lack of a program
+        shell: bash
+        run: |
+          cargo deep | tee deep.log
+          if grep "is not installed$" deep.log; then exit 1; fi
 
   browser:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: rustup update stable && rustup default stable
-      - run: rustup target add wasm32-unknown-unknown
+      - uses: ./.github/actions/rust
       - run: cargo web test
         env:
           POTHOLES_DEPTH: deep
