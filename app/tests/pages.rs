@@ -143,6 +143,7 @@ fn links_lead_somewhere() {
     let mut count = 0;
     for path in [
         "README.md",
+        "app/CHANGELOG.md",
         "app/README.md",
         "lessons/README.md",
         "protocols/README.md",
