@@ -249,7 +249,13 @@ impl FailureSearch {
 
     fn start_next_shrinker(&mut self) {
         if self.events_simulated_while_shrinking > self.shrink_event_budget {
-            return;
+            // The smallest failure so far still gets to try other seeds, which has a budget of its own.
+            self.failures_to_shrink.clear();
+            if self.reseeded_shrinker_count > 0
+                || self.events_simulated_while_shrinking > 2 * self.shrink_event_budget
+            {
+                return;
+            }
         }
         self.current_shrinker =
             self.failures_to_shrink.pop().map(|(run, broken)| Shrinker::without_reseeding(&run, broken));

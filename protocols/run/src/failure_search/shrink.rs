@@ -67,8 +67,9 @@ enum ShrinkStage {
     TruncateAfterViolation,
     /// Replace the lossy link command at this index with explicit drops.
     ReplaceLossyLinkWithDrops(usize),
-    /// Replace the background load with explicit requests.
-    ExpandWorkloadToCommands,
+    /// Replace the background load with explicit requests, each this many nanoseconds late. A request that is a command makes
+    /// other random choices, such as which node to try first, and each delay draws them again.
+    ExpandWorkloadToCommands(u64),
     /// Replace roles in the commands, such as `@leader`, with actor IDs.
     ResolveRoleSelectors,
     /// Move all commands earlier by the same amount. The value is an index into [`TARGET_TIMES_FOR_FIRST_COMMAND`], which gives
@@ -112,6 +113,8 @@ const SEEDS_TRIED_PER_REMOVED_NODE: u64 = 8;
 /// A soft limit on the number of runs that one shrinker tries. Once it is reached, the shrinker starts no further pass through
 /// its stages, and stops trying other seeds to remove commands.
 const MAX_SHRINK_ATTEMPTS: u64 = 6_000;
+/// How many more times the shrinker tries to replace the background load with explicit requests.
+const WORKLOAD_RETRIES: u64 = 16;
 /// The number of simplifications to try per command; see [`simplify_command`].
 const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
 
@@ -273,7 +276,9 @@ impl Shrinker {
             ShrinkStage::ReplaceLossyLinkWithDrops(command_index) => {
                 replace_random_loss_with_drops(&self.smallest_run, command_index)
             }
-            ShrinkStage::ExpandWorkloadToCommands => convert_workload_to_commands(&self.smallest_run),
+            ShrinkStage::ExpandWorkloadToCommands(delay) => {
+                convert_workload_to_commands(&self.smallest_run, Span(delay))
+            }
             ShrinkStage::ResolveRoleSelectors => resolve_role_selectors(&self.smallest_run),
             ShrinkStage::ShiftCommandsEarlier(which) => shift_commands_earlier(&self.smallest_run, which),
             ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
@@ -334,8 +339,16 @@ impl Shrinker {
                     ShrinkStage::ReplaceLossyLinkWithDrops(command_index + 1)
                 }
             }
-            ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::ExpandWorkloadToCommands,
-            ShrinkStage::ExpandWorkloadToCommands => ShrinkStage::ShiftCommandsEarlier(0),
+            ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::ExpandWorkloadToCommands(0),
+            // Retries are worth their cost only once the faults have been shrunk.
+            ShrinkStage::ExpandWorkloadToCommands(delay)
+                if !was_adopted
+                    && delay < WORKLOAD_RETRIES
+                    && commands <= MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING =>
+            {
+                ShrinkStage::ExpandWorkloadToCommands(delay + 1)
+            }
+            ShrinkStage::ExpandWorkloadToCommands(_) => ShrinkStage::ShiftCommandsEarlier(0),
             ShrinkStage::ShiftCommandsEarlier(which)
                 if !was_adopted && which + 1 < TARGET_TIMES_FOR_FIRST_COMMAND.len() =>
             {
@@ -552,7 +565,7 @@ fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run
 
 /// Replaces the automatic client workload with one explicit command per request, so that the shrinker can remove requests
 /// individually. Returns `None` if there is no such workload or it cannot be converted.
-fn convert_workload_to_commands(run: &Run) -> Option<Run> {
+fn convert_workload_to_commands(run: &Run, delay: Span) -> Option<Run> {
     let lab = run.lab();
     let quiet = lab.quiet();
     if quiet.is_empty() || !quiet.iter().any(|set| would_change_parameters(run, set)) {
@@ -575,6 +588,7 @@ fn convert_workload_to_commands(run: &Run) -> Option<Run> {
     for operation in trace.story.operations.iter().filter(|operation| !asked_by_hand(operation)) {
         let command = command::parse_command(&lab.by_hand(operation)?).ok()?;
         let at = moment_before_event(trace, operation.invoked_by)?;
+        let at = if delay == Span::ZERO { at } else { RunPosition::at(at.at + delay) };
         explicit.commands.push(TimedCommand::new(at, command));
         if explicit.commands.len() > MAX_COMMANDS {
             return None;
