@@ -1,7 +1,7 @@
 //! Finds the facts, messages, fields and roles in a condition that its lab does not seem to have. Such a name is never true, so
 //! under `not` it is always true.
 //!
-//! Labs do not list these names, so they are collected from sample runs. A rare name can be missed, which is why the result is
+//! Labs list only the names that have a title, so the others are collected from sample runs. A rare name can be missed, which is why the result is
 //! a warning and not an error.
 
 use super::{Condition, Expression};
@@ -54,13 +54,18 @@ pub(crate) struct KnownLabNames {
 }
 
 impl KnownLabNames {
-    /// An empty vocabulary for the lab and the settings of `run`.
+    /// A vocabulary for the lab and the settings of `run`, starting with the names that the lab gives a title.
     pub(crate) fn new(run: &Run) -> KnownLabNames {
         let own = run.parameters.code().map(|code| code.text()).or(run.lab().code(&run.parameters));
         let node_program_source_text = own.unwrap_or_default().to_owned();
+        let categories =
+            [LabNameCategory::TraceFact, LabNameCategory::MessageType, LabNameCategory::ActorField];
+        let titled = run.lab().names().lab_specific_names().iter().filter_map(|name| {
+            Some((categories.into_iter().find(|it| it.to_name_kind() == name.kind())?, name.id()))
+        });
         KnownLabNames {
             run: run.clone(),
-            known_names: SortedSet::new(),
+            known_names: titled.collect(),
             node_program_source_text,
             sample_run_count: 0,
         }
