@@ -107,6 +107,7 @@ pub fn lab_view_ui(
         };
         actions.extend(widgets.lab_view_panel.show(ui, shown));
     } else if state.is_overview_shown() {
+        state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
         actions.extend(widgets.overview_tab.show(ui, &state.playback, &tabs, &state.selection));
     } else if state.active_view_id() == RULES_TAB_ID {
         widgets.rules_tab.show(ui, state, &tabs, actions);

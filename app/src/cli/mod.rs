@@ -43,6 +43,7 @@ mod run;
 mod run_spec;
 mod screenshot;
 mod serve;
+mod story;
 mod submissions;
 mod sweep;
 mod table;

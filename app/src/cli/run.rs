@@ -5,13 +5,14 @@ mod text;
 use std::path::Path;
 
 use ::run::export::{ExportFormat, ExportSelection, ExportSource, TimeRange};
-use ::run::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution};
+use ::run::report::{DEFAULT_CHECKER_STEP_BUDGET, JsonReportDocument, RunExecution};
+use ::run::story::Story;
 use ::run::{Playback, Run};
 use eframe::egui::Theme;
 use sim::RunPosition;
 
 use super::terminal::Console;
-use super::{CliError, atomic_write, external, history, run_spec};
+use super::{CliError, atomic_write, external, history, run_spec, story};
 use crate::export;
 use args::{RunOutputOptions, RunSelectionArgs};
 
@@ -99,7 +100,7 @@ pub(super) fn simulate_with_guarantee_checks(run: &Run, out: &mut Console<'_, '_
 /// # Errors
 /// Fails if an extension is unknown, the time window is invalid, or two outputs have the same name.
 pub(super) fn validate_output_options(output_options: &RunOutputOptions) -> Result<(), CliError> {
-    for path in &output_options.export {
+    for path in output_options.export.iter().filter(|path| !is_markdown(path)) {
         ExportFormat::from_file_name(&path.to_string_lossy()).map_err(CliError::from_display)?;
     }
     parse_export_window(output_options)?;
@@ -120,15 +121,22 @@ pub(super) fn validate_output_options(output_options: &RunOutputOptions) -> Resu
     }
 }
 
+/// Whether an export to this file is the run's story, as opposed to a diagram or a log.
+fn is_markdown(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("md"))
+}
+
 fn parse_export_window(output_options: &RunOutputOptions) -> Result<Option<TimeRange>, CliError> {
     let read = |text: &String| text.parse().map_err(|error| CliError::Other(format!("--window: {error}")));
     output_options.window.as_ref().map(read).transpose()
 }
 
-/// Writes the files that `--save`, `--history` and `--export` request.
+/// Writes the files that `--save`, `--history` and `--export` request. If `story` is `None`, the run is investigated only if a
+/// Markdown export needs it.
 pub(super) fn write_output_files(
     run: &Run,
     execution: &RunExecution,
+    story: Option<&Story>,
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<(), CliError> {
@@ -138,7 +146,14 @@ pub(super) fn write_output_files(
     if let Some(path) = &output_options.history {
         history::write_history_file(run, execution.trace(), path, out)?;
     }
-    output_options.export.iter().try_for_each(|path| export_run(run, execution, output_options, path))
+    let (stories, others): (Vec<_>, Vec<_>) = output_options.export.iter().partition(|path| is_markdown(path));
+    others.into_iter().try_for_each(|path| export_run(run, execution, output_options, path))?;
+    for path in stories {
+        let story = story.cloned().or_else(|| story::investigate(run, execution, out));
+        let page = story.map_or_else(|| "Nothing went wrong in this run.\n".to_owned(), |story| story.to_markdown(run));
+        atomic_write::write_atomically(path, page.into_bytes())?;
+    }
+    Ok(())
 }
 
 /// Exports the run in the format that the file's extension selects.
@@ -171,6 +186,15 @@ fn export_run(
     )
 }
 
+/// What `--json` prints.
+#[derive(serde::Serialize)]
+struct DocumentWithStory<'a> {
+    #[serde(flatten)]
+    document: &'a JsonReportDocument,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    story: Option<&'a Story>,
+}
+
 /// Writes the requested files, prints the report and returns the exit code.
 pub(super) fn write_outputs_and_report(
     run: &Run,
@@ -179,12 +203,14 @@ pub(super) fn write_outputs_and_report(
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    write_output_files(run, execution, output_options, out)?;
+    let story = story::investigate(run, execution, out);
+    write_output_files(run, execution, story.as_ref(), output_options, out)?;
     let document = execution.report_document();
     if output_options.json {
-        out.print_json(&document)?;
+        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref() })?;
     } else {
-        out.print_line(&text::format_report(run, execution, &document, page_url, output_options.coverage))?;
+        let coverage = output_options.coverage;
+        out.print_line(&text::format_report(run, execution, (&document, story.as_ref()), page_url, coverage))?;
     }
     Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
 }

@@ -155,7 +155,7 @@ fn save_failing_seed(
     }
     let broken = plan.build_run_for_seed(seed);
     let execution = run::simulate_with_guarantee_checks(&broken, out);
-    run::write_output_files(&broken, &execution, output_options, out)
+    run::write_output_files(&broken, &execution, None, output_options, out)
 }
 
 /// The worker threads. They are never joined, because each may be in a long run whose result is no longer needed.

@@ -5,17 +5,18 @@ use std::time::{Duration, Instant};
 
 use ::run::failure_search::{FoundViolation, SearchGoal, SearchProgress, ShrinkStats, relevant_potholes};
 use ::run::report::JSON_SCHEMA_VERSION;
+use ::run::story::Story;
 use ::run::{Run, guarantees, sweep};
 use serde_json::json;
 use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::{RunPosition, Span};
 
-use super::run::trace_digest_at;
+use super::run::{simulate_with_guarantee_checks, trace_digest_at};
 use super::table::Table;
 use super::terminal::Console;
-use super::wording::{self, punctuate_as_sentence};
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external};
+use super::wording;
+use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external, story};
 use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
 use args::ViolationSearchArgs;
 
@@ -80,8 +81,15 @@ pub(crate) fn run_violation_search(
     if stopped_early && status.best.is_none() {
         out.print_error("potholes: the search was interrupted, so the result is inconclusive");
     }
+    let story = status.best.as_ref().and_then(|(run, ..)| {
+        let execution = simulate_with_guarantee_checks(run, out);
+        story::investigate(run, &execution, out)
+    });
     if args.json {
         let mut document = json_report(&base_run, goal, &status, wall_ms);
+        if let Some(story) = &story {
+            document["found"]["story"] = json!(story);
+        }
         document["interrupted"] = stopped_early.into();
         document["found_ms"] = found_ms.into();
         document["single_faults"] = single_faults
@@ -89,7 +97,7 @@ pub(crate) fn run_violation_search(
             .into();
         out.print_json(&document)?;
     } else {
-        out.print_line(&format_report(&base_run, goal, &status, wall_ms, stopped_early))?;
+        out.print_line(&format_report(&base_run, goal, &status, story.as_ref(), wall_ms, stopped_early))?;
         if let Some(faults) = single_faults.filter(|_| status.best.is_none()) {
             out.print_line(&faults.to_string())?;
         }
@@ -174,6 +182,7 @@ fn format_report(
     base_run: &Run,
     goal: SearchGoal,
     status: &FailureSearchStatus,
+    story: Option<&Story>,
     wall_ms: u64,
     interrupted: bool,
 ) -> String {
@@ -186,7 +195,7 @@ fn format_report(
         wall_ms as f64 / 1000.0
     );
     if let Some((run, violation, shrink_stats)) = &status.best {
-        let mut lines = format_failure(run, violation, *shrink_stats);
+        let mut lines = format_failure(run, violation, story, *shrink_stats);
         lines.push(format!("\nThe search tried {effort}."));
         return lines.join("\n");
     }
@@ -224,25 +233,21 @@ fn potholes_to_enable_table(base_run: &Run, goal: SearchGoal) -> Table {
     table
 }
 
-/// Returns the lines of text that report a failing run after it has been minimised: the violation, the steps that cause it, and
+/// Returns the lines of text that report a failing run after it has been minimised: its story, its commands, and
 /// how to replay it.
-fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkStats) -> Vec<String> {
+fn format_failure(run: &Run, violation: &FoundViolation, story: Option<&Story>, shrink_stats: ShrinkStats) -> Vec<String> {
     let (lab, names) = (run.lab(), run.lab().names());
     let id = violation.goal.guarantee_id(lab);
-    let mut lines = vec![
-        format!(
-            "Violation at {}: {}",
-            violation.at,
-            guarantees::violation_headline(lab, id, &violation.sentence)
-        ),
-        format!(
-            "  Guarantee: {} ({})",
-            guarantees::describe_guarantee(lab, id).title,
-            wording::guarantee_cli_name(lab, id)
-        ),
-        format!("  {}", punctuate_as_sentence(&violation.sentence)),
-        format!("  {}", punctuate_as_sentence(&violation.blame.describe_for_lab(lab))),
-    ];
+    let verdict = match story {
+        Some(story) => format!("Violation at {}: {}", story.at, story.anomaly),
+        None => format!("Violation at {}: {}", violation.at, violation.sentence),
+    };
+    let mut lines = story.map_or_else(|| vec![verdict.clone()], |story| story::format_story(story, &verdict));
+    lines.push(format!(
+        "\nGuarantee: {} ({})",
+        guarantees::describe_guarantee(lab, id).title,
+        wording::guarantee_cli_name(lab, id)
+    ));
     let mut steps = Table::new();
     for timed in run.commands.iter().filter(|timed| !timed.disabled) {
         steps.add_row([

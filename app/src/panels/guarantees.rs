@@ -10,7 +10,6 @@ use sim::names::NameKind;
 use sim::{EventId, Lab, Time};
 
 use crate::action::UiAction;
-use crate::state::stale_read;
 use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets;
@@ -141,7 +140,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         let mut name = guarantees::describe_guarantee(playback.lab(), status.guarantee);
         let proof = status.broken.as_ref().map_or(&[][..], |breach| &breach.operations);
         if let Some(anomaly) =
-            stale_read::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
+            run::story::anomaly::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
         {
             name.violation_name = anomaly.into();
         } else if let Some(anomaly) =
@@ -210,6 +209,11 @@ pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mu
         _ => format!("{satisfied_count} of {total_count} hold"),
     };
     widgets::heading_with_note(ui, "Guarantees", &count);
+    if let Some(harm) = playback.harm().filter(|harm| harm.guarantee().is_some())
+        && let Some(reason) = harm.promised.not_offered_reason()
+    {
+        ui.label(theme::body_text(format!("{} {reason}", harm.sentence)));
+    }
     let (mut section, mut reason) = (GuaranteeApplicability::Guaranteed, "");
     for row in &rows {
         if row.applicability != section {

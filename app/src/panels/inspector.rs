@@ -27,10 +27,10 @@ pub struct Inspector {
     fired_rules: rules::RuleFiringsCache,
 }
 
-/// The cache key for the explanation of an event: `(event, run position, number of finished searches for a violation's cause)`.
+/// The cache key for the explanation of an event: `(event, run position)`.
 /// The position is normally how far the run has been simulated. When explaining a deposed leader that still acts as leader, it is
 /// the playback position, because the answer depends on the time shown.
-type CausalChainCacheKey = (EventId, RunPosition, usize);
+type CausalChainCacheKey = (EventId, RunPosition);
 
 impl Inspector {
     /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, shows the
@@ -78,7 +78,7 @@ impl Inspector {
         let is_stale = actor.is_some_and(|actor| actor.stale);
         let upto =
             if is_stale { state.playback.shown_moment() } else { state.playback.latest_simulated_moment() };
-        let asked = (event, upto, state.playback.finished_counterfactual_search_count());
+        let asked = (event, upto);
         if self.cached_causal_chain.as_ref().is_none_or(|(of, _)| *of != asked) {
             let steps = match actor {
                 Some(actor) => state.playback.explain_role(actor.id, event),

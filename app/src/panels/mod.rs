@@ -50,6 +50,7 @@ pub mod run_until;
 pub mod settings;
 pub mod shopping_lists;
 pub mod source;
+mod story;
 pub mod submission;
 pub mod toasts;
 pub mod top_bar;

@@ -3,7 +3,8 @@
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
 
-use crate::action::{self, ComparisonVariation, RunSummaryAction, UiAction};
+use super::story;
+use crate::action::{RunSummaryAction, UiAction};
 use crate::command::Command as Key;
 use crate::icons::Icon;
 use crate::state::State;
@@ -43,33 +44,33 @@ pub fn show_run_summary_panel(
     if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
         return show_prevent_failure_challenge(ui, state, summary, actions);
     }
-    show_steps_to_failure(ui, state, summary, actions);
-    for line in summary.cause_sentences() {
-        ui.label(theme::body_text(line));
+    for line in summary.caption_lines() {
+        ui.label(theme::secondary_text(ui, line));
         ui.add_space(spacing::TIGHT_GAP);
     }
-    ui.add_space(spacing::STANDARD_GAP);
+    // The caption has taken the headline's place.
+    let sentence = &summary.generated_summary().sentence;
+    if !sentence.is_empty() && sentence != summary.headline() {
+        ui.label(theme::heading_text(sentence));
+    }
+    show_steps_to_failure(ui, state, summary, actions);
+    summary.story().inspect(|builder| story::show_conclusions(ui, builder));
     if summary.writes {
         return;
     }
     if Button::primary("Try it yourself").full_width().show(ui).clicked() {
         actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
     }
-    if let Some(without) = summary.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
-        && Button::secondary("Compare without the bug").full_width().show(ui).clicked()
-    {
-        let change = ComparisonVariation::Setting(without.clone());
-        actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
-    }
+    summary.story().inspect(|builder| story::show_buttons(ui, state, builder, actions));
 }
 
 /// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that
 /// playback has reached. Clicking an entry seeks to it.
 fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
-    let chapters = &summary.generated_summary().chapters;
-    if !chapters.is_empty() && !summary.writes {
-        ui.label(theme::secondary_text(ui, "Select a step to jump to it."));
+    if let Some(builder) = summary.story() {
+        return story::show_steps(ui, state, builder, actions);
     }
+    let chapters = &summary.generated_summary().chapters;
     let shown = state.playback.shown_moment();
     let current = chapters.iter().rposition(|chapter| chapter.moment <= shown);
     for (index, chapter) in chapters.iter().enumerate() {

@@ -497,12 +497,16 @@ fn show_guarantee_count_badge(ui: &mut Ui, state: &State, is_wide: bool, actions
     if total_count == 0 {
         return;
     }
+    // Green would contradict the anomaly that the other badge reports.
+    let has_anomaly = state.playback.harm().is_some_and(|harm| harm.guarantee().is_some());
     let verdict = match violated_count {
         1.. => Verdict::Violated,
+        _ if has_anomaly => Verdict::NotGuaranteed,
         _ if satisfied_count < total_count => Verdict::Undecided,
         _ => Verdict::Holds,
     };
     let words = match (violated_count, is_wide) {
+        (0, _) if has_anomaly => "Not promised".to_owned(),
         (0, true) => {
             format!("{satisfied_count} of {}", format_count_with_noun(total_count as u64, "guarantee"))
         }

@@ -1,17 +1,18 @@
-//! The verdict panel. From top to bottom, it shows a one-sentence summary, a diagram of the smallest proof, links to the events
-//! that led to the violation, buttons and the list of guarantees.
+//! The verdict panel. From top to bottom, it shows a one-sentence summary, a diagram of the smallest proof, the story of the
+//! failure, buttons and the list of guarantees.
 
 use check::names::Guarantee;
 use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
 use run::guarantee_status::GuaranteeStatus;
 use run::live_checker::CounterexampleOperation;
-use run::{Counterexample, LiveVerdict, ViolationCause};
+use run::{Counterexample, LiveVerdict};
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::timeline_data::OperationOutcome;
 use sim::view::ActorStatus;
 use sim::{EventId, OperationId, RunPosition};
 
 use super::guarantees::{self, GuaranteeRow, clause_to_sentence};
+use super::story;
 use crate::action::{Selection, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
@@ -43,6 +44,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
         _ => {
             show_verdict_summary(ui, state);
             ui.add_space(spacing::STANDARD_GAP);
+            show_story(ui, state, actions);
             if Button::secondary("Break it for me").full_width().show(ui).clicked() {
                 actions.push(UiAction::Window(Key::SearchForViolation));
             }
@@ -67,7 +69,6 @@ fn lab_guarantees_checked_consistency(state: &State) -> bool {
 
 /// A violated guarantee or invariant: its name, the violating event and a description.
 struct ViolationDetails {
-    guarantee_id: &'static str,
     violating_event: EventId,
     description: String,
 }
@@ -81,7 +82,6 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
                 state.playback.guarantee_statuses().iter().find(|status| status.guarantee == guarantee_id)?;
             let breach = status.broken.as_ref()?;
             Some(ViolationDetails {
-                guarantee_id,
                 violating_event: breach.event,
                 description: breach.sentence.clone(),
             })
@@ -91,7 +91,7 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
             let (_, standing) =
                 standings.into_iter().find(|(invariant, _)| invariant.name == guarantee_id)?;
             let (violating_event, _, sentence) = standing.broken?;
-            Some(ViolationDetails { guarantee_id, violating_event, description: sentence.to_string() })
+            Some(ViolationDetails { violating_event, description: sentence.to_string() })
         }
         HeadlineSubject::HistoryCheck | HeadlineSubject::Unavailability | HeadlineSubject::NoViolation => {
             None
@@ -121,11 +121,7 @@ fn show_invariant_violation(
         &clause_to_sentence(&violation.description),
     )));
     ui.add_space(spacing::STANDARD_GAP);
-    let blame = state.playback.attribute_violation(violation.guarantee_id);
-    if blame != ViolationCause::NoViolation {
-        ui.label(theme::muted_text(ui, blame.describe_for_lab(state.lab())));
-        ui.add_space(spacing::STANDARD_GAP);
-    }
+    show_story(ui, state, actions);
     if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::ShowEvent(violation.violating_event));
         actions.push(UiAction::OpenWhy(violation.violating_event));
@@ -167,7 +163,9 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
 /// Describes an outage: which clients are waiting, since when, and how many nodes are down.
 fn describe_service_outage(state: &State) -> String {
     let Some(unserved) = state.playback.current_outage() else {
-        return "Writes need a quorum of nodes that are running and can reach each other.".to_owned();
+        let churn = state.playback.harm().filter(|harm| harm.guarantee().is_none());
+        let no_quorum = "Writes need a quorum of nodes that are running and can reach each other.";
+        return churn.map_or(no_quorum, |harm| &harm.sentence).to_owned();
     };
     let names: Vec<String> =
         unserved.clients.iter().map(|client| state.actor_display_name(*client)).collect();
@@ -226,8 +224,6 @@ fn show_consistency_violation(
             ui.label(theme::body_text(prefix_actor_ids_with_roles(state, &evidence.headline)));
             ui.add_space(spacing::STANDARD_GAP);
             show_counterexample(ui, state, evidence, actions);
-            ui.add_space(spacing::STANDARD_GAP);
-            show_contributing_events(ui, state, evidence, actions);
         }
         None => {
             ui.label(theme::body_text(
@@ -236,8 +232,7 @@ fn show_consistency_violation(
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
-    show_violation_cause(ui, state);
-    ui.add_space(spacing::STANDARD_GAP);
+    show_story(ui, state, actions);
     if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
         actions.push(UiAction::Seek(violated_at));
     }
@@ -246,27 +241,21 @@ fn show_consistency_violation(
     }
     super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
     if Button::secondary("Rewind to before the failure").full_width().show(ui).clicked() {
-        let first = state.playback.counterexample().and_then(|evidence| evidence.moments.first());
-        actions.push(UiAction::Seek(
-            first.map_or(RunPosition::START, |step| state.playback.position_before_event(step.event)),
-        ));
+        let story = state.story().map(|builder| builder.story()).filter(|story| story.smaller_run.is_none());
+        let first = story.and_then(|story| story.steps.first()).map_or(0, |step| step.at.0);
+        actions.push(UiAction::Seek(RunPosition::end_of(sim::Time(first.saturating_sub(1)))));
     }
 }
 
-fn show_violation_cause(ui: &mut Ui, state: &State) {
-    if !lab_guarantees_checked_consistency(state) {
-        let explanation =
-            "This is not guaranteed with the current settings. The guarantees that apply are listed below.";
-        ui.label(theme::muted_text(ui, explanation));
-        return;
-    }
-    let blame =
-        state.playback.attribute_violation(state.playback.first_checked_guarantee_claim_status().0.name());
-    if blame == ViolationCause::NoViolation {
-        return;
-    }
-    let explanation = blame.describe_for_lab(state.lab());
-    ui.label(theme::muted_text(ui, explanation));
+/// Shows the story of the run's failure, if it has one.
+fn show_story(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let Some(builder) = state.story() else { return };
+    let is_ahead = state.playback.shown_moment().at < builder.harm().at;
+    ui.label(theme::heading_text(if is_ahead { "Later in this run" } else { "How did this happen?" }));
+    ui.label(theme::body_text(&builder.story().headline));
+    story::show_steps(ui, state, builder, actions);
+    story::show_conclusions(ui, builder);
+    story::show_buttons(ui, state, builder, actions);
 }
 
 /// Shows the counterexample's operations as boxes, in invocation order. If each operation completed before the next began, lines
@@ -346,30 +335,6 @@ fn show_counterexample_operation_box(
         None => format!("Sent by {} at {}, no response", operation.client, operation.invoked),
     };
     response.on_hover_text(when)
-}
-
-fn show_contributing_events(
-    ui: &mut Ui,
-    state: &State,
-    evidence: &Counterexample,
-    actions: &mut Vec<UiAction>,
-) {
-    if evidence.moments.is_empty() {
-        return;
-    }
-    ui.label(theme::heading_text("How did this happen?"));
-    for moment in &evidence.moments {
-        if widgets::timed_event_row(
-            ui,
-            &moment.at.to_string(),
-            &prefix_actor_ids_with_roles(state, &moment.sentence),
-        )
-        .clicked()
-        {
-            actions.push(UiAction::ShowEvent(moment.event));
-            actions.push(UiAction::OpenWhy(moment.event));
-        }
-    }
 }
 
 /// Shows a guarantee's status icon and name. The name is the one that all labs share, even if the open lab has its own name for

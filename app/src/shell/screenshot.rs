@@ -13,12 +13,6 @@ use crate::state::saved_state::ThemeChoice;
 /// depend on those of others.
 pub const SCREENSHOT_SETTLE_FRAMES: u32 = 10;
 
-/// Limits how long a screenshot waits for the search for a violation's cause, in batches of [`CAUSE_SEARCH_EVENTS_PER_BATCH`]
-/// simulated events. This many batches take a few seconds at most.
-const MAX_CAUSE_SEARCH_BATCHES: u32 = 20;
-/// The approximate number of events simulated in each batch of the search for a violation's cause.
-const CAUSE_SEARCH_EVENTS_PER_BATCH: u64 = 200_000;
-
 impl App {
     /// Renders a screenshot of the window for `state`, with playback paused.
     pub fn render_screenshot(state: State, shot: ScreenshotOptions) -> ColorImage {
@@ -34,11 +28,7 @@ impl App {
     ) -> ColorImage {
         state.pause_playback();
         // The live app finds a violation's cause in the background. A screenshot has to wait for it.
-        for _ in 0..MAX_CAUSE_SEARCH_BATCHES {
-            if !state.playback.advance_counterfactual_searches(CAUSE_SEARCH_EVENTS_PER_BATCH) {
-                break;
-            }
-        }
+        state.finish_story();
         state.saved.preferences.theme =
             if shot.theme == Theme::Dark { ThemeChoice::Dark } else { ThemeChoice::Light };
         if state.stage == WindowLayoutMode::Presentation {

@@ -154,14 +154,14 @@ impl State {
         self.rearm_alerts_after_run_edit();
     }
 
-    /// Does one frame's work on the failure forecast, the branch comparison and the search for the faults that caused a
-    /// violation. Returns whether more work remains.
+    /// Does one frame's work on the failure forecast, the branch comparison and the story of a failure.
+    /// Returns whether more work remains.
     pub(super) fn poll_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
-        let deciding = is_idle && self.playback.advance_counterfactual_searches(SIM_EVENTS_PER_FRAME);
+        let deciding = is_idle && self.continue_story();
         self.alternative_runs.poll_pending_analyses(&self.playback) || deciding
     }
 

@@ -31,7 +31,10 @@ impl State {
             UiAction::Toggle(actor) => self.select(self.selection.with_actor_toggled(actor)),
             UiAction::Do(command) | UiAction::Mend(command) => self.run_sim_command(command),
             UiAction::Preview(command) => self.preview_sim_command(command),
-            UiAction::Seek(moment) => self.seek(moment),
+            UiAction::Seek(moment) => {
+                self.highlight_story_step(moment);
+                self.seek(moment);
+            }
             UiAction::ShowEvent(event) => self.seek_to_event(event),
             UiAction::OpenWhy(event) => self.show_event_causes(event),
             UiAction::RunUntil(text) => self.run_until(&text),

@@ -3,14 +3,13 @@
 
 use check::names::Guarantee;
 use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
+use run::story::Harm;
 use run::{LiveVerdict, Playback, guarantees};
 use sim::lab::{Invariant, InvariantMode, Quorum};
-use sim::names::{Name, NameKind};
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 use sim::view::{ActorStatus, ClusterView};
-use sim::{ActorId, Command, EventId, Lab, Time};
+use sim::{ActorId, Command, EventId, Time};
 
-use super::{State, stale_read};
+use super::State;
 use crate::theme::Verdict;
 
 /// A short statement of the run's most serious problem, or that there is none.
@@ -48,14 +47,6 @@ const MAX_STATUS_BADGE_CHARS: usize = 24;
 const GUARANTEES_HOLD_TEXT: &str = "Guarantees hold";
 const WRITES_BLOCKED_TEXT: &str = "Writes are blocked";
 
-/// A violated guarantee or invariant.
-struct ViolatedProperty {
-    property_id: &'static str,
-    violating_event: EventId,
-    subject: HeadlineSubject,
-    guarantee_offer_status: GuaranteeOfferStatus,
-}
-
 impl VerdictHeadline {
     /// Creates a headline whose full text is `short` followed by `detail`.
     fn new(verdict: Verdict, short: &str, detail: &str, about: HeadlineSubject) -> Self {
@@ -77,20 +68,9 @@ impl VerdictHeadline {
     /// The headline at the current moment. In order of priority, it reports a violated guarantee (lost writes first),
     /// unavailability, an anomaly that the settings allow, or that the guarantees hold.
     pub fn for_playback(playback: &Playback) -> Self {
-        let broken = violated_properties(playback);
-        let worst = |broken: &&ViolatedProperty| {
-            (
-                !matches!(broken.guarantee_offer_status, GuaranteeOfferStatus::Offered),
-                !is_lost_write_guarantee(playback.lab(), broken.property_id),
-                !violates_primary_consistency_guarantee(playback, broken),
-            )
-        };
-        let first = broken
-            .iter()
-            .filter(|broken| !matches!(broken.guarantee_offer_status, GuaranteeOfferStatus::No(_)))
-            .min_by_key(|broken| (worst(broken), broken.violating_event));
-        if let Some(first) = first {
-            return first.to_headline(playback, &broken);
+        let violation = playback.harm().and_then(|harm| Some((harm, Self::for_violation(playback, harm)?)));
+        if let Some((_, headline)) = violation.as_ref().filter(|(harm, _)| harm.is_failure()) {
+            return headline.clone();
         }
         if let Some(unserved) = playback.current_outage() {
             // Labs whose history is checked store data, so the blocked requests are reads and writes.
@@ -104,15 +84,33 @@ impl VerdictHeadline {
         if let Some(words) = quorum_loss_headline(playback) {
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
-        // The weakest violated isolation level is the most informative, and labs list the strictest first.
-        let history = broken.iter().find(|broken| violates_primary_consistency_guarantee(playback, broken));
-        let unpromised = history
-            .or(broken.iter().find(|broken| is_lost_write_guarantee(playback.lab(), broken.property_id)));
-        let unpromised = unpromised.or(broken.iter().rfind(|broken| is_isolation_level(broken.property_id)));
-        if let Some(unpromised) = unpromised.or(broken.first()) {
-            return unpromised.to_headline(playback, &broken);
+        match (violation, playback.harm()) {
+            (Some((_, allowed)), _) => allowed,
+            (None, Some(harm)) => Self::new(Verdict::Undecided, &harm.name, "", HeadlineSubject::Unavailability),
+            (None, None) => headline_without_violation(playback),
         }
-        headline_without_violation(playback)
+    }
+
+    /// The headline for a violated guarantee or invariant. Returns `None` for any other harm.
+    fn for_violation(playback: &Playback, harm: &Harm) -> Option<Self> {
+        const MAX_VALUE_CHARS: usize = 16;
+        let id = harm.guarantee()?;
+        let is_history = playback.is_checker_verdict_overall_result()
+            && id == playback.first_checked_guarantee_claim_status().0.name();
+        let about = match playback.guarantee_statuses().iter().any(|status| status.guarantee == id) {
+            _ if is_history => HeadlineSubject::HistoryCheck,
+            true => HeadlineSubject::Guarantee(id),
+            false => HeadlineSubject::Invariant(id),
+        };
+        let (verdict, qualifier) = match harm.promised {
+            // A guarantee that only applies later is reported like any other.
+            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => (Verdict::Violated, ""),
+            GuaranteeOfferStatus::Outside(_) => (Verdict::NotGuaranteed, " (outside the fault model)"),
+            GuaranteeOfferStatus::No(_) => (Verdict::NotGuaranteed, " (allowed by these settings)"),
+        };
+        let value = harm.lost_value.as_ref().filter(|value| value.chars().count() <= MAX_VALUE_CHARS);
+        let value = value.map_or_else(String::new, |value| format!(": “{value}”"));
+        Some(Self::new(verdict, &harm.name, &format!("{value}{qualifier}"), about))
     }
 }
 
@@ -144,108 +142,6 @@ fn is_quorum_reachable(quorum: &Quorum, view: &ClusterView) -> bool {
     // Before the nodes have started, nothing is known.
     voters().all(|voter| voter.status == ActorStatus::NotStarted)
         || running().any(|one| running().filter(|other| !is_partitioned(one.id, other.id)).count() >= needed)
-}
-
-impl ViolatedProperty {
-    /// Builds the headline for this violation. `all_violations` holds every current violation, including this one, and is used to
-    /// report a stale read as a lost write if the missed value was lost.
-    fn to_headline(&self, playback: &Playback, all_violations: &[ViolatedProperty]) -> VerdictHeadline {
-        let about = if violates_primary_consistency_guarantee(playback, self) {
-            HeadlineSubject::HistoryCheck
-        } else {
-            self.subject
-        };
-        let (verdict, qualifier) = match self.guarantee_offer_status {
-            // A guarantee that only applies later is reported like any other.
-            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
-                (Verdict::Violated, "")
-            }
-            GuaranteeOfferStatus::Outside(_) => (Verdict::NotGuaranteed, " (outside the fault model)"),
-            GuaranteeOfferStatus::No(_) => (Verdict::NotGuaranteed, " (allowed by these settings)"),
-        };
-        let is_linearizability =
-            about == HeadlineSubject::HistoryCheck && self.property_id == Guarantee::Linearizable.name();
-        let missed = if is_linearizability { stale_read::operation_missed_by_read(playback) } else { None };
-        // A read may have missed a write because that write no longer exists.
-        let is_lost = |value: &String| {
-            all_violations.iter().any(|other| other.lost_acknowledged_value(playback).as_ref() == Some(value))
-        };
-        let lost = self
-            .lost_acknowledged_value(playback)
-            .or_else(|| missed.and_then(written_value_for_headline).filter(is_lost));
-        let (short, value) = match (lost, missed) {
-            (Some(value), _) => ("Lost write".to_owned(), format!(": “{value}”")),
-            (None, Some(_)) => ("Stale read".to_owned(), String::new()),
-            (None, None) => (self.anomaly_name(playback), String::new()),
-        };
-        VerdictHeadline::new(verdict, &short, &format!("{value}{qualifier}"), about)
-    }
-
-    /// The name of the anomaly, such as "Lost write".
-    fn anomaly_name(&self, playback: &Playback) -> String {
-        let promise =
-            playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
-        let proof =
-            promise.and_then(|promise| promise.broken.as_ref()).map_or(&[][..], |breach| &breach.operations);
-        match stale_read::anomaly_name_override(self.property_id, &playback.timeline().operations, proof) {
-            Some(anomaly) => anomaly.to_owned(),
-            None => guarantees::violation_headline(
-                playback.lab(),
-                self.property_id,
-                &self.describe_violation(playback),
-            ),
-        }
-    }
-
-    /// The full sentence in which the checker or the invariant explains this violation, or an empty string if there is none.
-    fn describe_violation(&self, playback: &Playback) -> String {
-        let promise =
-            playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
-        if let Some(breach) = promise.and_then(|promise| promise.broken.as_ref()) {
-            return breach.sentence.clone();
-        }
-        let mut standings = playback.invariant_statuses().into_iter();
-        let violation = standings
-            .find(|(invariant, _)| invariant.name == self.property_id)
-            .and_then(|(_, standing)| standing.broken);
-        violation.map_or_else(String::new, |(.., sentence)| sentence.to_string())
-    }
-
-    /// The lost value, if this violation is the loss of a single acknowledged write.
-    fn lost_acknowledged_value(&self, playback: &Playback) -> Option<String> {
-        if !is_lost_write_guarantee(playback.lab(), self.property_id) {
-            return None;
-        }
-        let operations = &playback.timeline().operations;
-        let of_guarantee = || {
-            let promise =
-                playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id)?;
-            let write = promise.broken.as_ref()?.operations.first()?;
-            written_value_for_headline(operations.iter().find(|operation| operation.id == *write)?)
-        };
-        // An invariant has only its sentence, which gives the written value in parentheses.
-        let of_invariant = || {
-            let sentence = self.describe_violation(playback);
-            let acknowledged =
-                operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok);
-            let mut words = acknowledged.filter_map(written_value_for_headline);
-            words.find(|word| sentence.contains(&format!("({word})")))
-        };
-        of_guarantee().or_else(of_invariant)
-    }
-}
-
-/// The value that `operation` writes, which is its last argument that is not a list. Trailing lists are skipped because they hold
-/// a multi-value register's causal context.
-pub(super) fn written_value(operation: &OperationRecord) -> Option<&Value> {
-    operation.input.iter().rfind(|value| !matches!(value, Value::List(_)))
-}
-
-/// The value that an operation writes, if it is short enough for a headline.
-fn written_value_for_headline(operation: &OperationRecord) -> Option<String> {
-    const MAX_VALUE_CHARS: usize = 16;
-    let word = written_value(operation)?.to_string().trim_start().to_owned();
-    (!word.is_empty() && word.chars().count() <= MAX_VALUE_CHARS).then_some(word)
 }
 
 impl State {
@@ -320,32 +216,6 @@ fn guarantee_holds_text(guarantee: Guarantee) -> String {
     }
 }
 
-/// All violated guarantees, and all violated invariants that are not also listed as guarantees.
-fn violated_properties(playback: &Playback) -> Vec<ViolatedProperty> {
-    let promises = playback.guarantee_statuses();
-    let guarantee = |promise: &GuaranteeStatus| {
-        let violating_event = promise.broken.as_ref()?.event;
-        let (property_id, guarantee_offer_status) = (promise.guarantee, promise.promised.clone());
-        Some(ViolatedProperty {
-            property_id,
-            violating_event,
-            subject: HeadlineSubject::Guarantee(property_id),
-            guarantee_offer_status,
-        })
-    };
-    let mut broken: Vec<ViolatedProperty> = promises.iter().filter_map(guarantee).collect();
-    for (invariant, violating_event, _) in violated_invariants_excluding_guarantees(playback) {
-        let guarantee_offer_status = match playback.attribute_violation(invariant.name) {
-            run::ViolationCause::Outside { sentence, .. } => GuaranteeOfferStatus::Outside(sentence),
-            run::ViolationCause::NotPromised { sentence } => GuaranteeOfferStatus::No(sentence),
-            _ => GuaranteeOfferStatus::Offered,
-        };
-        let (property_id, subject) = (invariant.name, HeadlineSubject::Invariant(invariant.name));
-        broken.push(ViolatedProperty { property_id, violating_event, subject, guarantee_offer_status });
-    }
-    broken
-}
-
 /// The violated invariants that are not also listed as guarantees, each with the event and time of its violation.
 pub fn violated_invariants_excluding_guarantees(
     playback: &Playback,
@@ -363,44 +233,4 @@ pub fn violated_invariants_excluding_guarantees(
         .collect()
 }
 
-fn violates_primary_consistency_guarantee(playback: &Playback, violation: &ViolatedProperty) -> bool {
-    playback.is_checker_verdict_overall_result()
-        && violation.property_id == playback.first_checked_guarantee_claim_status().0.name()
-}
-
-/// Whether this is the ID of a transaction isolation level.
-fn is_isolation_level(guarantee_id: &str) -> bool {
-    matches!(
-        guarantee_id.parse(),
-        Ok(Guarantee::Serializable | Guarantee::StrictSerializable | Guarantee::SnapshotIsolation)
-    )
-}
-
-/// Whether violating the guarantee with this ID means that an acknowledged write was lost.
-pub(super) fn is_lost_write_guarantee(lab: &dyn Lab, guarantee_id: &str) -> bool {
-    guarantee_id == Guarantee::NoLostWrite.name()
-        || lab.names().get(NameKind::Guarantee, guarantee_id).is_some_and(Name::is_lost_write_guarantee)
-}
-
 crate::deprecated::aliases!(state::headline);
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_lab_declares_which_of_its_guarantees_detects_lost_writes() {
-        let lab = |id| catalog::lab(id).unwrap();
-        for id in ["raft", "chain", "dynamo", "regions"] {
-            assert!(is_lost_write_guarantee(lab(id), "an acknowledged write survives"), "{id}");
-        }
-        assert!(
-            is_lost_write_guarantee(lab("log"), "ok survives")
-                && !is_lost_write_guarantee(lab("raft"), "ok survives")
-        );
-        assert!(
-            is_lost_write_guarantee(lab("yours"), "no-lost-write")
-                && !is_lost_write_guarantee(lab("raft"), "at most one leader a term")
-        );
-    }
-}

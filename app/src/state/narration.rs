@@ -13,6 +13,8 @@ use super::run_summary::{self, RunSummaryState};
 pub(super) struct NarrationState {
     /// The summary that is shown for a run opened from a shared link. It may still be being computed.
     pub summary_of_linked_run: Option<RunSummaryState>,
+    /// The story of the failure that the verdict panel shows, unless the link's summary already tells it.
+    pub story_of_open_run: Option<run::story::StoryBuilder>,
     /// The presentation script from the run's link: which views to show, and when to pause for a caption. It applies only in
     /// presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,

@@ -1,31 +1,30 @@
-//! The summary that a shared link opens with: one sentence on what happened, the two or three steps that led to it, and the
-//! cause.
-//!
-//! The summary (a [`RunSummary`]) is computed by replaying the run in the background. The link's author can replace its
-//! sentence with a caption.
+//! The summary that a shared link opens with: the [`Story`] of its failure, the caption that its author wrote, and the changes
+//! that a reader can try.
 
-use run::{LiveVerdict, Playback, PlaybackProgress, Run, ViolationCause};
+use run::story::{Harm, HarmKind, Story, StoryBuilder};
+use run::{Playback, PlaybackProgress, Run};
 use sim::command::{self, Command};
 use sim::kit::capitalized;
-use sim::roster::Roster;
-use sim::timeline_data::{ExecutedCommand, OperationRecord, Value};
-use sim::{EventId, Lab, OperationId, RunPosition, Time};
+use sim::timeline_data::ExecutedCommand;
+use sim::{Lab, RunPosition, Span, Time, TimedCommand};
 
 use super::State;
-use super::headline::{self, HeadlineSubject, VerdictHeadline};
+use super::headline::VerdictHeadline;
 use super::playback_speed::PlaybackDirection;
+use super::story::{STORY_EVENTS_PER_FRAME, start_story};
 use crate::action::TimelineAutoFitTarget;
 use crate::action::{self, SidePanelTab};
-use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::Verdict;
 
 /// The maximum length, in characters, of the caption that a user can attach to a shared link.
 pub const MAX_CAPTION_CHARS: usize = 600;
-/// The maximum number of steps listed in a run summary.
-const MAX_STEPS_IN_SUMMARY: usize = 3;
-/// The number of events that are replayed synchronously to summarise a run when a link opens it. For most runs this is enough to
-/// finish the summary before the first frame.
+/// The maximum number of faults listed in the summary of a run that did not fail.
+const MAX_FAULTS_LISTED: usize = 3;
+/// The number of events that are replayed when a link opens. For most runs, this is enough to have the headline in the first
+/// frame.
 const EVENTS_REPLAYED_ON_LINK_OPEN: u64 = 120_000;
+/// A run that ends this soon after the moment in its link is summarised to its end, as `potholes replay` does.
+const NEARLY_OVER: Span = Span::millis(200);
 /// The number of events that the background replay processes per frame while a summary is still incomplete.
 const REPLAY_EVENTS_PER_FRAME: u64 = 6_000;
 /// The maximum number of events replayed to compute a summary. Later events in the run are ignored.
@@ -43,10 +42,8 @@ pub struct RunSummary {
     /// The setting that turns off the pothole (planted bug) that caused the failure, such as `ack_before_fsync=off`. `None` if
     /// there is no such setting.
     pub without: Option<String>,
-    /// The ID of the violated guarantee or invariant. `Some("")` stands for an outage, and `None` for a run without a failure.
-    violated_property_id: Option<&'static str>,
-    /// The text of each user-issued command in the summary, such as `crash n1`, paired with the position of its step.
-    command_text_per_manual_step: Vec<(RunPosition, String)>,
+    /// The faults of each step, with the step's position. Each is paired with the text that a user would type.
+    faults: Vec<(RunPosition, TimedCommand, String)>,
     /// The time range and the actors that the timeline shows with this summary.
     pub(super) timeline_auto_fit_target: TimelineAutoFitTarget,
 }
@@ -55,32 +52,30 @@ impl RunSummary {
     /// Returns the command behind `step` as a user would type it, such as `crash n1`, or `None` if the step is not a manual
     /// command.
     pub fn command_for_step(&self, step: &SummaryStep) -> Option<&str> {
-        self.command_text_per_manual_step
-            .iter()
-            .find(|(moment, _)| *moment == step.moment)
-            .map(|(_, command)| command.as_str())
+        self.faults.iter().find(|(moment, ..)| *moment == step.moment).map(|(.., text)| text.as_str())
     }
 
-    /// Rewrites the summary's text so that actor IDs are introduced by their role in `roster`: `n5` becomes `consumer n5`, for
-    /// example.
-    fn with_roles_before_actor_ids(mut self, roster: &Roster) -> Self {
-        let steps = self.chapters.iter_mut().map(|step| &mut step.told);
-        for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
-            *text = capitalized(&roster.label_ids_with_actor_kinds(text));
+    /// Copies a story's text into this older form. Steps that describe a smaller rerun are left out.
+    fn fill_from(&mut self, lab: &dyn Lab, story: &Story) {
+        let steps = || story.steps.iter().filter(|_| story.smaller_run.is_none());
+        self.chapters = steps()
+            .map(|step| SummaryStep { moment: step.moment, told: step.text.clone(), by_hand: !step.faults.is_empty() })
+            .collect();
+        let faults = steps().flat_map(|step| step.faults.iter().map(|timed| (step.moment, timed)));
+        self.faults =
+            faults.map(|(moment, it)| (moment, it.clone(), lab.names().format_with_aliases(&it.command))).collect();
+        self.because = story.conclusions().map(str::to_owned).collect();
+        self.without = story.fix.as_ref().map(|fix| fix.set.clone());
+        if let Some((from, to)) = &mut self.timeline_auto_fit_target.range {
+            steps().for_each(|step| (*from, *to) = (step.at.min(*from), step.moment.at.max(*to)));
         }
-        self
     }
 
-    /// Fills in `command_text_per_manual_step` with the text of the command behind each manual step, taken from `playback`.
-    fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
-        let command = |step: &SummaryStep| {
-            let mark = manual_fault_commands(playback)
-                .find(|mark| playback.position_after_event(mark.event) == Some(step.moment))?;
-            Some((step.moment, playback.lab().names().reformat_with_aliases(&mark.text)))
-        };
-        self.command_text_per_manual_step =
-            self.chapters.iter().filter(|step| step.by_hand).filter_map(command).collect();
-        self
+    /// The moment just before a step or, if it has any, its first fault.
+    fn position_before(&self, step: &SummaryStep) -> RunPosition {
+        let fault = self.faults.iter().find(|(moment, ..)| *moment == step.moment);
+        let at = fault.map_or(step.moment.at, |(_, timed, _)| timed.at.at);
+        RunPosition::end_of(Time(at.0.saturating_sub(1)))
     }
 }
 
@@ -119,13 +114,6 @@ pub enum EditedRunOutcome {
     FailureAvoided,
 }
 
-impl SummaryStep {
-    /// The moment just before the step.
-    fn position_before_step(&self) -> RunPosition {
-        RunPosition::end_of(Time(self.moment.at.0.saturating_sub(1)))
-    }
-}
-
 /// The summary that is shown with the open run, together with the replay that computes it.
 pub struct RunSummaryState {
     /// The original run that the summary describes. It stays the same when the user edits the open run.
@@ -135,9 +123,10 @@ pub struct RunSummaryState {
     generated_summary: RunSummary,
     /// The summary covers the run up to this moment.
     summarized_until: RunPosition,
-    /// A second playback of the run, which is advanced in the background to compute the summary. `None` once the summary is
-    /// complete.
+    /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
+    harm: Option<Harm>,
+    story: Option<StoryBuilder>,
     /// The position to which the user rewound in order to try to avert the failure, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
     /// Whether the user is editing the caption that will go into the shared link.
@@ -148,7 +137,8 @@ impl RunSummaryState {
     fn new(run: &Run, summarized_until: RunPosition, caption: &str) -> Self {
         let mut background_replay = Playback::new(run.clone());
         background_replay.set_max_events(MAX_SUMMARIZED_EVENTS);
-        background_replay.seek(summarized_until);
+        let is_nearly_over = summarized_until.at + NEARLY_OVER >= run.end;
+        background_replay.seek(if is_nearly_over { RunPosition::end_of(run.end) } else { summarized_until });
         let caption = caption.trim().chars().take(MAX_CAPTION_CHARS).collect();
         let (summarized_run, generated_summary, background_replay) =
             (run.clone(), RunSummary::default(), Some(Box::new(background_replay)));
@@ -158,6 +148,8 @@ impl RunSummaryState {
             generated_summary,
             summarized_until,
             background_replay,
+            harm: None,
+            story: None,
             tries: None,
             writes: false,
         }
@@ -173,9 +165,17 @@ impl RunSummaryState {
     /// The sentences that explain why the run failed: first the caption's lines after its headline, then the generated
     /// explanation.
     pub fn cause_sentences(&self) -> impl Iterator<Item = &str> {
-        let caption =
-            self.caption_from_shared_link.lines().skip(1).map(str::trim).filter(|line| !line.is_empty());
-        caption.chain(self.generated_summary.because.iter().map(String::as_str))
+        self.caption_lines().chain(self.generated_summary.because.iter().map(String::as_str))
+    }
+
+    /// The caption's lines after its headline.
+    pub(crate) fn caption_lines(&self) -> impl Iterator<Item = &str> {
+        self.caption_from_shared_link.lines().skip(1).map(str::trim).filter(|line| !line.is_empty())
+    }
+
+    /// The story of the run's failure, if it has one.
+    pub(crate) fn story(&self) -> Option<&StoryBuilder> {
+        self.story.as_ref()
     }
 
     /// The summary computed from the run itself, without the caption that the link's author wrote.
@@ -203,32 +203,28 @@ impl RunSummaryState {
     /// (planted bug) that caused the failure, if there is one. Each of the others skips one of the user-issued commands in the
     /// summary, such as `crash n1`.
     pub fn what_if_alternatives(&self) -> Vec<WhatIfAlternative> {
-        let mut alternatives = Vec::new();
+        let (summary, mut alternatives) = (&self.generated_summary, Vec::new());
         let mut changed_run = self.summarized_run.clone();
-        if let Some(without) = &self.generated_summary.without
+        if let Some(without) = &summary.without
             && changed_run.parameters.assign(without).is_ok()
+            && changed_run != self.summarized_run
         {
-            let playback_start = self
-                .generated_summary
-                .chapters
-                .first()
-                .map_or(RunPosition::START, SummaryStep::position_before_step);
+            let is_bug = changed_run.lab().potholes().iter().any(|it| without.split('=').next() == Some(it.id));
+            let set = changed_run.lab().names().format_setting_with_aliases(without);
             alternatives.push(WhatIfAlternative {
-                words: "Fix the bug".to_owned(),
+                words: if is_bug { "Fix the bug".to_owned() } else { format!("Set {set}") },
                 changed_run,
-                playback_start,
+                playback_start: summary.chapters.first().map_or(RunPosition::START, |it| summary.position_before(it)),
             });
         }
-        for (number, step) in (1..).zip(&self.generated_summary.chapters).filter(|(_, step)| step.by_hand) {
+        for (number, step) in (1..).zip(&summary.chapters) {
             let mut changed_run = self.summarized_run.clone();
-            let then = changed_run.commands.iter_mut().filter(|timed| timed.at.at == step.moment.at);
-            then.for_each(|timed| timed.disabled = true);
+            for timed in &mut changed_run.commands {
+                timed.disabled |= summary.faults.iter().any(|(moment, fault, _)| *moment == step.moment && fault == timed);
+            }
             if changed_run != self.summarized_run {
-                alternatives.push(WhatIfAlternative {
-                    words: format!("Skip step {number}"),
-                    changed_run,
-                    playback_start: step.position_before_step(),
-                });
+                let (words, playback_start) = (format!("Skip step {number}"), summary.position_before(step));
+                alternatives.push(WhatIfAlternative { words, changed_run, playback_start });
             }
         }
         alternatives
@@ -237,9 +233,10 @@ impl RunSummaryState {
     /// Reports whether the failure that this summary describes has happened again after the user edited the run. `playback` plays
     /// the edited run, and only the part played so far counts.
     pub fn outcome_of_edited_run(&self, playback: &Playback) -> EditedRunOutcome {
-        let failed = match self.generated_summary.violated_property_id {
-            Some("") => playback.current_outage().is_some(),
-            Some(name) => playback.violation_time_and_event(name).is_some(),
+        let failed = match self.harm.as_ref().map(|harm| harm.kind) {
+            Some(HarmKind::Violation(id)) => playback.violation_time_and_event(id).is_some(),
+            Some(HarmKind::Outage(_)) => playback.current_outage().is_some(),
+            Some(HarmKind::Churn) => playback.harm().is_some_and(|harm| harm.kind == HarmKind::Churn),
             None => VerdictHeadline::for_playback(playback).verdict == Verdict::Violated,
         };
         match (failed, playback.shown_moment() >= self.summarized_until) {
@@ -250,318 +247,46 @@ impl RunSummaryState {
         }
     }
 
-    /// Starts computing the summary by replaying the run synchronously. It stops after about `EVENTS_REPLAYED_ON_LINK_OPEN`
-    /// events, which is usually enough to finish. Later frames do the rest.
+    /// Replays about `EVENTS_REPLAYED_ON_LINK_OPEN` events to find the headline. Later frames do the rest.
     fn start_building_summary(&mut self) {
         let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
-        let _ = (0..slices).find(|_| !self.continue_building_summary(REPLAY_EVENTS_PER_FRAME));
+        let _ = (0..slices).find(|_| !self.continue_replay());
     }
 
-    /// Advances the background replay by about `event_budget` events, and generates the summary once the replay has finished.
-    /// Returns true if more work remains.
-    fn continue_building_summary(&mut self, event_budget: u64) -> bool {
+    /// Advances the background replay, and takes the headline from it once it has arrived. Returns true if more work remains.
+    fn continue_replay(&mut self) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
-        if replay.advance_seek_and_checks(event_budget) != PlaybackProgress::Done {
+        if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done {
             return true;
         }
-        let found = SummarizedFailure::from_playback(replay);
-        let is_decided = found.as_ref().is_none_or(|found| found.counterfactual_causes(replay).is_some());
-        let more = !is_decided && replay.advance_counterfactual_searches(event_budget);
-        if !more || self.generated_summary.sentence.is_empty() {
-            let tale = found.map_or_else(
-                || summary_without_failure(replay, self.summarized_until),
-                |found| found.summarize(replay),
-            );
-            self.generated_summary =
-                tale.with_manual_step_commands(replay).with_roles_before_actor_ids(replay.actor_roles());
-        }
-        if !more {
-            self.background_replay = None;
-        }
-        more
-    }
-}
-
-/// The violation or outage that a summary is about.
-struct SummarizedFailure {
-    /// The ID of the violated guarantee or invariant, or empty for an outage.
-    violated_property_id: &'static str,
-    /// Whether an acknowledged write was lost.
-    is_lost_write: bool,
-    description: String,
-    failed_at: Time,
-    violating_event: Option<EventId>,
-    /// The client operations that prove the violation.
-    counterexample_operation_ids: Vec<OperationId>,
-}
-
-impl SummarizedFailure {
-    /// Returns the violation or outage that `playback` currently reports as its overall result (see [`VerdictHeadline`]), or
-    /// `None` if it reports neither.
-    fn from_playback(playback: &Playback) -> Option<Self> {
-        let headline = VerdictHeadline::for_playback(playback);
-        let violated_property_id = match headline.about {
-            HeadlineSubject::HistoryCheck
-                if matches!(playback.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. }) =>
-            {
-                playback.first_checked_guarantee_claim_status().0.name()
+        self.harm = replay.harm().cloned();
+        self.generated_summary = match &self.harm {
+            Some(harm) => {
+                let event = harm.guarantee().map(|_| harm.event);
+                let timeline_auto_fit_target =
+                    super::focus::auto_fit_target_for_violation(replay, harm.at, event, &harm.witnesses);
+                RunSummary { sentence: harm.sentence.clone(), timeline_auto_fit_target, ..RunSummary::default() }
             }
-            HeadlineSubject::Guarantee(violated_property_id)
-            | HeadlineSubject::Invariant(violated_property_id) => violated_property_id,
-            HeadlineSubject::Unavailability => {
-                let (failed_at, description) = (playback.current_outage()?.since, headline.words);
-                let counterexample_operation_ids = Vec::new();
-                return Some(Self {
-                    violated_property_id: "",
-                    is_lost_write: false,
-                    description,
-                    failed_at,
-                    violating_event: None,
-                    counterexample_operation_ids,
-                });
-            }
-            HeadlineSubject::HistoryCheck | HeadlineSubject::NoViolation => return None,
+            None => summary_without_failure(replay, self.summarized_until),
         };
-        let is_lost_write = headline::is_lost_write_guarantee(playback.lab(), violated_property_id);
-        let of_promise = |violated_property_id: &'static str| {
-            let promise = playback
-                .guarantee_statuses()
-                .iter()
-                .find(|promise| promise.guarantee == violated_property_id)?;
-            let breach = promise.broken.clone()?;
-            let (description, failed_at, violating_event, counterexample_operation_ids) =
-                (breach.sentence, breach.at, Some(breach.event), breach.operations);
-            Some(Self {
-                violated_property_id,
-                is_lost_write,
-                description,
-                failed_at,
-                violating_event,
-                counterexample_operation_ids,
-            })
-        };
-        // Evidence that a client saw is more convincing than a node's internal state.
-        let seen = is_lost_write.then(|| {
-            let names = ["no-lost-write", playback.first_checked_guarantee_claim_status().0.name()];
-            names
-                .into_iter()
-                .filter_map(of_promise)
-                .find(|found| !found.counterexample_operation_ids.is_empty())
-        });
-        if let Some(found) = seen.flatten().or_else(|| of_promise(violated_property_id)) {
-            return Some(found);
-        }
-        let (_, standing) = playback
-            .invariant_statuses()
-            .into_iter()
-            .find(|(invariant, _)| invariant.name == violated_property_id)?;
-        let (violating_event, failed_at, description) = standing.broken?;
-        let (description, violating_event, counterexample_operation_ids) =
-            (description.to_string(), Some(violating_event), Vec::new());
-        Some(Self {
-            violated_property_id,
-            is_lost_write,
-            description,
-            failed_at,
-            violating_event,
-            counterexample_operation_ids,
-        })
+        self.background_replay = None;
+        false
     }
 
-    fn counterfactual_causes<'a>(
-        &self,
-        playback: &'a Playback,
-    ) -> Option<&'a run::counterfactual::CounterfactualCauses> {
-        playback.find_counterfactual_causes(|found| {
-            found.goal.guarantee_id(playback.lab()) == self.violated_property_id
-        })
-    }
-
-    /// Returns the two client operations that best show the violation, as `(last, predecessor)`. Of the operations that prove the
-    /// violation, `last` is the latest, and `predecessor` is the latest that completed before `last` was invoked. For a lost
-    /// write, these are typically the read and the acknowledged write that it missed.
-    fn revealing_operation_pair<'a>(
-        &'a self,
-        playback: &'a Playback,
-    ) -> (Option<&'a OperationRecord>, Option<&'a OperationRecord>) {
-        let last =
-            self.counterexample_operations(playback).max_by_key(|operation| latest_event_of(operation));
-        let acknowledged = last.and_then(|last| {
-            let before = self.counterexample_operations(playback).filter(|operation| operation.id != last.id);
-            let answered = before.filter(|one| one.completed.is_some_and(|at| at <= last.invoked));
-            answered.max_by_key(|one| latest_event_of(one))
-        });
-        (last, acknowledged)
-    }
-
-    fn summarize(&self, playback: &Playback) -> RunSummary {
-        let (_, acknowledged) = self.revealing_operation_pair(playback);
-        let sentence = match acknowledged.filter(|_| self.is_lost_write).and_then(describe_written_value) {
-            Some(what) => format!("The write of “{what}” was acknowledged and then lost"),
-            // The rest of the text is the proof.
-            None => self.description.split(". ").next().unwrap_or_default().to_owned(),
-        };
-        // A lost write may be shown through a guarantee that the lab never offered. The cause is that of the headline.
-        let blamed = match VerdictHeadline::for_playback(playback).about {
-            HeadlineSubject::Guarantee(name) | HeadlineSubject::Invariant(name) => name,
-            _ => self.violated_property_id,
-        };
-        let blame = playback.attribute_violation(blamed);
-        let (mut because, mut without) = (Vec::new(), None);
-        match &blame {
-            ViolationCause::NoViolation => {}
-            ViolationCause::Pothole { id, title } => {
-                let (parameters, title) = (&playback.run().parameters, capitalized(title));
-                if let Ok((at, spec)) = parameters.find(id) {
-                    because.push(format!("The cause is the planted bug “{title}”. {}", spec.doc));
-                    let differs = parameters.value_at(at) != Some(spec.default);
-                    without = differs.then(|| format!("{id}={}", spec.format_value(spec.default)));
-                }
-            }
-            blame => because.push(blame.describe_for_lab(playback.lab())),
+    /// Does one frame's work on the replay or the story. Returns true if more work remains.
+    fn continue_building_summary(&mut self) -> bool {
+        if self.continue_replay() {
+            return true;
         }
-        if let Some(mistake) =
-            self.counterfactual_causes(playback).and_then(|decisive| decisive.mistake.as_ref())
-        {
-            because.push(format!("{}.", tidy_summary_sentence(&mistake.sentence)));
+        if self.story.is_none() {
+            self.story = self.harm.as_ref().and_then(|harm| start_story(&self.summarized_run, harm));
         }
-        let (sentence, violated_property_id) =
-            (tidy_summary_sentence(&sentence), Some(self.violated_property_id));
-        let steps = self.summary_steps(playback);
-        let timeline_auto_fit_target = self.timeline_focus_for_summary(playback, &steps);
-        RunSummary {
-            sentence,
-            chapters: steps,
-            because,
-            without,
-            violated_property_id,
-            command_text_per_manual_step: Vec::new(),
-            timeline_auto_fit_target,
+        let Some(builder) = self.story.as_mut().filter(|builder| !builder.is_done()) else { return false };
+        if builder.advance(STORY_EVENTS_PER_FRAME) {
+            self.generated_summary.fill_from(self.summarized_run.lab(), builder.story());
         }
+        true
     }
-
-    /// Chooses the part of the run that the timeline zooms to while the summary is shown. Its time range covers the failure, the
-    /// client operations that prove it, and all of `steps`.
-    fn timeline_focus_for_summary(
-        &self,
-        playback: &Playback,
-        steps: &[SummaryStep],
-    ) -> TimelineAutoFitTarget {
-        // An outage starts at an instant, and what shows it comes afterwards.
-        let at = if self.violating_event.is_some() { self.failed_at } else { playback.shown_moment().at };
-        let mut focus = super::focus::auto_fit_target_for_violation(
-            playback,
-            at,
-            self.violating_event,
-            &self.counterexample_operation_ids,
-        );
-        if let Some((from, to)) = &mut focus.range {
-            for step in steps {
-                (*from, *to) = (step.moment.at.min(*from), step.moment.at.max(*to));
-            }
-        }
-        focus
-    }
-
-    fn counterexample_operations<'a>(
-        &'a self,
-        playback: &'a Playback,
-    ) -> impl Iterator<Item = &'a OperationRecord> {
-        let all = &playback.timeline().operations;
-        self.counterexample_operation_ids
-            .iter()
-            .filter_map(|id| all.iter().find(|operation| operation.id == *id))
-    }
-
-    /// Picks the events that the summary lists to explain this failure, in time order. They are the faults that led to the
-    /// failure, the operation or event that revealed it, and any earlier operation that this one contradicts. For a lost write,
-    /// that could be the acknowledged write, a crash and the read that missed the write.
-    fn summary_steps(&self, playback: &Playback) -> Vec<SummaryStep> {
-        let decisive = self.counterfactual_causes(playback);
-        let told = |operation: &OperationRecord| {
-            let event = latest_event_of(operation);
-            let how = playback.explain_operations(&[operation.id], None);
-            let step = how.iter().find(|step| step.event == event)?;
-            summary_step_at_event(playback, event, &step.sentence, false)
-        };
-        let (last, acknowledged) = self.revealing_operation_pair(playback);
-        let end = last.map(latest_event_of).or(self.violating_event);
-        let since = acknowledged.map(latest_event_of);
-        let is_before =
-            |mark: &&ExecutedCommand| end.map_or(mark.at <= self.failed_at, |end| mark.event < end);
-        let faults: Vec<&ExecutedCommand> = manual_fault_commands(playback).filter(is_before).collect();
-        let needed =
-            |mark: &&&ExecutedCommand| decisive.is_some_and(|found| found.needed.contains(&mark.event));
-        let mut causes: Vec<&ExecutedCommand> = faults.iter().filter(needed).copied().collect();
-        let mistake = decisive.and_then(|found| found.mistake.as_ref()).map(|mistake| mistake.event);
-        if causes.is_empty() && mistake.is_none() {
-            causes = faults;
-        }
-        let after = causes.iter().position(|mark| since.is_some_and(|since| mark.event > since));
-        let max_faults = MAX_STEPS_IN_SUMMARY - 1 - usize::from(since.is_some());
-        let from = after.unwrap_or(causes.len().saturating_sub(max_faults));
-        let is_manual = causes.iter().skip(from).take(max_faults);
-        let mut steps: Vec<SummaryStep> =
-            is_manual.filter_map(|mark| summary_step_for_command(playback, mark)).collect();
-        if steps.is_empty()
-            && let Some(event) = mistake
-        {
-            let fact = playback.trace().facts.iter_for_event(event).find(|fact| fact.matters);
-            steps.extend(
-                fact.and_then(|fact| {
-                    summary_step_at_event(playback, event, &fact.sentence.to_string(), false)
-                }),
-            );
-        }
-        steps.extend(acknowledged.and_then(told));
-        steps.extend(match (last, self.violating_event) {
-            (Some(last), _) => told(last),
-            (None, Some(event)) => summary_step_at_event(playback, event, &self.description, false),
-            (None, None) => {
-                let told = "From this point on, requests get no response".to_owned();
-                Some(SummaryStep { moment: RunPosition::end_of(self.failed_at), told, by_hand: false })
-            }
-        });
-        steps.sort_by_key(|chapter| chapter.moment);
-        steps.dedup_by_key(|chapter| chapter.moment);
-        steps
-    }
-}
-
-/// Tidies a sentence for the summary: drops its final full stop, truncates numbers to three decimals and capitalises the first
-/// letter. A leading actor ID keeps its case, as in `n1 crashes`.
-fn tidy_summary_sentence(text: &str) -> String {
-    capitalized(&truncate_numbers_to_three_decimals(text.trim_end_matches('.')))
-}
-
-/// Formats the value that `operation` wrote, as in `x = 5`. The key is omitted if it is empty or the value is text. Returns
-/// `None` if the operation wrote nothing.
-fn describe_written_value(operation: &OperationRecord) -> Option<String> {
-    let value = headline::written_value(operation)?;
-    let is_word = matches!(value, Value::Text(_)) || operation.key.is_empty();
-    Some(if is_word {
-        value.to_string().trim_start().to_owned()
-    } else {
-        format!("{} = {value}", operation.key)
-    })
-}
-
-/// The event that completed an operation or, if it never completed, the event that invoked it.
-fn latest_event_of(operation: &OperationRecord) -> EventId {
-    operation.completed_by.unwrap_or(operation.invoked_by)
-}
-
-/// The faults and lab-specific commands (such as `leave n3`) that were given by hand and had an effect. Client requests and
-/// faults injected by chaos mode are excluded.
-fn manual_fault_commands(playback: &Playback) -> impl Iterator<Item = &ExecutedCommand> {
-    let is_fault = |mark: &ExecutedCommand| {
-        let command = command::parse_command(&mark.text);
-        command.is_ok_and(|command| command.is_fault() || matches!(command, Command::Verb { .. }))
-    };
-    let marks = playback.timeline().marks.iter();
-    marks.filter(move |mark| {
-        !mark.by_chaos && !mark.nothing_to_do && !mark.is_client_request() && is_fault(mark)
-    })
 }
 
 /// Describes a command that has run, as a sentence: `crash n2` becomes `n2 crashes`.
@@ -570,33 +295,23 @@ pub(super) fn describe_executed_command(lab: &dyn Lab, executed: &ExecutedComman
         .map_or_else(|_| executed.text.to_string(), |command| lab.names().describe_command(&command))
 }
 
-fn summary_step_for_command(playback: &Playback, executed: &ExecutedCommand) -> Option<SummaryStep> {
-    summary_step_at_event(
-        playback,
-        executed.event,
-        &describe_executed_command(playback.lab(), executed),
-        true,
-    )
-}
-
-fn summary_step_at_event(
-    playback: &Playback,
-    event: EventId,
-    description: &str,
-    is_manual: bool,
-) -> Option<SummaryStep> {
-    let moment = playback.position_after_event(event)?;
-    Some(SummaryStep { moment, told: tidy_summary_sentence(description), by_hand: is_manual })
-}
-
-/// Summarises a run that did not fail by listing its first few manual commands up to `until`. Such a summary has no headline, so
-/// it is shown only if the link has a caption.
+/// Summarises a run that did not fail by listing its first few faults up to `until`. Such a summary has no headline, so it is
+/// shown only if the link has a caption.
 fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
-    let first = manual_fault_commands(playback).filter(|mark| mark.at <= until.at).take(MAX_STEPS_IN_SUMMARY);
-    RunSummary {
-        chapters: first.filter_map(|mark| summary_step_for_command(playback, mark)).collect(),
-        ..RunSummary::default()
+    let (lab, mut summary) = (playback.lab(), RunSummary::default());
+    let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
+    let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
+    let faults = executed.filter(|(timed, mark)| {
+        let is_fault = timed.command.is_fault() || matches!(timed.command, Command::Verb { .. });
+        is_fault && mark.at <= until.at && !mark.nothing_to_do && !mark.is_client_request()
+    });
+    for (timed, mark) in faults.take(MAX_FAULTS_LISTED) {
+        let Some(moment) = playback.position_after_event(mark.event) else { continue };
+        let told = playback.actor_roles().label_ids_with_actor_kinds(&describe_executed_command(lab, mark));
+        summary.chapters.push(SummaryStep { moment, told: capitalized(&told), by_hand: true });
+        summary.faults.push((moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
     }
+    summary
 }
 
 impl State {
@@ -619,14 +334,14 @@ impl State {
         self.narration.summary_of_linked_run = Some(summary);
     }
 
-    /// Does one frame's work on the run summary, by replaying about `REPLAY_EVENTS_PER_FRAME` more events in the background.
+    /// Does one frame's work on the run summary.
     /// Returns true if more work remains. While the open run is in the middle of a long seek, it does nothing and returns false.
     pub(super) fn continue_summarizing_run(&mut self) -> bool {
         let waits = self.working.is_some();
         let Some(summary) = self.narration.summary_of_linked_run.as_mut().filter(|_| !waits) else {
             return false;
         };
-        let more = summary.continue_building_summary(REPLAY_EVENTS_PER_FRAME);
+        let more = summary.continue_building_summary();
         if !more && !summary.should_be_shown() {
             self.narration.summary_of_linked_run = None;
         }
@@ -670,7 +385,7 @@ impl State {
         let Some(summary) = &mut self.narration.summary_of_linked_run else { return };
         let steps = &summary.generated_summary.chapters;
         let first = steps.iter().find(|step| step.by_hand).or(steps.first());
-        let before = first.map_or(RunPosition::START, SummaryStep::position_before_step);
+        let before = first.map_or(RunPosition::START, |step| summary.generated_summary.position_before(step));
         summary.tries = Some(before);
         self.saved.layout.reveal_all_panels();
         self.seek(before);

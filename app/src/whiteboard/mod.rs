@@ -58,6 +58,8 @@ struct LayoutCacheKey {
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
 #[derive(Default)]
 pub struct OverviewTab {
+    /// The items that show one of these values are outlined.
+    pub(crate) highlighted_values: Vec<String>,
     label_cache: LabelCache,
     interaction: WhiteboardInteraction,
     text_rects: Vec<Rect>,
@@ -180,6 +182,15 @@ impl OverviewTab {
                 }
                 let texts = paint_layer(ui, &mut panel.diagram_layer, place.min);
                 self.text_rects.extend(texts.filter(|text| view.expand(2.0).contains_rect(*text)));
+                let shows_value = |text: &str| {
+                    let mut words = text.split(|letter: char| !letter.is_alphanumeric());
+                    words.any(|word| self.highlighted_values.iter().any(|value| value == word))
+                };
+                let items = panel.interactive_item_rects.iter().filter(|_| !self.highlighted_values.is_empty());
+                for (rect, _) in items.filter(|(_, item)| shows_value(&item.text)) {
+                    let (rect, outside) = (rect.translate(place.min.to_vec2()), eframe::egui::StrokeKind::Outside);
+                    ui.painter().rect_stroke(rect, 3, theme::focus_ring_stroke(ui), outside);
+                }
                 self.interaction.handle_panel_input(
                     ui,
                     &response,

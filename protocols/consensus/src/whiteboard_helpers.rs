@@ -54,7 +54,7 @@ pub(crate) fn add_violation_note(panel: &mut Panel, past: &TraceSoFar<'_>) {
             format!("no single order of requests explains {}", join_as_prose_list(requests))
         }
     };
-    panel.add_note(&format!("At {}, {text}.", violation.at), ItemStyle::Violation);
+    panel.add_note(&format!("Detected at {}: {text}.", violation.at), ItemStyle::Violation);
 }
 
 fn is_read_after_acknowledged_write(write: &OperationRecord, read: &OperationRecord) -> bool {

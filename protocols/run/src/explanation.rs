@@ -57,7 +57,7 @@ pub(crate) struct TraceExplainer<'a> {
 }
 
 /// Describes an operation's outcome as its client saw it.
-fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String {
+pub(crate) fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String {
     let OperationRecord { client, label, .. } = operation;
     let from = operation.answered_by.map_or_else(String::new, |node| format!(" from {node}"));
     match (operation.outcome, operation.output.first()) {
@@ -121,7 +121,7 @@ impl<'a> TraceExplainer<'a> {
 
     /// Returns the message's type as a noun phrase, such as `vote request`. A type without a title, such as one defined by a
     /// learner's program, is quoted instead: `“ping” message`.
-    fn message_type_noun(&self, arrow: &MessageArrow) -> String {
+    pub fn message_type_noun(&self, arrow: &MessageArrow) -> String {
         let kind = self.trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         match self.trace.names().get(NameKind::Message, kind) {
             Some(name) => name.title().to_owned(),
@@ -130,7 +130,7 @@ impl<'a> TraceExplainer<'a> {
     }
 
     /// Describes a lost message: "the heartbeat from n1 to n3 is blocked by a partition".
-    fn describe_lost_message(&self, arrow: &MessageArrow) -> String {
+    pub fn describe_lost_message(&self, arrow: &MessageArrow) -> String {
         let (message, sender, receiver) = (self.message_type_noun(arrow), arrow.from, arrow.to);
         format!("the {message} from {sender} to {receiver} {is_lost}", is_lost = describe_loss(arrow.end))
     }

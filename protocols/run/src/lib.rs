@@ -18,7 +18,7 @@
 //! | `measures` | a run's measures, and whether high or low values are bad |
 //! | [`failure_search`] | searches for a violation and shrinks it |
 //! | [`explanation`] | traces an event back to its causes |
-//! | [`counterfactual`] | finds the step without which a violation would not have happened |
+//! | `story`, [`counterfactual`] | explains a failure, and tests each claim by a rerun |
 //! | [`causal_cone`] | the causal past and future of an event |
 //! | [`failure_forecast`] | finds the point of no return, at which a run's outcome was decided |
 //! | [`compare`] | finds the first difference between two runs |
@@ -62,6 +62,8 @@ pub mod plot;
 pub mod randomize;
 pub mod report;
 pub mod run;
+#[doc(hidden)]
+pub mod story;
 pub mod sweep;
 pub mod text_format;
 pub mod warnings;

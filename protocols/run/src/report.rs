@@ -6,6 +6,7 @@ use crate::ineffective_commands::{self, IneffectiveCommand};
 use crate::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
 use crate::measures;
 use crate::run::Run;
+use crate::story::{Harm, Violated};
 use serde::{Serialize, Serializer};
 use sim::command::TimedCommand;
 use sim::ids::EventId;
@@ -187,6 +188,17 @@ impl RunExecution {
     /// The trace so far.
     pub fn trace(&self) -> &Trace {
         &self.trace
+    }
+
+    pub(crate) fn into_trace(self) -> Trace {
+        self.trace
+    }
+
+    /// The most serious thing that has gone wrong so far.
+    #[doc(hidden)]
+    pub fn harm(&self) -> Option<Harm> {
+        let all = Violated::all(&self.run, &self.trace, &self.guarantee_statuses(), self.event_count());
+        Harm::find(&self.run, &self.trace, &all, self.actual_end_position().at)
     }
 
     /// The number of events so far.

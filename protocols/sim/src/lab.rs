@@ -140,6 +140,11 @@ pub trait Running: Send {
     fn compare_nodes(&self, _first: ActorId, _second: ActorId) -> Option<Vec<(u64, FieldComparison)>> {
         None
     }
+    /// The state of the program on a running node; see [`Protocol::program_state`].
+    #[doc(hidden)]
+    fn program_state(&self, _node: ActorId) -> Option<String> {
+        None
+    }
     /// The status of each invariant so far, in the order of [`Lab::invariants`].
     fn standings(&self) -> &[InvariantStatus];
     /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`.

@@ -418,6 +418,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Vec::new()
     }
 
+    /// The state of the learner's program on an actor, as a JSON object, or `None` if the actor runs none.
+    #[doc(hidden)]
+    fn program_state(_actor: &Self::Actor) -> Option<String> {
+        None
+    }
+
     /// Returns the reason why the user cannot make `client` send requests, for example because it simulates a service. Returns
     /// `None` if the user can.
     fn reason_client_cannot_request(_settings: &Self::Settings, _client: ActorId) -> Option<String> {

@@ -206,6 +206,10 @@ impl Protocol for UserProgramProtocol {
         trivial::programs(settings)
     }
 
+    fn program_state(actor: &Actor) -> Option<String> {
+        Some(value_conversion::to_json(&actor.node()?.state.0).ok()?.to_string())
+    }
+
     fn reason_client_cannot_request(settings: &Settings, client: ActorId) -> Option<String> {
         let name = settings.service_name_of(client)?;
         Some(format!("{client} is the {name} service, which sends no requests. Use a client instead"))

@@ -111,7 +111,7 @@ fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<
             None if violation.id == "progress" => "a client had waited too long for a response".to_owned(),
             None => "the results of the marked requests contradicted each other".to_owned(),
         };
-        panel.add_note(&format!("At {}, {text}.", violation.at), ItemStyle::Violation);
+        panel.add_note(&format!("Detected at {}: {text}.", violation.at), ItemStyle::Violation);
     }
     panel
 }

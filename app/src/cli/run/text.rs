@@ -3,6 +3,7 @@
 use ::run::report::{
     FinalClusterState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution,
 };
+use ::run::story::Story;
 use ::run::{Run, RunReport, guarantees, sweep};
 use sim::kit::{join_as_prose_list, plural_form, pluralize};
 use sim::names::{DisplayNames, NameKind};
@@ -10,7 +11,6 @@ use sim::{Lab, Span, Time};
 
 use crate::cli::table::Table;
 use crate::cli::wording::{self, punctuate_as_sentence};
-use crate::state::stale_read;
 
 /// The maximum number of rows in the report's "Last response to each client" table.
 const MAX_LISTED_CLIENTS: usize = 6;
@@ -83,14 +83,6 @@ impl<'a> GuaranteeOutcome<'a> {
         }
     }
 
-    /// Returns a better name for the anomaly if the usual name for this guarantee's violation would be misleading, as when a read
-    /// returns a value that nobody wrote. See [`stale_read::anomaly_name_override`].
-    fn anomaly_name_override(&self, execution: &RunExecution) -> Option<&'static str> {
-        let proof: Vec<_> =
-            self.checker_report?.evidence.as_ref()?.operations.iter().map(|step| step.operation).collect();
-        stale_read::anomaly_name_override(self.id, &execution.trace().story.operations, &proof)
-    }
-
     fn is_failure(&self) -> bool {
         self.affects_exit_code && self.is_satisfied == Some(false)
     }
@@ -113,15 +105,19 @@ impl<'a> GuaranteeOutcome<'a> {
 pub(super) fn format_report(
     run: &Run,
     execution: &RunExecution,
-    document: &JsonReportDocument,
+    (document, story): (&JsonReportDocument, Option<&Story>),
     page_url: Option<&str>,
     show_coverage: bool,
 ) -> String {
     let (lab, names, report) = (run.lab(), run.lab().names(), &document.report);
     let outcomes = guarantee_outcomes(lab, execution, report);
     let operations = &report.operations;
-    let mut lines = vec![
-        format_verdict(lab, execution, report, &outcomes),
+    let verdict = format_verdict(lab, report, &outcomes, story);
+    let mut lines = match story {
+        Some(story) => [crate::cli::story::format_story(story, &verdict), vec![String::new()]].concat(),
+        None => vec![verdict],
+    };
+    lines.extend([
         format!(
             "{}, seed {}: {} in {}, trace hash {}",
             report.lab,
@@ -134,7 +130,7 @@ pub(super) fn format_report(
             "operation",
             [operations.ok, operations.failed, operations.unknown, operations.open],
         ),
-    ];
+    ]);
     lines.extend(report.stopped.iter().map(|why| format!("Incomplete run: {why}")));
     lines.extend(describe_leaders(names, &report.at_end));
 
@@ -198,21 +194,10 @@ fn guarantee_outcomes<'a>(
     outcomes
 }
 
-fn format_verdict(
-    lab: &dyn Lab,
-    execution: &RunExecution,
-    report: &RunReport,
-    outcomes: &[GuaranteeOutcome<'_>],
-) -> String {
-    let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation {
-        Some((at, how)) => match outcome.anomaly_name_override(execution) {
-            Some(anomaly) => format!(" at {at}: {anomaly}"),
-            None => format!(" at {at}: {}", guarantees::violation_headline(lab, outcome.id, how)),
-        },
-        None => format!(": {}", guarantees::describe_guarantee(lab, outcome.id).violation_name),
-    };
-    if let Some(first) = outcomes.iter().find(|outcome| outcome.is_failure()) {
-        return format!("Violation{}", headline(first));
+fn format_verdict(lab: &dyn Lab, report: &RunReport, outcomes: &[GuaranteeOutcome<'_>], story: Option<&Story>) -> String {
+    let anomaly = story.filter(|story| story.guarantee.is_some()).map(|it| format!(" at {}: {}", it.at, it.anomaly));
+    if report.has_violation() {
+        return format!("Violation{}", anomaly.unwrap_or_default());
     }
     if report.stopped.is_some() {
         return "Inconclusive: the run stopped early.".to_owned();
@@ -223,10 +208,8 @@ fn format_verdict(
     if !undecided.is_empty() {
         return wording::format_inconclusive_verdict(&undecided);
     }
-    match outcomes.iter().find(|outcome| outcome.is_satisfied == Some(false)) {
-        Some(allowed) => {
-            format!("No guarantee is violated, but these settings allowed an anomaly{}", headline(allowed))
-        }
+    match anomaly {
+        Some(allowed) => format!("No guarantee is violated, but these settings allowed an anomaly{allowed}"),
         None => wording::NO_VIOLATION_MESSAGE.to_owned(),
     }
 }

@@ -22,6 +22,8 @@ pub struct LostWriteDetector {
     /// The leader of the newest configuration, or `None` before there has been one. It also becomes `None` if that leader
     /// restarts in an older configuration. In that case, no other node ever saw it lead.
     newest_leader: Option<LeaderLogSummary>,
+    /// The log position and request label of the last acknowledged write in the log.
+    last_acked: (u64, std::sync::Arc<str>),
 }
 
 /// The leader (head or primary) of the newest configuration, and where its log ended at its promotion and ends now.
@@ -43,6 +45,21 @@ impl LostWriteDetector {
             Ordering::Less => id.place > inherited.place || id.config > inherited.config,
             Ordering::Equal => id.place > leader.last_position,
             Ordering::Greater => false,
+        }
+    }
+
+    /// Remembers the label of an acknowledged request, for [`Self::describe_lost_writes`].
+    pub(crate) fn label_ack(&mut self, id: WriteId, request: &std::sync::Arc<str>) {
+        if id.place > self.last_acked.0 {
+            self.last_acked = (id.place, request.clone());
+        }
+    }
+
+    /// Names `count` lost writes. A leader can lack only the end of the log, so the last acknowledged write is among them.
+    pub(crate) fn describe_lost_writes(&self, count: u64) -> String {
+        match (count, &self.last_acked.1) {
+            (1, request) => format!("the acknowledged “{request}”"),
+            (_, request) => format!("{count} acknowledged writes, including “{request}”"),
         }
     }
 

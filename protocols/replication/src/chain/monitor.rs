@@ -39,7 +39,7 @@ impl sim::Monitor<ChainLab> for Monitor {
                 let lost = detector.record_role_change(actor, post.is_leader(), *config, *last);
                 report.violation_if(lost > 0, AckedWriteSurvives, || {
                     let log = format_write_count(last.place);
-                    let lacks = pluralize(lost, "acknowledged write");
+                    let lacks = detector.describe_lost_writes(lost);
                     format!(
                         "{actor} leads configuration {config} with {log} in its log, but is missing {lacks}"
                     )
@@ -67,6 +67,7 @@ impl sim::Monitor<ChainLab> for Monitor {
                 report.goal_reached(SometimesServerRejoin);
             }
             Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
+                self.lost_write_detector_mut().label_ack(*wrote, text);
                 report.violation_if(self.lost_write_detector_mut().record_ack_detecting_loss(*wrote), AckedWriteSurvives, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \

@@ -38,6 +38,8 @@ struct TrackedKeyState {
     replica_states: SortedMap<ActorId, ReplicaState>,
     /// The writes that were acknowledged to a client.
     acked_writes: VectorClock,
+    /// Each client's latest acknowledged write and the label of its request, which names the write if it is lost.
+    latest_acks: SortedMap<ActorId, (Dot, Arc<str>)>,
     /// The writes that completed reads have returned, and those that the returned versions supersede.
     writes_seen_by_reads: VectorClock,
     /// The writes that a new version recorded as superseded although its client had never read them. If such a write is
@@ -219,10 +221,13 @@ impl Monitor {
             Fact::Asked { key, value, .. } => {
                 self.key_history_mut(key).overwritten_values.on_write_requested(client, value.as_ref())
             }
-            Fact::Answered { key, learned, promised, .. } => {
+            Fact::Answered { key, learned, promised, text, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
-                    Wrote(dot) => self.on_acked(started_at, client, key, *dot, report),
+                    Wrote(dot) => {
+                        self.key_history_mut(key).latest_acks.insert(client, (*dot, text.clone()));
+                        self.on_acked(started_at, client, key, *dot, report);
+                    }
                     Saw(clock, values) => self.on_read(client, key, (clock, values), report),
                 }
             }
@@ -485,7 +490,11 @@ impl Monitor {
         for dot in missing.filter(|dot| !history.purged_writes.contains(*dot)) {
             let replaced = by_timestamp && times.get(&dot).is_some_and(|(first, _)| newest >= *first);
             report.violation_if(!replaced, AckedWriteSurvives, || {
-                format!("{} was acknowledged, but no node has it any more", describe_write(dot, key))
+                let write = match history.latest_acks.iter().find(|(_, (acked, _))| *acked == dot) {
+                    Some((client, (_, request))) => format!("{client}'s “{request}” (version {dot})"),
+                    None => describe_write(dot, key),
+                };
+                format!("{write} was acknowledged, but no node has it any more")
             });
         }
         if by_timestamp {

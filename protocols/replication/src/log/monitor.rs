@@ -23,7 +23,7 @@ struct PartitionHistory {
     /// The leader with the highest epoch so far, that epoch, and the leader's log as of its election or latest append.
     newest_leader: Option<(ActorId, u64, PartitionLog)>,
     /// The offset of every record that was acknowledged to a client, with the producer and request ID that identify the record.
-    acked_records: ChunkedVec<(u64, RequestKey)>,
+    acked_records: ChunkedVec<(u64, RequestKey, Arc<str>)>,
     /// The record at each committed offset, according to the first broker that considered it committed.
     committed_records: ChunkedVec<Record>,
     /// The request ID of each producer's latest committed record. A client has two producers, for which the key's flag is true
@@ -177,11 +177,11 @@ impl Monitor {
                 let (checker, visible) = (&mut history.processing_checker, &history.is_offset_visible);
                 checker.on_record_processed(actor, value, (*partition, *from, *offset), visible, report);
             }
-            Fact::Answered { learned: Some(observed), node, .. } => {
+            Fact::Answered { learned: Some(observed), node, text, .. } => {
                 let ObservedRecord { partition, offset, producer_and_request: key, .. } = *observed;
                 let history = self.partitions.entry(partition).or_default();
                 if observed.is_produce_ack {
-                    history.on_record_acknowledged(observed, *node, report);
+                    history.on_record_acknowledged(observed, text, *node, report);
                     self.ack_checker.check_ack(actor, WriteKind::Record, key.1, report);
                 } else {
                     history.check_read_committed(actor, (partition, offset), |it| it.by == key, report);
@@ -216,13 +216,13 @@ impl PartitionHistory {
     fn check_new_leader(&self, partition: u16, report: &mut MonitorReport) {
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let has = |offset, key| log.get(offset).is_some_and(|record| record.by == key);
-        let mut gone = self.acked_records.iter().filter(|(offset, key)| !has(*offset, *key));
-        let Some((offset, (client, _))) = gone.next() else { return };
+        let mut gone = self.acked_records.iter().filter(|(offset, key, _)| !has(*offset, *key));
+        let Some((offset, (client, _), request)) = gone.next() else { return };
         let count = gone.count() + 1;
         let total = (count > 1).then(|| format!(" ({count} acknowledged records are missing in total)"));
         let sentence = format!(
-            "{client} got an acknowledgement for offset {offset} of partition p{partition}, but {leader}, \
-                     the leader in epoch {epoch}, is missing that record{}",
+            "{client} got an acknowledgement for “{request}” at offset {offset} of partition p{partition}, but \
+             {leader}, the leader in epoch {epoch}, is missing that record{}",
             total.unwrap_or_default()
         );
         report.violation(Invariant::AckedRecordSurvives, sentence);
@@ -230,16 +230,16 @@ impl PartitionHistory {
 
     /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
     /// that record, even if another broker or an earlier epoch acknowledged it.
-    fn on_record_acknowledged(&mut self, ack: &ObservedRecord, broker: ActorId, report: &mut MonitorReport) {
+    fn on_record_acknowledged(&mut self, ack: &ObservedRecord, request: &Arc<str>, broker: ActorId, report: &mut MonitorReport) {
         let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *ack;
-        self.acked_records.push((offset, request_key));
+        self.acked_records.push((offset, request_key, request.clone()));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let (producer, is_lost) = (request_key.0, log.get(offset).is_none_or(|it| it.by != request_key));
         report.violation_if(is_lost, Invariant::AckedRecordSurvives, || {
-        format!(
-                        "{broker} acknowledged {producer}'s record at offset {offset} of partition p{partition}, but {leader}, \
-                         the leader in epoch {epoch}, is missing that record"
-        )
+            format!(
+                "{broker} acknowledged {producer}'s “{request}” at offset {offset} of partition p{partition}, but \
+                 {leader}, the leader in epoch {epoch}, is missing that record"
+            )
         });
     }
 

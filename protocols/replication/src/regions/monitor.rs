@@ -68,9 +68,9 @@ impl Monitor {
             Fact::Stands { rows, post, epoch, last } => {
                 let (leads, range) = (*post == ReplicaRole::Leader, rows.display_name());
                 let lost = self.loss_detector(*rows).record_role_change(actor, leads, *epoch, *last);
-                let missing = || pluralize(lost, "acknowledged write");
                 (lost > 0).then(|| {
-                    format!("{actor} leads the {range} range in epoch {epoch}, but is missing {}", missing())
+                    let missing = self.loss_detector(*rows).describe_lost_writes(lost);
+                    format!("{actor} leads the {range} range in epoch {epoch}, but is missing {missing}")
                 })
             }
             Fact::Takes { id, key, from: None, .. } => {
@@ -79,6 +79,7 @@ impl Monitor {
             }
             Fact::Answered { text, node, wrote, eu_only_write, .. } => {
                 let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
+                self.loss_detector(range).label_ack(id, text);
                 (id.place > 0 && self.loss_detector(range).record_ack_detecting_loss(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })

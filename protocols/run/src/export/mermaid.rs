@@ -164,7 +164,7 @@ fn add_result_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &m
 
 /// Escapes text for Mermaid, where `;` ends a statement, `#` starts an entity code, `<` starts a tag and `end` closes a
 /// block.
-fn escape_mermaid_text(text: &str) -> String {
+pub(crate) fn escape_mermaid_text(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     for character in collapse_whitespace(text).chars() {
         match character {

@@ -25,34 +25,20 @@ impl Playback {
                 &self.trace,
                 self.shown_event_count(),
                 self.shown_moment.at,
-                self.first_violation(),
+                self.violation_to_draw(),
             );
             self.shown_simulation().whiteboard(&past)
         };
         self.shown_moment_cache.whiteboard.get_or_init(draw).as_ref()
     }
 
-    /// Returns the violation to show in the lab's diagrams: the earliest one that fails the run, up to the current playback
-    /// position. If none does, returns the earliest violation of a guarantee that the lab does not promise, so that the diagrams
-    /// still show what happened.
-    fn first_violation(&self) -> Option<Violation<'_>> {
-        let guarantees = self.guarantee_statuses().iter().filter_map(|promise| {
-            let breach = promise.broken.as_ref()?;
-            let violation =
-                Violation { id: promise.guarantee, at: breach.at, operations: &breach.operations };
-            Some((!promise.counts_toward_run_failure(), breach.event, violation))
-        });
-        let standings = self.lab().invariants().iter().zip(self.shown_simulation().standings());
-        let invariants = standings.filter_map(|(invariant, standing)| {
-            let (event, at, _) = *standing.broken.as_ref()?;
-            Some((
-                !self.violation_counts_as_failure(invariant.name, event),
-                event,
-                Violation { id: invariant.name, at, operations: &[] },
-            ))
-        });
-        let first = guarantees.chain(invariants).min_by_key(|(excused, event, _)| (*excused, *event));
-        first.map(|(.., violation)| violation)
+    /// Returns the violation to show in the lab's diagrams, which is the one that the verdict and the story lead with.
+    fn violation_to_draw(&self) -> Option<Violation<'_>> {
+        let harm = self.harm()?;
+        let id = harm.guarantee()?;
+        let proof = self.guarantee_statuses().iter().find(|status| status.guarantee == id);
+        let operations = proof.and_then(|status| status.broken.as_ref()).map_or(&[][..], |it| &it.operations);
+        Some(Violation { id, at: harm.at, operations })
     }
 
     /// Returns a record of each time that an actor applied one of the protocol's rules, after position `from` and up to `to`.

@@ -22,13 +22,16 @@ mod keyframes;
 mod lesson_support;
 mod seek;
 
+pub(crate) use seek::position_after_events;
+
 pub use crate::run::DEFAULT_MAX_EVENTS;
 pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
 pub use seek::{PlaybackProgress, SignificantEventKind};
 
 use crate::blame;
-use crate::counterfactual::{CounterfactualCauses, CounterfactualSearch};
+use crate::counterfactual::CounterfactualCauses;
+use crate::story::{self, Harm, Task, Violated};
 use crate::explanation::{ExplanationStep, TraceExplainer};
 use crate::failure_search::SearchGoal;
 use crate::guarantee_status::{
@@ -118,6 +121,7 @@ struct ShownMomentCache {
     invariant_applicability: OnceCell<Vec<InvariantGuaranteeStatus>>,
     counterexample: OnceCell<Option<Counterexample>>,
     outage: OnceCell<Option<Outage>>,
+    harm: OnceCell<Option<Harm>>,
 }
 
 /// The maximum number of violations in one run for which alternative runs are simulated to find the cause.
@@ -130,7 +134,7 @@ struct CounterfactualSearches {
     /// The version of the trace that the results belong to. See [`Playback::trace_version`].
     trace_version: u64,
     finished_searches: Vec<CounterfactualCauses>,
-    current_search: Option<CounterfactualSearch>,
+    current_search: Option<Task<CounterfactualCauses>>,
 }
 
 /// The approximate memory use of a playback.
@@ -455,6 +459,17 @@ impl Playback {
         seen.as_ref()
     }
 
+    fn violations(&self) -> Vec<Violated> {
+        Violated::all(&self.run, &self.trace, self.guarantee_statuses(), self.shown_event_count())
+    }
+
+    /// The most serious thing that has gone wrong up to the moment shown.
+    #[doc(hidden)]
+    pub fn harm(&self) -> Option<&Harm> {
+        let find = || Harm::find(&self.run, &self.trace, &self.violations(), self.shown_moment.at);
+        self.shown_moment_cache.harm.get_or_init(find).as_ref()
+    }
+
     /// Whether a violation of the invariant with the ID `invariant` at `event` fails the run. It does, unless that ID also names
     /// a guarantee that the lab does not promise under the settings used up to `event`.
     pub fn violation_counts_as_failure(&self, invariant: &str, event: EventId) -> bool {
@@ -528,13 +543,20 @@ impl Playback {
                     self.violation_cause_searches.finished_searches.len()
                         < MAX_COUNTERFACTUAL_SEARCHES_PER_RUN
                 }) {
-                    Some((goal, at, event)) => CounterfactualSearch::new(self, goal, at, event),
+                    Some((goal, ..)) => {
+                        let all = self.violations();
+                        let id = goal.guarantee_id(self.lab());
+                        let Some(violated) = all.iter().find(|it| it.id == id) else { return false };
+                        let harm = Harm::of_violation(&self.run, &self.trace, violated, &all);
+                        let start = |meter| story::counterfactual_causes(self.run.clone(), harm, goal, meter);
+                        Task::new(&self.run, story::DEFAULT_BUDGET, start)
+                    }
                     None => return false,
                 }
             }
         };
-        if search.advance_search(self, max_events) {
-            self.violation_cause_searches.finished_searches.push(search.into_causes());
+        if let Some(causes) = search.advance(max_events) {
+            self.violation_cause_searches.finished_searches.push(causes);
             self.shown_moment_cache.counterexample.take();
         } else {
             self.violation_cause_searches.current_search = Some(search);

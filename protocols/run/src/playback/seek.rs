@@ -74,6 +74,7 @@ impl Playback {
             self.shown_moment_cache.guarantee_statuses.take();
             self.shown_moment_cache.counterexample.take();
             self.shown_moment_cache.whiteboard.take();
+            self.shown_moment_cache.harm.take();
         }
         if self.checker.is_finished() {
             PlaybackProgress::Done
@@ -270,30 +271,8 @@ impl Playback {
     // --- moments of events ---
 
     /// Returns the earliest position in the run at which the first `event_count` events have happened.
-    ///
-    /// This is normally the last event's time, with the number of events other than commands at that time. A command can be
-    /// scheduled after more events than occur at its time, such as after the fifth when there are only three. If such a command
-    /// has run, the result is its scheduled position.
     pub(crate) fn position_after_events(&self, event_count: u64) -> RunPosition {
-        let records = &self.trace.events;
-        let count = (event_count as usize).min(records.len());
-        let Some(last) = records.range(..count).next_back() else { return RunPosition::START };
-        let instant = records.range(..count).rev().take_while(|record| record.at == last.at);
-        let after = instant.filter(|record| !matches!(record.kind, EventKind::Command(_))).count();
-        let raw = RunPosition { at: last.at, after: after as u32 };
-        let marks = &self.trace.story.marks;
-        let ran = marks.partition_point(|mark| mark.event.0 < count as u64);
-        if ran == 0 || marks[ran - 1].at != last.at {
-            return raw;
-        }
-        let by_chaos = marks[..ran].iter().filter(|mark| mark.by_chaos).count();
-        let at = |commands: &[sim::TimedCommand], ran: usize| {
-            ran.checked_sub(1)
-                .and_then(|last| commands.get(last))
-                .map_or(RunPosition::START, |command| command.at)
-        };
-        let hand = at(&self.enabled_commands, ran - by_chaos);
-        raw.max(hand).max(at(self.latest_simulation.chaos(), by_chaos))
+        position_after_events(&self.trace, &self.enabled_commands, self.latest_simulation.chaos(), event_count)
     }
 
     /// The moment just after `event`, or `None` if the event has not been computed.
@@ -495,6 +474,34 @@ impl Playback {
         }
         condition(self)
     }
+}
+
+
+/// Returns the earliest position in the run at which the first `event_count` events have happened.
+///
+/// This is normally the last event's time, with the number of events other than commands at that time. A command can be
+/// scheduled after more events than occur at its time, such as after the fifth when there are only three. If such a command
+/// has run, the result is its scheduled position.
+pub(crate) fn position_after_events(trace: &sim::Trace, scripted: &[sim::TimedCommand], chaos: &[sim::TimedCommand], event_count: u64) -> RunPosition {
+    let records = &trace.events;
+    let count = (event_count as usize).min(records.len());
+    let Some(last) = records.range(..count).next_back() else { return RunPosition::START };
+    let instant = records.range(..count).rev().take_while(|record| record.at == last.at);
+    let after = instant.filter(|record| !matches!(record.kind, EventKind::Command(_))).count();
+    let raw = RunPosition { at: last.at, after: after as u32 };
+    let marks = &trace.story.marks;
+    let ran = marks.partition_point(|mark| mark.event.0 < count as u64);
+    if ran == 0 || marks[ran - 1].at != last.at {
+        return raw;
+    }
+    let by_chaos = marks[..ran].iter().filter(|mark| mark.by_chaos).count();
+    let at = |commands: &[sim::TimedCommand], ran: usize| {
+        ran.checked_sub(1)
+            .and_then(|last| commands.get(last))
+            .map_or(RunPosition::START, |command| command.at)
+    };
+    let hand = at(scripted, ran - by_chaos);
+    raw.max(hand).max(at(chaos, by_chaos))
 }
 
 crate::deprecated::aliases!(playback::seek);

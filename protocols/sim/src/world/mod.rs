@@ -579,6 +579,10 @@ impl<P: Protocol> Running for World<P> {
         Some(self.actor(first).zip(self.actor(second)).map_or_else(Vec::new, |(a, b)| compare(a, b)))
     }
 
+    fn program_state(&self, node: ActorId) -> Option<String> {
+        P::program_state(self.actor(node)?)
+    }
+
     fn standings(&self) -> &[InvariantStatus] {
         &self.invariant_statuses
     }

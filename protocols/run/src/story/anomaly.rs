@@ -1,23 +1,12 @@
 //! Tells stale reads from other anomalies in the proof of a violation.
 
 use check::names::Guarantee;
-use run::Playback;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
-
-/// If the playback's counterexample ends with a stale read, returns the earlier, completed operation whose value that read should
-/// have seen.
-pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&OperationRecord> {
-    let operations = &playback.timeline().operations;
-    let find = |id: &sim::OperationId| operations.iter().find(|operation| operation.id == *id);
-    let proof: Vec<&OperationRecord> =
-        playback.counterexample()?.operations.iter().filter_map(find).collect();
-    find_missed_operation(&proof)
-}
 
 /// Returns a better name for the anomaly in the counterexample `proof`, or `None` if the usual name for violating this guarantee
 /// fits. The only such case is a read of a value that nobody wrote: it violates every consistency model, but is neither stale nor
 /// out of order.
-pub(crate) fn anomaly_name_override(
+pub fn anomaly_name_override(
     guarantee_id: &str,
     operations: &[OperationRecord],
     proof: &[sim::OperationId],
@@ -36,7 +25,8 @@ fn reads_unwritten_value(operations: &[OperationRecord], proof: &[sim::Operation
     writes.all(|write| value_written(write).is_some_and(|written| written != seen))
 }
 
-fn find_missed_operation<'a>(proof: &[&'a OperationRecord]) -> Option<&'a OperationRecord> {
+/// If the proof ends with a stale read, returns the earlier, completed operation whose value that read should have seen.
+pub(super) fn find_missed_operation<'a>(proof: &[&'a OperationRecord]) -> Option<&'a OperationRecord> {
     let read = *proof.iter().max_by_key(|operation| operation.completed_by)?;
     let seen = value_read(read)?;
     let same_key = || proof.iter().copied().filter(|operation| operation.key == read.key);

@@ -1,0 +1,68 @@
+//! Shows a failure's [`Story`](run::story::Story): its steps, its conclusions, and the buttons that act on it.
+
+use eframe::egui::{Label, Ui};
+use run::story::StoryBuilder;
+
+use crate::action::{ComparisonAction, ComparisonVariation, UiAction};
+use crate::state::State;
+use crate::theme::{self, spacing};
+use crate::widgets::{self, Button};
+
+/// The window has no style for inline code.
+fn plain(text: &str) -> String {
+    text.replace('`', "")
+}
+
+/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.
+pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+    let story = builder.story();
+    if !builder.is_done() {
+        ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
+    }
+    if let Some(smaller) = &story.smaller_run {
+        ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
+    }
+    let shown = state.playback.shown_moment();
+    let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
+    for (index, step) in story.steps.iter().enumerate() {
+        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
+        let names = state.lab().names();
+        let commands = step.faults.iter().map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
+        if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked() {
+            actions.extend(story.smaller_run.as_ref().map(|smaller| UiAction::OpenText(smaller.run.clone())));
+            actions.push(UiAction::Seek(step.moment));
+        }
+        for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
+            ui.add(Label::new(theme::mono_text(format!("{line:>4} {text}"))).truncate());
+        }
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+}
+
+/// Shows the cause, the necessary conditions, the fix and what is still unknown.
+pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
+    for paragraph in builder.story().conclusions() {
+        ui.label(theme::body_text(plain(paragraph)));
+        ui.add_space(spacing::TIGHT_GAP);
+    }
+    ui.add_space(spacing::TIGHT_GAP);
+}
+
+/// Shows the buttons that run the fix and export the story.
+pub(super) fn show_buttons(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+    let (story, run) = (builder.story(), builder.run());
+    // A pothole that a command turns on cannot be turned off by a setting.
+    let changes_run = |set: &str| {
+        let mut parameters = run.parameters.clone();
+        parameters.assign(set).is_ok() && parameters != run.parameters
+    };
+    if let Some(fix) = story.fix.as_ref().filter(|fix| state.beside.is_none() && changes_run(&fix.set))
+        && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
+    {
+        actions.push(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set.clone()))));
+        actions.push(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
+    }
+    if builder.is_done() && Button::secondary("Copy as Markdown").full_width().show(ui).clicked() {
+        actions.push(UiAction::Copy(story.to_markdown(run)));
+    }
+}

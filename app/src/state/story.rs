@@ -1,0 +1,81 @@
+//! Builds the [`Story`] of the open run's failure between frames, and highlights the step that the playhead is on.
+
+use run::Run;
+use run::story::{Harm, Step, Story, StoryBuilder};
+
+use super::State;
+use crate::action::{Selection, SidePanelTab};
+use crate::downloads::{self, LoadState};
+
+/// The number of events that a story's reruns simulate per frame.
+pub(super) const STORY_EVENTS_PER_FRAME: u64 = 4_000;
+
+/// Starts to investigate `harm`. Returns `None` while the web app is still downloading the lab's rule card.
+pub(super) fn start_story(run: &Run, harm: &Harm) -> Option<StoryBuilder> {
+    let card = match downloads::rule_card(run.lab()) {
+        LoadState::Ready(card) => card.clone(),
+        LoadState::Loading => return None,
+        LoadState::Failed => Default::default(),
+    };
+    Some(StoryBuilder::new(run, harm.clone(), card))
+}
+
+impl State {
+    /// The story of the open run's failure, which may be incomplete. It stays when the user rewinds to one of its steps.
+    pub(crate) fn story(&self) -> Option<&StoryBuilder> {
+        let of_link = self.narration.summary_of_linked_run.as_ref().and_then(|summary| summary.story());
+        let is_current = |story: &&StoryBuilder| {
+            let is_rewound = self.playback.shown_moment().at <= story.harm().at;
+            let is_same = self.playback.harm().is_some_and(|harm| harm.kind == story.harm().kind);
+            story.run() == self.playback.run() && (is_same || is_rewound)
+        };
+        let all = [of_link, self.narration.story_of_open_run.as_ref()];
+        all.into_iter().flatten().find(is_current).filter(|_| !self.is_prediction_pending())
+    }
+
+    /// Does one frame's work on the story that the verdict panel shows. Returns whether more work remains.
+    pub(super) fn continue_story(&mut self) -> bool {
+        let layout = &self.saved.layout;
+        if !layout.inspector && !matches!(layout.sheet, SidePanelTab::Verdict | SidePanelTab::Inspector) {
+            return false;
+        }
+        if self.story().is_none() {
+            let harm = self.playback.harm();
+            self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
+        }
+        let story = self.narration.story_of_open_run.as_mut().filter(|story| !story.is_done());
+        // One more frame is needed to draw the finished story.
+        story.map(|story| story.advance(STORY_EVENTS_PER_FRAME)).is_some()
+    }
+
+    /// Works on the open run's story until it is complete, as a screenshot needs.
+    pub(crate) fn finish_story(&mut self) {
+        while self.continue_story() {}
+    }
+
+    /// The story's step that ends at `moment`, if the steps describe the open run.
+    fn story_step_at(&self, moment: sim::RunPosition) -> Option<&Step> {
+        let story: &Story = self.story().map(StoryBuilder::story).filter(|story| story.smaller_run.is_none())?;
+        story.steps.iter().find(|step| step.moment == moment)
+    }
+
+    /// The values to highlight in the lab's picture, because the playhead is on a step that mentions them.
+    pub(crate) fn story_values(&self) -> &[String] {
+        self.story_step_at(self.playback.shown_moment()).map_or(&[], |step| &step.values)
+    }
+
+    /// Selects the actors of the step that ends at `moment`, if there is one, without leaving the story for the inspector.
+    pub(super) fn highlight_story_step(&mut self, moment: sim::RunPosition) {
+        self.selection = match self.story_step_at(moment).map(|step| &step.actors[..]) {
+            None | Some([]) => return,
+            Some([actor]) => Selection::Actor(*actor),
+            Some(actors) => Selection::Actors(actors.to_vec()),
+        };
+        self.why = None;
+        // The inspector shows the story only while nothing is selected.
+        let layout = &mut self.saved.layout;
+        for tab in [&mut layout.tab, &mut layout.sheet].into_iter().filter(|tab| **tab == SidePanelTab::Inspector) {
+            *tab = SidePanelTab::Verdict;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! Finds a minimal set of commands and settings that reproduces a failure.
+//!
+//! Candidates are removed cumulatively, in ever smaller chunks. If two faults can each do the job, one of them survives, whereas
+//! leaving out one at a time from the whole run would find neither necessary.
+
+use super::harm::Harm;
+use super::reruns::Reruns;
+use crate::run::Run;
+use sim::command::{ActorSelector, Command, TimedCommand};
+use sim::time::{Span, Time};
+
+/// A run from which nothing more could be removed.
+pub(super) struct Minimal {
+    pub run: Run,
+    /// The harm in this run.
+    pub harm: Harm,
+    /// How far its reruns went.
+    pub until: Time,
+    /// Whether reruns showed that every remaining command and setting is necessary.
+    pub is_proved: bool,
+}
+
+/// Whether `command` makes a client send a request.
+pub(super) fn is_request(command: &Command) -> bool {
+    matches!(command, Command::Verb { who: ActorSelector::Actor(actor), .. } if actor.is_client())
+}
+
+/// Whether `command` only names a group of nodes, which other commands may depend on.
+pub(super) fn is_definition(command: &Command) -> bool {
+    matches!(command, Command::Site { .. })
+}
+
+/// The indices of the settings that differ from their defaults, other than those that only stop the background load or speed up
+/// the simulation.
+pub(super) fn changed_settings(run: &Run) -> Vec<usize> {
+    let neutral = || run.lab().quiet().iter().chain(run.lab().quick());
+    let specs = run.parameters.specs().iter().enumerate();
+    let changed = specs.filter(|(index, spec)| run.parameters.value_at(*index) != Some(spec.default));
+    changed.map(|(index, _)| index).filter(|index| !neutral().any(|set| **set == assignment(run, *index))).collect()
+}
+
+/// The setting at `index` as `ID=VALUE`.
+pub(super) fn assignment(run: &Run, index: usize) -> String {
+    let spec = &run.parameters.specs()[index];
+    format!("{}={}", spec.id, spec.format_value(run.parameters.value_at(index).unwrap_or(spec.default)))
+}
+
+/// Whether the lab accepts every command of `run`, which it may not after a setting has changed.
+pub(super) fn is_valid(run: &Run) -> bool {
+    run.commands.iter().all(|timed| run.lab().check_in(&timed.command, &run.parameters, &run.commands).is_ok())
+}
+
+struct Minimizer {
+    reruns: Reruns,
+    /// How long a rerun goes on after the harm.
+    margin: Span,
+    smallest: Minimal,
+}
+
+/// Minimises `run`, in which `harm` happens. Each rerun goes on for `margin` after the harm.
+pub(super) async fn minimize(reruns: Reruns, run: &Run, harm: &Harm, margin: Span) -> Minimal {
+    let smallest = Minimal { run: run.clone(), harm: harm.clone(), until: reruns.until, is_proved: false };
+    let mut search = Minimizer { reruns, margin, smallest };
+    search.remove(|_, timed| timed.at.at > harm.at).await;
+    let mut size = search.smallest.run.commands.len() / 2;
+    while size > 1 {
+        search.remove_chunks(size).await;
+        size = size.min(search.smallest.run.commands.len()) / 2;
+    }
+    // Each removal can make another condition unnecessary.
+    while !search.reruns.is_exhausted() {
+        search.smallest.is_proved = true;
+        if !search.remove_chunks(1).await && !search.reset_settings().await {
+            return search.smallest;
+        }
+    }
+    Minimal { is_proved: false, ..search.smallest }
+}
+
+impl Minimizer {
+    /// Tries to remove each run of `size` commands, starting from the end. Returns whether any was removed.
+    async fn remove_chunks(&mut self, size: usize) -> bool {
+        let (mut end, mut has_shrunk) = (self.smallest.run.commands.len(), false);
+        while end > 0 && !self.reruns.is_exhausted() {
+            let chunk = end.saturating_sub(size)..end;
+            has_shrunk |= self.remove(|index, _| chunk.contains(&index)).await;
+            end = chunk.start;
+        }
+        self.smallest.is_proved &= end == 0;
+        has_shrunk
+    }
+
+    async fn remove(&mut self, is_removed: impl Fn(usize, &TimedCommand) -> bool) -> bool {
+        let mut run = self.smallest.run.clone();
+        let commands = std::mem::take(&mut run.commands).into_iter().enumerate();
+        let kept = commands.filter(|(index, timed)| is_definition(&timed.command) || !is_removed(*index, timed));
+        run.commands = kept.map(|(_, timed)| timed).collect();
+        self.adopt_if_failing(run).await
+    }
+
+    async fn reset_settings(&mut self) -> bool {
+        let mut has_shrunk = false;
+        for index in changed_settings(&self.smallest.run) {
+            let mut run = self.smallest.run.clone();
+            run.parameters.set_value(index, run.parameters.specs()[index].default);
+            has_shrunk |= is_valid(&run) && self.adopt_if_failing(run).await;
+        }
+        has_shrunk
+    }
+
+    async fn adopt_if_failing(&mut self, run: Run) -> bool {
+        if run == self.smallest.run {
+            return false;
+        }
+        let Some(rerun) = self.reruns.test(&run).await else {
+            self.smallest.is_proved = false;
+            return false;
+        };
+        // A broken promise must not turn into an anomaly that the settings allow.
+        let Some(harm) = rerun.harm.filter(|harm| harm.is_failure() || !self.smallest.harm.is_failure()) else {
+            return false;
+        };
+        self.reruns.until = self.reruns.until.min(harm.at + self.margin);
+        self.smallest = Minimal { run, harm, until: self.reruns.until, is_proved: self.smallest.is_proved };
+        true
+    }
+}

@@ -1,0 +1,189 @@
+//! Says what each fault did: which messages it cost, what a node forgot, and what would have happened without it.
+
+use super::conditions::is_request;
+use super::fix::Remedy;
+use super::investigation::Failure;
+use super::replay::Replay;
+use super::reruns::Reruns;
+use super::steps::{Beat, Narrator, Purpose};
+use crate::explanation::TraceExplainer;
+use crate::loss_cause::MessageLossCauseFinder;
+use crate::run::Run;
+use sim::command::{Command, TimedCommand};
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::kit::{join_as_prose_list, plural_form, pluralize, with_indefinite_article};
+use sim::names::NameKind;
+use sim::ordered::SortedSet;
+use sim::time::{Span, Time};
+use sim::timeline_data::{ExecutedCommand, MessageArrow, RoleCategory, TimelineActorState};
+use sim::trace::Trace;
+
+/// The maximum number of faults that are each left out of a rerun.
+const MAX_FAULTS_RERUN: usize = 16;
+/// The maximum number of facts of one run that are compared with another's.
+pub(super) const MAX_FACTS_COMPARED: usize = 4_000;
+/// How long after the harm a rerun's facts still count as having happened.
+const SLACK: Span = Span::millis(300);
+
+/// What the nodes reported in the reruns that did not fail.
+#[derive(Default)]
+pub(super) struct Counterfactuals {
+    /// For each necessary fault, its event and the facts of the rerun without it.
+    pub without_fault: Vec<(EventId, SortedSet<String>)>,
+    /// The facts of the rerun with the fix.
+    pub with_fix: Option<SortedSet<String>>,
+}
+
+/// The sentences of the last facts between two times.
+fn facts_between(trace: &Trace, from: Time, to: Time) -> SortedSet<String> {
+    let facts = trace.facts.iter().rev().skip_while(|fact| fact.at > to).take_while(|fact| fact.at >= from);
+    facts.take(MAX_FACTS_COMPARED).map(|fact| fact.sentence.to_string()).collect()
+}
+
+/// Adds a beat for each fault that is necessary, or without which the run fails differently.
+pub(super) async fn add_faults(
+    reruns: &Reruns,
+    narrator: &Narrator<'_>,
+    minimal: &Run,
+    remedy: Option<&Remedy>,
+    beats: &mut Vec<Beat>,
+) -> Counterfactuals {
+    let Failure { run, trace, harm, .. } = narrator.failure;
+    let end = harm.at + SLACK;
+    let with_fix = remedy.map(|remedy| facts_between(&remedy.rerun.trace, Time::ZERO, end));
+    let mut counterfactuals = Counterfactuals { without_fault: Vec::new(), with_fix };
+    let faults: Vec<_> = narrator.failure.commands().filter(|(_, it, _)| !is_request(&it.command)).collect();
+    let reruns = Reruns { until: reruns.until.min(harm.at + super::mechanism::TOLERANCE), ..reruns.clone() };
+    let happened = facts_between(trace, Time::ZERO, end);
+    for &(index, timed, mark) in &faults {
+        let is_necessary = minimal.commands.contains(timed);
+        let mut without = run.clone();
+        without.commands.remove(index);
+        let is_worth_it = faults.len() <= MAX_FAULTS_RERUN || is_necessary && minimal.commands.len() <= MAX_FAULTS_RERUN;
+        let rerun = if is_worth_it && !mark.nothing_to_do { reruns.test(&without).await } else { None };
+        // If the run fails just the same without this fault, a reader need not hear of it.
+        if !is_necessary && rerun.as_ref().is_none_or(|it| it.harm.is_some()) {
+            continue;
+        }
+        let mut beat = Beat::new(mark.event, Purpose::Fault, describe_fault(trace, timed, mark));
+        beat.fault = Some(timed.clone());
+        add_lost_messages(narrator, &timed.command, mark, &mut beat);
+        if let Some(rerun) = rerun.filter(|it| it.harm.is_none()) {
+            let facts = rerun.trace.facts.range(rerun.trace.facts.first_fact_index_from_event(mark.event)..);
+            let facts = facts.take_while(|fact| fact.at <= harm.at).take(MAX_FACTS_COMPARED);
+            let mut prevented = facts.filter(|fact| fact.actor.is_node()).map(|fact| fact.sentence.to_string());
+            let first = prevented.find(|text| narrator.mentions_value(text) && !happened.contains(text));
+            beat.sentences.extend(first.map(|fact| format!("In a rerun without this, {fact}")));
+            counterfactuals.without_fault.push((mark.event, facts_between(&rerun.trace, mark.at, end)));
+        }
+        beats.push(beat);
+    }
+    counterfactuals
+}
+
+/// Describes a command, and says so if it hits a leader.
+fn describe_fault(trace: &Trace, timed: &TimedCommand, mark: &ExecutedCommand) -> String {
+    let text = trace.names().describe_command(&timed.command);
+    let before = Time(mark.at.0.saturating_sub(1));
+    let leader = |actor: ActorId| match trace.story.state_period_at(actor, before)?.state {
+        TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => {
+            Some((actor, trace.names().title(NameKind::Role, role.label)))
+        }
+        _ => None,
+    };
+    let subject = text.split_once(' ').and_then(|(word, rest)| Some((leader(word.parse().ok()?)?, rest)));
+    if let Some(((actor, role), rest)) = subject.filter(|(_, rest)| !rest.starts_with("and ")) {
+        return format!("the {role}, {actor}, {rest}");
+    }
+    // A command such as `cut @leader` does not say which node it hit.
+    let mut leaders = trace.story.lanes.iter().filter_map(|lane| leader(lane.actor));
+    match (leaders.next(), leaders.next()) {
+        (Some((actor, role)), None) => match text.strip_prefix(&format!("the {role} ")) {
+            Some(rest) if !rest.starts_with("at ") => format!("the {role}, {actor}, {rest}"),
+            _ => text,
+        },
+        _ => text,
+    }
+}
+
+/// Names the first messages that were lost to a fault, other than background traffic if there are any.
+fn add_lost_messages(narrator: &Narrator<'_>, command: &Command, mark: &ExecutedCommand, beat: &mut Beat) {
+    let Failure { trace, harm, .. } = narrator.failure;
+    let (story, explainer) = (&trace.story, TraceExplainer::new(trace));
+    let finder = MessageLossCauseFinder::new(&story.sites, &story.marks);
+    let range = story.arrow_indices_between(mark.at, harm.at);
+    let arrows = range.clone().map(|index| MessageId(index as u64)).zip(story.arrows.range(range));
+    let lost = arrows.filter(|(_, arrow)| arrow.end.is_lost() && (mark.event..=harm.event).contains(&arrow.end_event));
+    let lost: Vec<(MessageId, MessageArrow)> = lost
+        .take(MAX_FACTS_COMPARED)
+        .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|cause| cause.event == mark.event))
+        .collect();
+    let carries_value = |(_, arrow): &&(MessageId, MessageArrow)| {
+        let sender = trace.event(arrow.sent_by).map_or(arrow.sent_by, |record| record.trigger);
+        let mut facts = [arrow.sent_by, sender].into_iter().flat_map(|event| trace.facts.iter_for_event(event));
+        arrow.from.is_node() && facts.any(|fact| fact.actor == arrow.from && narrator.mentions_value(&fact.sentence.to_string()))
+    };
+    let notable = || lost.iter().filter(|(_, arrow)| !arrow.routine && arrow.from.is_node());
+    let Some((_, first)) = notable().find(carries_value).or(notable().next()).or(lost.first()) else { return };
+    let alike = || lost.iter().filter(|(_, arrow)| (arrow.from, arrow.kind) == (first.from, first.kind));
+    beat.messages = alike().filter(|(_, arrow)| arrow.sent_by == first.sent_by).map(|(id, _)| *id).collect();
+    // The description of a drop already names its message.
+    if matches!(command, Command::Drop(_) | Command::DropNext { .. }) {
+        return;
+    }
+    let receivers: SortedSet<ActorId> = alike().map(|(_, arrow)| arrow.to).collect();
+    let (noun, count) = (explainer.message_type_noun(first), alike().count());
+    let what = if count == 1 { with_indefinite_article(&noun) } else { format!("{count} {}", plural_form(&noun)) };
+    let others = match lost.len() - count {
+        0 => String::new(),
+        count => format!(", and {}", pluralize(count as u64, "other message")),
+    };
+    beat.sentences.push(format!("This loses {what} from {} to {}{others}", first.from, join_as_prose_list(&receivers)));
+}
+
+/// The crashes before `until` after which a node came back, as the node and the events of its crash and its restart.
+pub(super) fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, EventId)> {
+    let mut all = Vec::new();
+    for lane in &trace.story.lanes {
+        let pairs = lane.bands.windows(2).skip(1).filter(|pair| pair[0].state == TimelineActorState::Down);
+        all.extend(pairs.filter(|pair| pair[1].event <= until).map(|pair| (lane.actor, pair[0].event, pair[1].event)));
+    }
+    all.sort_by_key(|(_, _, restart)| *restart);
+    all
+}
+
+/// Says what each node in the story forgot in a crash and, with the fix, would have remembered.
+pub(super) async fn add_restarts(reruns: &Reruns, failure: &Failure, remedy: Option<&Remedy>, beats: &mut Vec<Beat>) {
+    let is_told = |crash: EventId| beats.iter().any(|beat| beat.event == crash);
+    let mut all = restarts(&failure.trace, failure.harm.event);
+    all.retain(|(_, crash, _)| is_told(*crash));
+    for (node, crash, restart) in all {
+        let (Some(remedy), false) = (remedy, reruns.is_exhausted()) else { return };
+        let fields = |replay: &Replay<'_>| replay.simulation.view().actor(node).map(|it| it.fields.clone()).unwrap_or_default();
+        let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
+        replay.skip_to(crash).await;
+        let (before, unsynced) = (fields(&replay), replay.simulation.unsynced_writes(node));
+        replay.skip_to(EventId(restart.0 + 1)).await;
+        let after = fields(&replay);
+        if let Some(beat) = beats.iter_mut().find(|beat| beat.event == crash && unsynced > 0) {
+            beat.sentences.insert(1, format!("{node} has not yet synced {}", pluralize(unsynced.into(), "write")));
+        }
+
+        let at = |trace: &Trace, event| trace.event(event).map(|record| record.at);
+        let mut same = restarts(&remedy.rerun.trace, EventId(u64::MAX)).into_iter();
+        let same = same.find(|it| it.0 == node && at(&remedy.rerun.trace, it.2) == at(&failure.trace, restart));
+        let Some((.., fixed_restart)) = same else { continue };
+        let mut replay = Replay::new(&reruns.quickened(&remedy.run), &reruns.meter);
+        replay.skip_to(EventId(fixed_restart.0 + 1)).await;
+        let fixed = fields(&replay);
+        let forgotten = after.iter().filter_map(|now| {
+            let was = before.iter().find(|it| it.id == now.id && it.value != now.value && fixed.contains(it))?;
+            Some(format!("“{}” is {} (it was {})", now.name, now.value, was.value))
+        });
+        let forgotten: Vec<String> = forgotten.take(3).collect();
+        if !forgotten.is_empty() {
+            let sentence = format!("After {node}'s restart, {}", join_as_prose_list(forgotten));
+            beats.push(Beat::new(restart, Purpose::Fault, sentence));
+        }
+    }
+}

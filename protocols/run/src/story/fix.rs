@@ -1,0 +1,102 @@
+//! Finds a setting that prevents a failure, and confirms it by a rerun.
+
+use super::conditions::{assignment, changed_settings, is_valid};
+use super::harm::Harm;
+use super::reruns::{Rerun, Reruns};
+use crate::blame;
+use crate::run::Run;
+use sim::command::Command;
+use sim::lab::Pothole;
+use sim::parameter::{ParameterKind, ParameterValue};
+use sim::trace::Trace;
+
+/// Changing one of these settings moves every event a little, which can avoid a failure without fixing anything.
+const TIMING_SETTINGS: [&str; 7] = ["nodes", "clients", "load", "latency_min", "latency_max", "sync_min", "sync_max"];
+
+/// A change of one setting.
+#[derive(Clone, Copy)]
+pub(super) struct Change {
+    pub index: usize,
+    pub value: ParameterValue,
+    /// The pothole that it turns off.
+    pub pothole: Option<&'static Pothole>,
+}
+
+/// A change that prevented the failure, and the rerun that showed it.
+pub(super) struct Remedy {
+    pub change: Change,
+    pub run: Run,
+    pub rerun: Rerun,
+}
+
+impl Change {
+    /// Whether `command` changes the same setting.
+    pub fn is_overridden_by(self, run: &Run, command: &Command) -> bool {
+        matches!(command, Command::Set { parameter, .. } if &**parameter == run.parameters.specs()[self.index].id)
+    }
+
+    /// Returns `run` with this value throughout.
+    pub fn applied_to(self, run: &Run) -> Run {
+        let mut changed = run.clone();
+        changed.parameters.set_value(self.index, self.value);
+        changed.commands.retain(|timed| !self.is_overridden_by(run, &timed.command));
+        changed
+    }
+
+    /// The change as `ID=VALUE`.
+    pub fn assignment(self, run: &Run) -> String {
+        assignment(&self.applied_to(run), self.index)
+    }
+}
+
+/// Returns the first of the candidate changes with which `run` does not fail.
+pub(super) async fn find(reruns: &Reruns, run: &Run, trace: &Trace, harm: &Harm) -> Option<Remedy> {
+    for change in candidates(run, trace, harm) {
+        let run = change.applied_to(run);
+        if is_valid(&run)
+            && let Some(rerun) = reruns.examine(&run).await.filter(|rerun| rerun.harm.is_none())
+        {
+            return Some(Remedy { change, run, rerun });
+        }
+    }
+    None
+}
+
+/// Lists the changes to try, best explanation first: turning off a pothole, choosing a value with which the lab offers the
+/// guarantee, and restoring a default.
+fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
+    let (lab, specs) = (run.lab(), run.parameters.specs());
+    let id = harm.guarantee().unwrap_or_default();
+    let reset = |index: usize, pothole| Change { index, value: specs[index].default, pothole };
+    let mut potholes = blame::injected_bugs_enabled_up_to(run, trace, harm.event);
+    potholes.sort_by_key(|pothole| !pothole.breaks.contains(&id));
+    let turn_off = |pothole: &'static Pothole| Some(reset(run.parameters.find(pothole.id).ok()?.0, Some(pothole)));
+    let mut changes: Vec<Change> = potholes.into_iter().filter_map(turn_off).collect();
+    // The settings of a program choose its task, not its algorithm.
+    if lab.code(&run.parameters).is_some() {
+        return changes;
+    }
+    let is_relevant = |index: &usize| !specs[*index].pothole && !TIMING_SETTINGS.contains(&specs[*index].id);
+    let mut resets: Vec<Change> =
+        changed_settings(run).into_iter().filter(is_relevant).map(|index| reset(index, None)).collect();
+    resets.sort_by_key(|change| match specs[change.index].kind {
+        ParameterKind::Switch | ParameterKind::Choice(_) => 0,
+        ParameterKind::Count { .. } => 1,
+        ParameterKind::Span { .. } => 2,
+    });
+    if !harm.is_failure() {
+        let alternatives = (0..specs.len()).filter(is_relevant).flat_map(|index| {
+            let values: Vec<ParameterValue> = match specs[index].kind {
+                ParameterKind::Switch => vec![ParameterValue::Switch(false), ParameterValue::Switch(true)],
+                ParameterKind::Choice(options) => (0..options.len() as u8).map(ParameterValue::Choice).collect(),
+                _ => Vec::new(),
+            };
+            values.into_iter().map(move |value| Change { index, value, pothole: None })
+        });
+        let offers_it =
+            |change: &Change| lab.claims(&change.applied_to(run).parameters).iter().any(|claim| claim.guarantee == id);
+        changes.extend(resets.iter().copied().chain(alternatives).filter(offers_it));
+    }
+    changes.extend(resets);
+    changes
+}

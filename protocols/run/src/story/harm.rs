@@ -1,0 +1,299 @@
+//! Chooses the failure that a run is known by, and words it. The verdict badge, the lab's picture, the command line and the
+//! story all use this choice, so they cannot disagree.
+
+use super::anomaly;
+use crate::breach::GuaranteeViolation;
+use crate::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, ViolationCause, attribute_violation};
+use crate::guarantees;
+use crate::history::find_operation;
+use crate::outage;
+use crate::run::Run;
+use check::names::Guarantee;
+use sim::ids::{EventId, OperationId};
+use sim::kit::capitalized;
+use sim::lab::Lab;
+use sim::names::{Name, NameKind};
+use sim::ordered::SortedSet;
+use sim::time::{Span, Time};
+use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value};
+use sim::trace::Trace;
+
+/// A cluster has no stable leader if it elects this many in [`CHURN_PERIOD`] without any new fault.
+const CHURN_LEADERS: usize = 5;
+const CHURN_PERIOD: Span = Span::secs(10);
+/// How many of the operations before a violation are searched for the ones that its description names.
+const MAX_WITNESS_CANDIDATES: usize = 500;
+
+/// What kind of failure a [`Harm`] is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HarmKind {
+    /// The guarantee or invariant with this ID is violated.
+    Violation(&'static str),
+    /// Requests have had no response since this time.
+    Outage(Time),
+    /// Leaders keep replacing each other.
+    Churn,
+}
+
+/// The most serious thing that has gone wrong in a run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Harm {
+    /// What kind of failure it is.
+    pub kind: HarmKind,
+    /// The name of the anomaly, such as "Lost write".
+    pub name: String,
+    /// The value that was lost, if that is the harm.
+    pub lost_value: Option<String>,
+    /// One sentence on what happened.
+    pub sentence: String,
+    /// When it was detected.
+    pub at: Time,
+    /// The event at which it was detected.
+    pub event: EventId,
+    /// The client operations that prove it or, for an invariant, that its description names.
+    pub witnesses: Vec<OperationId>,
+    /// Whether the lab promised that this would not happen.
+    pub promised: GuaranteeOfferStatus,
+    /// The checker's or the monitor's own description.
+    pub(super) evidence: String,
+}
+
+/// A violated guarantee or invariant.
+#[derive(Clone)]
+pub(crate) struct Violated {
+    pub id: &'static str,
+    pub violation: GuaranteeViolation,
+    pub promised: GuaranteeOfferStatus,
+}
+
+impl Violated {
+    /// Lists the violations in the first `event_count` events: the guarantees in `statuses`, then the other invariants.
+    pub fn all(run: &Run, trace: &Trace, statuses: &[GuaranteeStatus], event_count: EventId) -> Vec<Self> {
+        let guarantees = statuses.iter().filter_map(|status| {
+            let (id, promised) = (status.guarantee, status.promised.clone());
+            Some(Self { id, violation: status.broken.clone()?, promised })
+        });
+        let invariants = run.lab().invariants().iter().enumerate().filter_map(|(index, invariant)| {
+            let found = trace.violations.iter().find(|it| it.invariant == index && it.event < event_count)?;
+            if statuses.iter().any(|status| status.guarantee == invariant.name) {
+                return None;
+            }
+            let promised = match attribute_violation(run, trace, invariant.name, found.event) {
+                ViolationCause::Outside { sentence, .. } => {
+                    GuaranteeOfferStatus::Outside(capitalized(&sentence) + ".")
+                }
+                ViolationCause::NotPromised { sentence } => GuaranteeOfferStatus::No(sentence),
+                _ => GuaranteeOfferStatus::Offered,
+            };
+            let (at, event, sentence) = (found.at, found.event, found.sentence.to_string());
+            let violation = GuaranteeViolation { at, event, sentence, operations: Vec::new() };
+            Some(Self { id: invariant.name, violation, promised })
+        });
+        guarantees.chain(invariants).collect()
+    }
+
+    /// Returns the violation to lead with. One that was promised beats one that was not, lost data beats any other anomaly, and
+    /// what clients saw beats an internal invariant. Otherwise the lab's own order decides.
+    pub fn worst<'a>(lab: &dyn Lab, all: &'a [Self]) -> Option<&'a Self> {
+        let rank = |(index, it): &(usize, &Self)| {
+            let (promised, is_allowed) = match it.promised {
+                GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => (0, false),
+                GuaranteeOfferStatus::Outside(_) => (1, false),
+                GuaranteeOfferStatus::No(_) => (2, true),
+            };
+            // Labs list the strictest isolation level first. Of those not promised, the weakest is the most informative.
+            let order = if is_allowed && is_isolation_level(it.id) { all.len() - index } else { *index };
+            let is_internal = it.violation.operations.is_empty();
+            (promised, !is_lost_write_guarantee(lab, it.id), is_internal, it.id == "progress", order)
+        };
+        all.iter().enumerate().min_by_key(rank).map(|(_, worst)| worst)
+    }
+}
+
+impl Harm {
+    /// Finds the harm in a run that has reached `now`, given its violations so far.
+    pub(crate) fn find(run: &Run, trace: &Trace, all: &[Violated], now: Time) -> Option<Self> {
+        let violation = Violated::worst(run.lab(), all).map(|worst| Self::of_violation(run, trace, worst, all));
+        violation.or_else(|| Self::outage(trace, now)).or_else(|| Self::churn(run, trace, now))
+    }
+
+    /// The ID of the violated guarantee or invariant.
+    pub fn guarantee(&self) -> Option<&'static str> {
+        match self.kind {
+            HarmKind::Violation(id) => Some(id),
+            HarmKind::Outage(_) | HarmKind::Churn => None,
+        }
+    }
+
+    /// Whether it makes the run fail, as opposed to being allowed by the settings.
+    pub fn is_failure(&self) -> bool {
+        !matches!(self.promised, GuaranteeOfferStatus::No(_))
+    }
+
+    /// Whether it builds up over a period, so that no single event decides it.
+    pub(super) fn is_gradual(&self) -> bool {
+        self.guarantee().is_none_or(|id| id == "progress")
+    }
+
+    pub(crate) fn of_violation(run: &Run, trace: &Trace, violated: &Violated, all: &[Violated]) -> Self {
+        let (lab, Violated { id, violation, promised }) = (run.lab(), violated);
+        let witnesses = match &violation.operations[..] {
+            [] => operations_named_by(trace, violation),
+            proof => proof.to_vec(),
+        };
+        let proof: Vec<_> = witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
+        let lost = lost_write(lab, trace, violated, all);
+        let name = if is_lost_write_guarantee(lab, id) && lost.is_some() {
+            "Lost write".to_owned()
+        } else if *id == Guarantee::Linearizable.name() && anomaly::find_missed_operation(&proof).is_some() {
+            "Stale read".to_owned()
+        } else {
+            anomaly::anomaly_name_override(id, &trace.story.operations, &violation.operations)
+                .map_or_else(|| guarantees::violation_headline(lab, id, &violation.sentence), str::to_owned)
+        };
+        let sentence = match (lost, &proof[..]) {
+            (Some(write), _) => format!("{}'s “{}” was acknowledged and then lost", write.client, write.label),
+            (None, [request, ..]) if *id == "progress" => format!(
+                "{}'s request “{}” from {} still had no response at {}, long after the last fault had ended",
+                request.client, request.label, request.invoked, violation.at
+            ),
+            // The rest of the text is the proof.
+            _ => violation.sentence.split(". ").next().unwrap_or_default().to_owned(),
+        };
+        let mut witnesses = witnesses;
+        witnesses.extend(lost.map(|write| write.id).filter(|id| !witnesses.contains(id)));
+        Self {
+            kind: HarmKind::Violation(id),
+            name,
+            lost_value: lost.and_then(written_text),
+            sentence: super::steps::polish(&lab.cast(&run.parameters), &sentence),
+            at: violation.at,
+            event: violation.event,
+            witnesses,
+            promised: promised.clone(),
+            evidence: violation.sentence.clone(),
+        }
+    }
+
+    pub(super) fn outage(trace: &Trace, now: Time) -> Option<Self> {
+        let outage = outage::current_outage(trace, now)?;
+        let (name, nothing) = match outage.only_writes {
+            true => ("Writes are blocked", "No write has been acknowledged"),
+            false => ("Requests get no response", "No request has completed"),
+        };
+        let sentence = format!("{nothing} since {}.", outage.since);
+        Some(Self::without_violation(HarmKind::Outage(outage.since), name, sentence, trace, now))
+    }
+
+    pub(super) fn churn(run: &Run, trace: &Trace, now: Time) -> Option<Self> {
+        let from = Time(now.0.checked_sub(CHURN_PERIOD.0)?);
+        let is_disturbed = trace.story.marks.iter().any(|it| (from..=now).contains(&it.at) && !it.is_client_request());
+        if is_disturbed || run.lab().write_quorums(&run.parameters).len() != 1 {
+            return None;
+        }
+        let bands = trace.story.lanes.iter().flat_map(|lane| {
+            lane.bands[lane.bands.partition_point(|band| band.from < from)..].iter().take_while(|it| it.from <= now)
+        });
+        let terms: SortedSet<u64> = bands
+            .filter_map(|band| match band.state {
+                TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
+                _ => None,
+            })
+            .collect();
+        let sentence = format!(
+            "No leader lasts: the cluster elected {} in the last {CHURN_PERIOD}, and requests wait during each election.",
+            terms.len()
+        );
+        (terms.len() >= CHURN_LEADERS)
+            .then(|| Self::without_violation(HarmKind::Churn, "No stable leader", sentence, trace, now))
+    }
+
+    fn without_violation(kind: HarmKind, name: &str, sentence: String, trace: &Trace, now: Time) -> Self {
+        let events = trace.events.partition_point(|record| record.at <= now) as u64;
+        Self {
+            kind,
+            name: name.to_owned(),
+            lost_value: None,
+            evidence: sentence.clone(),
+            sentence,
+            at: now,
+            event: EventId(events.saturating_sub(1)),
+            witnesses: Vec::new(),
+            promised: GuaranteeOfferStatus::No("No guarantee applies while faults are active.".to_owned()),
+        }
+    }
+}
+
+/// Returns the acknowledged write that was lost, if `violated` is about one and some violation identifies it.
+fn lost_write<'a>(
+    lab: &dyn Lab,
+    trace: &'a Trace,
+    violated: &Violated,
+    all: &[Violated],
+) -> Option<&'a OperationRecord> {
+    let identify = |it: &Violated| {
+        let named = it.violation.operations.first().copied();
+        let named = named.map_or_else(|| operations_named_by(trace, &it.violation), |id| vec![id]);
+        let mut named = named.into_iter().filter_map(|id| find_operation(trace, id));
+        named.find(|write| write.outcome == OperationOutcome::Ok && !write.input.is_empty())
+    };
+    let mut losses = [violated].into_iter().chain(all).filter(|it| is_lost_write_guarantee(lab, it.id));
+    is_lost_write_guarantee(lab, violated.id).then(|| losses.find_map(identify)).flatten()
+}
+
+/// Finds the witnesses of an invariant's violation: the latest operation for each label or value that its description quotes.
+fn operations_named_by(trace: &Trace, violation: &GuaranteeViolation) -> Vec<OperationId> {
+    let operations = &trace.story.operations;
+    let before = &operations[..operations.partition_point(|it| it.invoked_by <= violation.event)];
+    let (text, mut names, mut found) = (&violation.sentence, Vec::new(), Vec::new());
+    for operation in before.iter().rev().take(MAX_WITNESS_CANDIDATES) {
+        let Some(value) = written_text(operation) else { continue };
+        // A number may just as well be a term or an index.
+        let is_named = text.contains(&format!("“{}”", operation.label))
+            || value.contains(char::is_alphabetic) && mentions(text, &value);
+        if is_named && !names.contains(&value) {
+            names.push(value);
+            found.insert(0, operation.id);
+        }
+    }
+    found
+}
+
+/// The value that `operation` writes, which is its last argument that is not a list. Trailing lists hold a multi-value
+/// register's causal context.
+pub(super) fn written_text(operation: &OperationRecord) -> Option<String> {
+    let value = operation.input.iter().rfind(|value| !matches!(value, Value::List(_) | Value::Nil))?;
+    Some(value.to_string().trim_start().to_owned()).filter(|text| !text.is_empty())
+}
+
+/// Whether `text` contains `word`, and not just as a part of a longer word or number.
+pub(super) fn mentions(text: &str, word: &str) -> bool {
+    text.match_indices(word).any(|(at, _)| {
+        !text[..at].ends_with(char::is_alphanumeric) && !text[at + word.len()..].starts_with(char::is_alphanumeric)
+    })
+}
+
+fn is_isolation_level(id: &str) -> bool {
+    matches!(id.parse(), Ok(Guarantee::Serializable | Guarantee::StrictSerializable | Guarantee::SnapshotIsolation))
+}
+
+/// Whether violating the guarantee with this ID means that an acknowledged write was lost.
+fn is_lost_write_guarantee(lab: &dyn Lab, id: &str) -> bool {
+    id == Guarantee::NoLostWrite.name()
+        || lab.names().get(NameKind::Guarantee, id).is_some_and(Name::is_lost_write_guarantee)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lab_declares_which_of_its_guarantees_detects_lost_writes() {
+        let detects = |lab, id| is_lost_write_guarantee(catalog::lab(lab).unwrap(), id);
+        for lab in ["raft", "chain", "dynamo", "regions"] {
+            assert!(detects(lab, "an acknowledged write survives"), "{lab}");
+        }
+        assert!(detects("log", "ok survives") && !detects("raft", "ok survives"));
+        assert!(detects("yours", "no-lost-write") && !detects("raft", "at most one leader a term"));
+    }
+}

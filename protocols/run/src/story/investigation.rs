@@ -1,0 +1,300 @@
+//! The order of an investigation: reproduce the failure, minimise it, find a fix, find the rule that misfired, and tell it.
+
+use super::conditions::{self, Minimal, assignment, changed_settings, is_definition, is_request};
+use super::fix::{self, Remedy};
+use super::harm::{Harm, Violated};
+use super::mechanism::{self, Misfire};
+use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
+use super::reruns::{Meter, Rerun, Reruns};
+use super::steps::{Beat, Narrator, Purpose, polish};
+use super::{Conditions, Fix, Mechanism, SmallerRun, Story, context, effects, program};
+use crate::counterfactual::CounterfactualCauses;
+use crate::explanation::ExplanationStep;
+use crate::failure_search::SearchGoal;
+use crate::guarantee_status::{ViolationCause, attribute_violation};
+use crate::run::{Run, enabled_commands};
+use sim::chaos::ChaosLevel;
+use sim::command::TimedCommand;
+use sim::ids::EventId;
+use sim::kit::{join_as_prose_list, plural_form, pluralize};
+use sim::rules::{RuleCard, RuleFiring};
+use sim::time::{RunPosition, Span, Time};
+use sim::timeline_data::ExecutedCommand;
+use sim::trace::Trace;
+use std::sync::Arc;
+
+/// A run with more faults than this is told through a smaller rerun.
+const MAX_FAULTS_TOLD: usize = 12;
+/// How long reruns go on after the harm. Reruns of a run with few events can afford to look further.
+const MARGIN: Span = Span::secs(2);
+const LONG_MARGIN: Span = Span::secs(45);
+const MAX_EVENTS_FOR_LONG_MARGIN: u64 = 10_000;
+
+/// A failing run with its trace.
+pub(super) struct Failure {
+    pub run: Run,
+    pub trace: Trace,
+    pub harm: Harm,
+    /// All of its violations.
+    pub violations: Vec<Violated>,
+    chaos: Vec<TimedCommand>,
+}
+
+impl Failure {
+    fn new(run: Run, Rerun { trace, harm, violations }: Rerun) -> Option<Self> {
+        Some(Self { harm: harm?, chaos: random_faults(&run), run, trace, violations })
+    }
+
+    /// The earliest position at which the first `count` events have happened.
+    pub fn position_after_events(&self, count: u64) -> RunPosition {
+        crate::playback::position_after_events(&self.trace, &self.run.commands, &self.chaos, count)
+    }
+
+    /// The run's commands up to the harm, each with its index and its record in the trace.
+    pub fn commands(&self) -> impl Iterator<Item = (usize, &TimedCommand, &ExecutedCommand)> {
+        let marks = self.trace.story.marks.iter().filter(|mark| !mark.by_chaos);
+        let all = self.run.commands.iter().zip(marks).enumerate().map(|(index, (timed, mark))| (index, timed, mark));
+        all.filter(|(_, timed, mark)| mark.event <= self.harm.event && !is_definition(&timed.command))
+    }
+
+    fn fault_count(&self) -> usize {
+        self.commands().filter(|(_, timed, _)| !is_request(&timed.command)).count()
+    }
+}
+
+fn random_faults(run: &Run) -> Vec<TimedCommand> {
+    match run.chaos {
+        ChaosLevel::None => Vec::new(),
+        _ => run.lab().start(run.simulator_setup()).chaos().to_vec(),
+    }
+}
+
+/// Reruns the failure unchanged, in the form that suits the investigation best: with its random faults as commands, so that they
+/// can be removed, and with the lab's speedups. Falls back on a plainer form if the failure depends on the difference.
+async fn reproduce(reruns: &mut Reruns, run: &Run, harm: &Harm) -> Option<Failure> {
+    let mut plain = run.clone();
+    plain.commands = enabled_commands(&run.commands);
+    let mut explicit = plain.clone();
+    explicit.commands.extend(random_faults(run));
+    explicit.chaos = ChaosLevel::None;
+    explicit.sort_commands();
+    let (until, quick) = (reruns.until, run.lab().quick());
+    // A write that was missing for a while may be back by the end of the margin.
+    let forms = [(&explicit, quick, until), (&explicit, &[], until), (&plain, &[], until), (&plain, &[], harm.at)];
+    for (run, speedups, until) in forms {
+        (reruns.speedups, reruns.until) = (speedups, until);
+        let failure = Failure::new(run.clone(), reruns.examine(run).await?);
+        if let Some(failure) = failure.filter(|it| (it.harm.at, it.harm.event) == (harm.at, harm.event)) {
+            return Some(failure);
+        }
+    }
+    None
+}
+
+fn margin(run: &Run, harm: &Harm) -> Span {
+    let is_cheap = run.chaos == ChaosLevel::None && harm.event.0 <= MAX_EVENTS_FOR_LONG_MARGIN;
+    match harm.guarantee() {
+        None => Span::ZERO,
+        Some(_) if is_cheap => LONG_MARGIN,
+        Some(_) => MARGIN,
+    }
+}
+
+pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc<Meter>) -> Story {
+    let mut story = Story::opening(&harm);
+    let margin = margin(&run, &harm);
+    let mut reruns = Reruns::new(meter, harm.kind, run.end.min(harm.at + margin));
+    let Some(original) = reproduce(&mut reruns, &run, &harm).await else {
+        story.unknown.push("The causes are unknown, because this run is too long to rerun within the budget.".to_owned());
+        return story;
+    };
+    // The fix is the most useful finding, so it gets its share of the budget first.
+    let mut remedy = fix::find(&reruns.share(25), &original.run, &original.trace, &original.harm).await;
+    if let Some(remedy) = &remedy {
+        let diverges_at = crate::compare::first_divergence(&original.trace, &remedy.rerun.trace, EventId(0));
+        let (set, diverges_at) = (remedy.change.assignment(&run), diverges_at.map_or(harm.at, |it| it.at));
+        story.fix = Some(Fix { set, sentence: String::new(), diverges_at });
+    }
+    let minimal = conditions::minimize(reruns.share(60), &original.run, &original.harm, margin).await;
+
+    let total_faults = original.fault_count();
+    let mut failure = original;
+    if (run.chaos != ChaosLevel::None || total_faults > MAX_FAULTS_TOLD) && minimal.harm.at != harm.at {
+        let smaller = Reruns { until: minimal.until, ..reruns.clone() };
+        if let Some(found) = smaller.examine(&minimal.run).await.and_then(|it| Failure::new(minimal.run.clone(), it)) {
+            let sentence = format!(
+                "The steps describe a rerun with {} of its {}, in which the same guarantee fails at {}. {}",
+                found.fault_count(),
+                pluralize(total_faults as u64, "fault"),
+                found.harm.at,
+                found.harm.sentence,
+            );
+            let shown = Some(RunPosition::end_of(found.harm.at));
+            story.smaller_run = Some(SmallerRun { sentence, run: found.run.to_text(shown, None) });
+            remedy = fix::find(&smaller, &found.run, &found.trace, &found.harm).await;
+            (failure, reruns) = (found, smaller);
+        }
+    }
+
+    let firings = rules_of(&reruns, &failure).await;
+    let misfire = match &remedy {
+        Some(remedy) => mechanism::find(&reruns.share(70), &failure, &firings, remedy, &card).await,
+        None => Misfire::default(),
+    };
+    let narrator = Narrator::new(&failure, &firings);
+    let mut beats = narrator.essential_beats(&minimal.run, &misfire, remedy.as_ref());
+    let counterfactuals = effects::add_faults(&reruns, &narrator, &minimal.run, remedy.as_ref(), &mut beats).await;
+    if failure.run.parameters.code().is_some() {
+        program::add_handlers(&reruns, &narrator, &mut beats).await;
+    } else {
+        effects::add_restarts(&reruns, &failure, remedy.as_ref(), &mut beats).await;
+    }
+    context::add_links(&narrator, &counterfactuals, &mut beats);
+    story.messages = narrator.messages_of(&beats);
+    let groups = narrator.group(beats);
+    story.steps = groups.iter().map(|group| narrator.step(group)).collect();
+    conclude(&mut story, &failure, &groups, (&misfire, remedy.as_ref()), &card);
+    match minimal.is_proved {
+        true => story.conditions = Some(describe_conditions(&minimal, &failure, &groups)),
+        false => story.unknown.push(format!(
+            "The reruns could not settle which of the {} in these steps are necessary, because {}.",
+            pluralize(failure.fault_count() as u64, "fault"),
+            if run.has_external_program() { "they need the program and take long" } else { "the budget ran out" }
+        )),
+    }
+    story
+}
+
+/// Collects the rules that fired on the way to the harm.
+async fn rules_of(reruns: &Reruns, failure: &Failure) -> Vec<RuleFiring> {
+    let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
+    let start = failure.harm.event.0.saturating_sub(MAX_EXPLAINED_EVENTS * 3 / 4);
+    replay.skip_to(EventId(start)).await;
+    replay.rules_up_to(EventId(start + MAX_EXPLAINED_EVENTS), reruns.until).await
+}
+
+/// The numbers of the steps that contain a beat of this kind.
+fn step_numbers(groups: &[Vec<Beat>], is_wanted: impl Fn(&Beat) -> bool) -> Vec<usize> {
+    (1..).zip(groups).filter(|(_, group)| group.iter().any(&is_wanted)).map(|(number, _)| number).collect()
+}
+
+/// Fills in the cause, the mechanism and the sentence on the fix.
+fn conclude(
+    story: &mut Story,
+    Failure { run, trace, harm, .. }: &Failure,
+    groups: &[Vec<Beat>],
+    (misfire, remedy): (&Misfire, Option<&Remedy>),
+    card: &RuleCard,
+) {
+    let (lab, roster) = (run.lab(), run.lab().cast(&run.parameters));
+    let step = step_numbers(groups, |beat| beat.purpose == Purpose::Misfire).pop();
+    let pothole = remedy.and_then(|remedy| remedy.change.pothole);
+    let doc = remedy.map_or("", |remedy| run.parameters.specs()[remedy.change.index].doc);
+    let blame = harm.guarantee().map(|id| attribute_violation(run, trace, id, harm.event));
+    story.cause = match (pothole, step, blame) {
+        (Some(it), Some(step), _) => format!("The bug is in step {step}. It is the pothole “{}”: {doc}", it.title),
+        (Some(it), None, _) => format!("The bug is the pothole “{}”: {doc}", it.title),
+        (_, _, None) => "No guarantee is violated, because none promises progress while a fault lasts.".to_owned(),
+        (_, _, Some(ViolationCause::NotPromised { sentence })) => format!("The lab never promised otherwise. {sentence}"),
+        (_, _, Some(ViolationCause::Pothole { title, .. })) => {
+            format!("The pothole “{title}” is on, but no rerun confirmed that turning it off prevents this.")
+        }
+        (_, _, Some(blame)) => blame.describe_for_lab(lab),
+    };
+    let changed = |id| card.rules.iter().find(|rule| rule.is_changed_by_pothole(id));
+    let rule = misfire.firing.as_ref().and_then(|it| card.rule(it.rule_id)).or(pothole.and_then(|it| changed(it.id)));
+    let pothole = pothole.map(|pothole| pothole.id);
+    story.mechanism = rule.map(|rule| Mechanism {
+        pothole,
+        rule: rule.id.clone(),
+        title: rule.title.clone(),
+        step,
+        pseudocode: mechanism::pseudocode_diff(rule, pothole),
+    });
+    let Some(fix) = &mut story.fix else { return };
+    let set = lab.names().format_setting_with_aliases(&fix.set);
+    fix.sentence = format!("In a rerun with `{set}`, this failure does not happen.");
+    if let (Some(instead), true) = (&misfire.instead, remedy.is_some_and(|it| it.change.assignment(run) == fix.set)) {
+        let when = step.map_or_else(|| format!("at {}", instead.at), |step| format!("in step {step}"));
+        let does = format!("With that change {when}, {} {}", instead.actor, instead.explanation);
+        fix.sentence = format!("{} {}", fix.sentence, polish(&roster, &does));
+    } else if pothole.is_none() {
+        fix.sentence = format!("{} About this setting: {doc}", fix.sentence);
+    }
+}
+
+fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>]) -> Conditions {
+    let (run, names) = (&minimal.run, minimal.run.lab().names());
+    let commands = || run.commands.iter().filter(|timed| !is_definition(&timed.command));
+    let settings: Vec<String> = changed_settings(run).into_iter().map(|index| assignment(run, index)).collect();
+    let requests = commands().filter(|timed| is_request(&timed.command)).count();
+    let faults = commands().count() - requests;
+    let steps = step_numbers(groups, |beat| beat.fault.as_ref().is_some_and(|timed| run.commands.contains(timed)));
+    let noun = |count: usize, noun: &str| if count == 1 { noun.to_owned() } else { plural_form(noun) };
+    let is_fault = |timed: &TimedCommand| is_request(&timed.command) || timed.command.is_fault();
+    let kind = if commands().all(is_fault) { "fault" } else { "injected event" };
+    let mut parts = Vec::new();
+    if !steps.is_empty() {
+        parts.push(format!("the {} in {} {}", noun(faults, kind), noun(steps.len(), "step"), join_as_prose_list(&steps)));
+    }
+    if requests > 0 {
+        parts.push(pluralize(requests as u64, "request"));
+    }
+    parts.extend(settings.iter().map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
+    let mut sentences = Vec::new();
+    if faults == 0 {
+        sentences.push("It needs no fault.".to_owned());
+    }
+    if !parts.is_empty() {
+        let any = if faults + requests + settings.len() == 1 { "it" } else { "any one of these" };
+        sentences.push(format!("Necessary: {}. Without {any}, it does not happen.", parts.join("; ")));
+    }
+    let spare = step_numbers(groups, |beat| beat.fault.as_ref().is_some_and(|timed| !run.commands.contains(timed)));
+    let others = failure.fault_count().saturating_sub(faults);
+    if others > 0 {
+        let shapes = match &spare[..] {
+            [] => String::new(),
+            steps => format!(", although it then takes a different course from {} {}", noun(steps.len(), "step"), join_as_prose_list(steps)),
+        };
+        sentences.push(format!("It also happens without the run's {}{shapes}.", pluralize(others as u64, if faults == 0 { "fault" } else { "other fault" })));
+    }
+    Conditions {
+        sentence: sentences.join(" "),
+        commands: commands().map(ToString::to_string).collect(),
+        settings,
+        run: run.to_text(Some(RunPosition::end_of(minimal.harm.at)), None),
+        until: minimal.until,
+    }
+}
+
+/// Answers the narrower question of [`CounterfactualCauses`]: at which event did a pothole take effect, and which of the run's
+/// own commands are necessary?
+pub(crate) async fn counterfactual_causes(
+    run: Run,
+    harm: Harm,
+    goal: SearchGoal,
+    meter: Arc<Meter>,
+) -> CounterfactualCauses {
+    let mut causes = CounterfactualCauses { goal, broken: harm.event, mistake: None, between: None, needed: Vec::new() };
+    let mut reruns = Reruns::new(meter, harm.kind, run.end.min(harm.at + mechanism::TOLERANCE));
+    let Some(failure) = reproduce(&mut reruns, &run, &harm).await else { return causes };
+    let remedy = fix::find(&reruns, &failure.run, &failure.trace, &failure.harm).await;
+    if let Some((change, pothole)) = remedy.and_then(|it| Some((it.change, it.change.pothole?)))
+        && let Some(event) = mechanism::bisect(&reruns, &failure, change).await
+    {
+        causes.between = Some((failure.position_after_events(event.0), failure.position_after_events(event.0 + 1)));
+        let sentence = format!(
+            "{}. If the bug “{}” had been fixed by this point, this violation would not have happened",
+            Narrator::new(&failure, &[]).describe_event(event),
+            pothole.title
+        );
+        let at = failure.trace.event(event).map_or(Time::ZERO, |record| record.at);
+        causes.mistake = Some(ExplanationStep { at, event, sentence, note: None });
+    }
+    let minimal = conditions::minimize(reruns, &failure.run, &failure.harm, mechanism::TOLERANCE).await;
+    let is_needed = |timed: &TimedCommand| {
+        minimal.is_proved && !is_request(&timed.command) && [&minimal.run, &run].iter().all(|it| it.commands.contains(timed))
+    };
+    causes.needed = failure.commands().filter(|(_, timed, _)| is_needed(timed)).map(|(.., mark)| mark.event).collect();
+    causes
+}

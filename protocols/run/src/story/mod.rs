@@ -1,0 +1,260 @@
+//! Explains a failing run like a postmortem: what a client lost, what had to go wrong, which rule did the damage, and what
+//! prevents it. The window, the command line, JSON and Markdown only render the [`Story`].
+//!
+//! Every causal claim is tested by a rerun. The investigation is written as `async` code that pauses whenever it has used up
+//! its slice of events, so [`StoryBuilder::advance`] can run it between frames without a thread.
+//!
+//! | module | question |
+//! |-|-|
+//! | `harm`, `anomaly` | Which failure does the story lead with, and what is it called? |
+//! | `reruns` | Does a changed run still fail that way? |
+//! | `conditions` | Which faults, requests and settings are necessary? |
+//! | `fix` | Which setting prevents it? |
+//! | `mechanism` | Which rule did the damage, and when? |
+//! | `replay` | What did the nodes compare, hold and send at that moment? |
+//! | `effects`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
+//! | `steps`, `markdown` | How is it told? |
+
+pub mod anomaly;
+mod conditions;
+mod context;
+mod effects;
+mod fix;
+mod harm;
+mod investigation;
+mod markdown;
+mod mechanism;
+mod program;
+mod replay;
+mod reruns;
+mod steps;
+
+pub(crate) use harm::Violated;
+pub use harm::{Harm, HarmKind};
+pub(crate) use investigation::counterfactual_causes;
+pub(crate) use reruns::Task;
+
+use crate::run::Run;
+use serde::Serialize;
+use sim::ids::{ActorId, EventId};
+use sim::rules::RuleCard;
+use sim::time::{RunPosition, Time};
+
+/// The maximum number of steps in a story. Neighbouring steps are merged until they fit.
+pub const MAX_STEPS: usize = 7;
+/// The number of events that all reruns for one story may simulate.
+pub const DEFAULT_BUDGET: u64 = 4_000_000;
+
+/// The explanation of one failure.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Story {
+    /// One sentence on the harm.
+    pub headline: String,
+    /// The name of the anomaly, such as "Lost write".
+    pub anomaly: String,
+    /// The ID of the violated guarantee or invariant. An outage has none.
+    pub guarantee: Option<&'static str>,
+    /// When the harm was detected.
+    #[serde(rename = "at_ns")]
+    pub at: Time,
+    /// Whether the lab promised that this would not happen.
+    pub promised: bool,
+    /// The run that the steps describe, if the original had too many faults to follow.
+    pub smaller_run: Option<SmallerRun>,
+    /// What led to the harm, in order.
+    pub steps: Vec<Step>,
+    /// The bug, setting or fault that is responsible.
+    pub cause: String,
+    /// The rule that did the damage.
+    pub mechanism: Option<Mechanism>,
+    /// What the failure needs, if the reruns could settle it.
+    pub conditions: Option<Conditions>,
+    /// A change that prevented the failure in a rerun.
+    pub fix: Option<Fix>,
+    /// What the reruns could not settle.
+    pub unknown: Vec<String>,
+    /// The messages that the steps depend on.
+    #[serde(skip)]
+    messages: Vec<Message>,
+}
+
+/// One step of a [`Story`].
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Step {
+    /// When the step begins.
+    #[serde(rename = "at_ns")]
+    pub at: Time,
+    /// The position just after its last event.
+    #[serde(skip)]
+    pub moment: RunPosition,
+    /// Its last event.
+    #[serde(skip)]
+    pub event: EventId,
+    /// One or more sentences.
+    pub text: String,
+    /// The actors that it is about.
+    #[serde(serialize_with = "serialize_actors")]
+    pub actors: Vec<ActorId>,
+    /// The clients' values that it mentions.
+    pub values: Vec<String>,
+    /// The faults that it injects, as commands, each with its position in the run.
+    #[serde(skip)]
+    pub faults: Vec<sim::TimedCommand>,
+    /// The lines of a learner's program that decided it, each with its number.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub code: Vec<(u32, String)>,
+}
+
+/// A minimal set of faults, requests and settings that reproduces a failure.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Conditions {
+    /// Lists them for the reader.
+    pub sentence: String,
+    /// The necessary commands, in the syntax of a run file.
+    pub commands: Vec<String>,
+    /// The necessary settings, as `ID=VALUE`.
+    pub settings: Vec<String>,
+    /// A run file with only these conditions.
+    pub run: String,
+    /// How far each rerun was simulated. Nothing is claimed about later times.
+    #[serde(rename = "until_ns")]
+    pub until: Time,
+}
+
+/// The application of a rule that did the damage.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Mechanism {
+    /// The ID of the pothole that changes the rule, if one is responsible.
+    pub pothole: Option<&'static str>,
+    /// The rule's ID on the lab's card.
+    pub rule: String,
+    /// The rule's title.
+    pub title: String,
+    /// The number of the step in which it fired, from 1.
+    pub step: Option<usize>,
+    /// The rule's pseudocode as a diff: `-` marks a correct line, and `+` what the pothole does instead.
+    pub pseudocode: Vec<String>,
+}
+
+/// A setting that prevents a failure.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Fix {
+    /// The setting, as `ID=VALUE`.
+    pub set: String,
+    /// Says what happens with it.
+    pub sentence: String,
+    /// When the runs with and without it first differ.
+    #[serde(rename = "diverges_at_ns")]
+    pub diverges_at: Time,
+}
+
+/// A rerun with only the necessary faults.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct SmallerRun {
+    /// Introduces it and its harm.
+    pub sentence: String,
+    /// Its run file.
+    pub run: String,
+}
+
+/// A message in the story's sequence diagram.
+#[derive(Clone, Debug, PartialEq)]
+struct Message {
+    /// The event in which it arrived or was lost.
+    event: EventId,
+    from: ActorId,
+    to: ActorId,
+    label: String,
+    is_request: bool,
+    is_lost: bool,
+}
+
+fn serialize_actors<S: serde::Serializer>(actors: &[ActorId], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(actors.iter().map(ToString::to_string))
+}
+
+impl Story {
+    /// Investigates the failure of `run` to completion. `harm` is what [`Harm`] found at the run's end.
+    pub fn tell(run: &Run, harm: Harm) -> Self {
+        let card = RuleCard::parse(run.lab().card()).unwrap_or_default();
+        let mut builder = StoryBuilder::new(run, harm, card);
+        while !builder.advance(u64::MAX) {}
+        builder.story
+    }
+
+    /// A story that has only its first sentence.
+    fn opening(harm: &Harm) -> Self {
+        Self {
+            headline: harm.sentence.clone(),
+            anomaly: harm.name.clone(),
+            guarantee: harm.guarantee(),
+            at: harm.at,
+            promised: harm.promised.not_offered_reason().is_none(),
+            ..Self::default()
+        }
+    }
+
+    /// The paragraphs that follow the steps: the cause, the necessary conditions, the fix and what is still unknown.
+    pub fn conclusions(&self) -> impl Iterator<Item = &str> {
+        let conditions = self.conditions.as_ref().map(|conditions| &conditions.sentence);
+        let fix = self.fix.as_ref().map(|fix| &fix.sentence);
+        let all = [Some(&self.cause), conditions, fix].into_iter().flatten().chain(&self.unknown);
+        all.map(String::as_str).filter(|text| !text.is_empty())
+    }
+}
+
+/// Builds a [`Story`] incrementally. The headline is there from the start.
+pub struct StoryBuilder {
+    run: Run,
+    harm: Harm,
+    story: Story,
+    task: Task<Story>,
+}
+
+impl StoryBuilder {
+    /// Prepares to investigate `harm`, which happened in `run`. `card` is the lab's rule card.
+    pub fn new(run: &Run, harm: Harm, card: RuleCard) -> Self {
+        // An anomaly that the settings allow is routine in some labs, and must not hold up their verdicts.
+        let budget = if harm.is_failure() { DEFAULT_BUDGET } else { DEFAULT_BUDGET / 8 };
+        Self::with_budget(run, harm, card, budget)
+    }
+
+    /// Like [`StoryBuilder::new`], with another limit on the events that the reruns may simulate.
+    pub fn with_budget(run: &Run, harm: Harm, card: RuleCard, budget: u64) -> Self {
+        let task = Task::new(run, budget, |meter| investigation::investigate(run.clone(), harm.clone(), card, meter));
+        Self { run: run.clone(), story: Story::opening(&harm), harm, task }
+    }
+
+    /// Simulates about `events` events of reruns. Returns true once the story is complete.
+    pub fn advance(&mut self, events: u64) -> bool {
+        if let Some(story) = self.task.advance(events) {
+            self.story = story;
+        }
+        self.is_done()
+    }
+
+    /// Whether the story is complete.
+    pub fn is_done(&self) -> bool {
+        self.task.is_done()
+    }
+
+    /// The story so far.
+    pub fn story(&self) -> &Story {
+        &self.story
+    }
+
+    /// The run that failed.
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
+    /// The failure that is being explained.
+    pub fn harm(&self) -> &Harm {
+        &self.harm
+    }
+
+    /// The number of events that the reruns have simulated.
+    pub fn events_used(&self) -> u64 {
+        self.task.events_used()
+    }
+}

@@ -1,0 +1,63 @@
+//! Replays a run to read what the trace does not record: the rules that fired, the nodes' states and the contents of messages.
+
+use super::reruns::Meter;
+use crate::run::Run;
+use sim::ids::{EventId, MessageId};
+use sim::lab::{Running, StopReason};
+use sim::rules::RuleFiring;
+use sim::time::{RunPosition, Time};
+use sim::trace::{Trace, TraceRecorder};
+use sim::view::InFlightMessageView;
+
+/// Rules are collected for at most this many events, because each firing is formatted as text.
+pub(super) const MAX_EXPLAINED_EVENTS: u64 = 40_000;
+/// An event whose rules are collected counts as this many ordinary ones.
+const EXPLAINED_EVENT_COST: u64 = 3;
+
+/// A simulation that can only move forwards.
+pub(super) struct Replay<'a> {
+    pub simulation: Box<dyn Running>,
+    meter: &'a Meter,
+    end: RunPosition,
+}
+
+impl<'a> Replay<'a> {
+    pub fn new(run: &Run, meter: &'a Meter) -> Self {
+        Self { simulation: run.lab().start(run.simulator_setup()), meter, end: RunPosition::end_of(run.end) }
+    }
+
+    /// Advances to just before `event`, or as close as it can get: a command and the events that it triggers are one step.
+    pub async fn skip_to(&mut self, event: EventId) {
+        while self.simulation.events() < event {
+            let count = (event.0 - self.simulation.events().0).min(self.meter.chunk());
+            let stop = self.simulation.advance(self.end, count, &mut TraceRecorder::discarding());
+            self.meter.charge(count).await;
+            if stop != StopReason::EventLimitReached {
+                break;
+            }
+        }
+    }
+
+    /// Advances to just before `event`, but not past `until`, and returns the rules that fire on the way.
+    pub async fn rules_up_to(&mut self, event: EventId, until: Time) -> Vec<RuleFiring> {
+        let (until, mut firings) = (self.end.min(RunPosition::end_of(until)), Vec::new());
+        while self.simulation.events() < event {
+            let before = self.simulation.events();
+            let count = (event.0 - before.0).min(self.meter.chunk() / EXPLAINED_EVENT_COST);
+            firings.extend(self.simulation.advance_collecting_rules(until, count));
+            self.meter.charge(count * EXPLAINED_EVENT_COST).await;
+            if self.simulation.events() == before {
+                break;
+            }
+        }
+        firings
+    }
+
+    /// Advances to just before a message arrives or is lost, and returns it. A message that is lost as it is sent is never in
+    /// flight, so it is not found.
+    pub async fn message(&mut self, trace: &Trace, id: MessageId) -> Option<InFlightMessageView> {
+        self.skip_to(trace.story.arrow(id)?.end_event).await;
+        self.meter.charge(EXPLAINED_EVENT_COST * 10).await;
+        self.simulation.view().flights.into_iter().find(|flight| flight.id == id)
+    }
+}

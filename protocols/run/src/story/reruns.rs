@@ -1,0 +1,188 @@
+//! Simulates changed runs within a budget, and tells whether each still fails in the same way.
+
+use super::harm::{Harm, HarmKind, Violated};
+use crate::report::RunExecution;
+use crate::run::Run;
+use sim::time::Time;
+use sim::trace::Trace;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::task::{Context, Poll, Waker};
+
+/// The number of events that a rerun simulates before it may pause.
+const EVENTS_PER_CHUNK: u64 = 1_000;
+/// An external program's event counts as this many ordinary ones.
+const EXTERNAL_EVENT_COST: u64 = 100;
+/// This many steps of a checker count as one event.
+const CHECKER_STEPS_PER_EVENT: u64 = 20;
+/// The checkers give up on a rerun after this many chunks.
+const MAX_CHECKER_CHUNKS: u64 = 100;
+
+/// An investigation that runs in slices.
+pub(crate) struct Task<T> {
+    meter: Arc<Meter>,
+    future: Option<Pin<Box<dyn Future<Output = T> + Send>>>,
+}
+
+impl<T> Task<T> {
+    /// Prepares an investigation of `run` whose reruns may simulate `budget` events.
+    pub fn new<F: Future<Output = T> + Send + 'static>(run: &Run, budget: u64, start: impl FnOnce(Arc<Meter>) -> F) -> Self {
+        let event_cost = if run.has_external_program() { EXTERNAL_EVENT_COST } else { 1 };
+        let meter = Arc::new(Meter { budget, event_cost, used: AtomicU64::new(0), slice_end: AtomicU64::new(0) });
+        Self { future: Some(Box::pin(start(meter.clone()))), meter }
+    }
+
+    /// Works for about `events` events. Returns the result once, when it is ready.
+    pub fn advance(&mut self, events: u64) -> Option<T> {
+        self.meter.slice_end.store(self.meter.used().saturating_add(events), Relaxed);
+        let Poll::Ready(result) = self.future.as_mut()?.as_mut().poll(&mut Context::from_waker(Waker::noop())) else {
+            return None;
+        };
+        self.future = None;
+        Some(result)
+    }
+
+    pub fn is_done(&self) -> bool {
+        self.future.is_none()
+    }
+
+    pub fn events_used(&self) -> u64 {
+        self.meter.used()
+    }
+}
+
+/// Counts the work of an investigation, and pauses it at the end of each slice.
+pub(crate) struct Meter {
+    budget: u64,
+    event_cost: u64,
+    used: AtomicU64,
+    slice_end: AtomicU64,
+}
+
+impl Meter {
+    pub fn used(&self) -> u64 {
+        self.used.load(Relaxed)
+    }
+
+    /// The number of the run's own events to simulate between calls of [`Meter::charge`].
+    pub fn chunk(&self) -> u64 {
+        EVENTS_PER_CHUNK / self.event_cost
+    }
+
+    /// Accounts for `events` of the run's own events, and waits for the next slice if this one is over.
+    pub async fn charge(&self, events: u64) {
+        self.used.fetch_add(events.max(1) * self.event_cost, Relaxed);
+        let is_paused = || self.used() >= self.slice_end.load(Relaxed);
+        std::future::poll_fn(|_| if is_paused() { Poll::Pending } else { Poll::Ready(()) }).await;
+    }
+}
+
+/// A finished rerun.
+pub(crate) struct Rerun {
+    pub trace: Trace,
+    /// The harm under investigation, if it happened again.
+    pub harm: Option<Harm>,
+    /// All violations. Guarantees are checked only if the rerun was thorough or the harm is one.
+    pub violations: Vec<Violated>,
+}
+
+/// Reruns variations of one failure.
+#[derive(Clone)]
+pub(crate) struct Reruns {
+    pub meter: Arc<Meter>,
+    pub kind: HarmKind,
+    /// How far each rerun goes. A failure up to this time counts as the same one, merely delayed.
+    pub until: Time,
+    /// The reruns stop once the meter has reached this value.
+    pub limit: u64,
+    /// Settings that make a rerun faster without changing it.
+    pub speedups: &'static [&'static str],
+}
+
+impl Reruns {
+    pub fn new(meter: Arc<Meter>, kind: HarmKind, until: Time) -> Self {
+        Self { limit: meter.budget, meter, kind, until, speedups: &[] }
+    }
+
+    /// The same reruns, limited to this percentage of the budget that is left.
+    pub fn share(&self, percent: u64) -> Self {
+        let used = self.meter.used();
+        Self { limit: used + self.limit.saturating_sub(used) / 100 * percent, ..self.clone() }
+    }
+
+    pub fn is_exhausted(&self) -> bool {
+        self.meter.used() >= self.limit
+    }
+
+    /// Returns `run` with the speedups applied.
+    pub fn quickened(&self, run: &Run) -> Run {
+        let mut run = run.clone();
+        self.speedups.iter().for_each(|set| drop(run.parameters.assign(set)));
+        run
+    }
+
+    /// Reruns just far enough to tell whether the harm happens. Returns `None` if that could not be decided.
+    pub async fn test(&self, run: &Run) -> Option<Rerun> {
+        self.simulate(run, false).await
+    }
+
+    /// Reruns to the end, and checks every guarantee.
+    pub async fn examine(&self, run: &Run) -> Option<Rerun> {
+        self.simulate(run, true).await
+    }
+
+    async fn simulate(&self, run: &Run, is_thorough: bool) -> Option<Rerun> {
+        let invariant = match self.kind {
+            HarmKind::Violation(id) if id.parse::<check::names::Guarantee>().is_err() => {
+                run.lab().invariants().iter().position(|invariant| invariant.name == id)
+            }
+            _ => None,
+        };
+        let mut execution = RunExecution::new(&self.quickened(run));
+        execution.stop_at(self.until);
+        loop {
+            let before = execution.event_count().0;
+            if self.is_exhausted() {
+                return None;
+            }
+            let has_ended = execution.poll_run_ended(self.meter.chunk());
+            // A chunk of expensive events has fewer of them, but takes as long.
+            let cost = if has_ended { execution.event_count().0 - before + 50 } else { self.meter.chunk() };
+            self.meter.charge(cost).await;
+            let has_failed = execution.trace().violations.iter().any(|it| Some(it.invariant) == invariant);
+            if has_ended || has_failed && !is_thorough {
+                break;
+            }
+        }
+        if is_thorough || invariant.is_none() && matches!(self.kind, HarmKind::Violation(_)) {
+            let steps = EVENTS_PER_CHUNK * CHECKER_STEPS_PER_EVENT;
+            for _ in 0..MAX_CHECKER_CHUNKS {
+                // Only a thorough rerun needs the smallest proof.
+                if if is_thorough { execution.poll_checkers_done(steps) } else { execution.poll_verdicts_done(steps) } {
+                    break;
+                }
+                self.meter.charge(self.meter.chunk()).await;
+            }
+        }
+        self.judge(run, execution)
+    }
+
+    fn judge(&self, run: &Run, execution: RunExecution) -> Option<Rerun> {
+        let (statuses, trace) = (execution.guarantee_statuses(), execution.trace());
+        let violations = Violated::all(run, trace, &statuses, execution.event_count());
+        let now = self.until.min(run.end);
+        let harm = match self.kind {
+            HarmKind::Violation(id) => {
+                violations.iter().find(|it| it.id == id).map(|it| Harm::of_violation(run, trace, it, &violations))
+            }
+            HarmKind::Outage(_) => Harm::outage(trace, now),
+            HarmKind::Churn => Harm::churn(run, trace, now),
+        };
+        let is_undecided = |status: &crate::guarantee_status::GuaranteeStatus| {
+            self.kind == HarmKind::Violation(status.guarantee) && status.holds.is_none() && status.is_offered()
+        };
+        let is_settled = harm.is_some() || execution.stop_reason().is_none() && !statuses.iter().any(is_undecided);
+        is_settled.then(|| Rerun { trace: execution.into_trace(), harm, violations })
+    }
+}

@@ -1,0 +1,321 @@
+//! Words the events that a story needs, and groups them into at most [`MAX_STEPS`] steps.
+
+use super::conditions::is_request;
+use super::fix::Remedy;
+use super::harm::{Harm, mentions, written_text};
+use super::investigation::Failure;
+use super::mechanism::Misfire;
+use super::{MAX_STEPS, Message, Step};
+use crate::explanation::{TraceExplainer, describe_outcome};
+use crate::history::find_operation;
+use crate::run::Run;
+use sim::command::TimedCommand;
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::kit::capitalized;
+use sim::roster::Roster;
+use sim::rules::RuleFiring;
+use sim::time::Time;
+use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::{EventKind, FactRecord};
+
+/// The maximum number of the proof's operations that get a beat of their own.
+const MAX_WITNESSES: usize = 4;
+
+/// Why a [`Beat`] is in the story. Of two beats at one event, the first in this order is told first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Purpose {
+    /// A fault or another command.
+    Fault,
+    /// The rule that did the damage.
+    Misfire,
+    /// An event that connects other beats.
+    Link,
+    /// A client's request or its outcome.
+    Request,
+    /// A violation, or the event at which it was detected.
+    Evidence,
+}
+
+/// One event of the story. A step has one or more beats.
+#[derive(Clone, Debug)]
+pub(super) struct Beat {
+    pub event: EventId,
+    pub purpose: Purpose,
+    pub sentences: Vec<String>,
+    pub fault: Option<TimedCommand>,
+    /// The messages that it mentions, other than the one that its event delivers.
+    pub messages: Vec<MessageId>,
+    pub code: Vec<(u32, String)>,
+}
+
+impl Beat {
+    pub fn new(event: EventId, purpose: Purpose, sentence: String) -> Self {
+        Self { event, purpose, sentences: vec![sentence], fault: None, messages: Vec::new(), code: Vec::new() }
+    }
+}
+
+/// Describes the events of one failing run.
+pub(super) struct Narrator<'a> {
+    pub failure: &'a Failure,
+    /// The operations that show the harm.
+    pub witnesses: Vec<&'a OperationRecord>,
+    /// The words that those operations wrote or read.
+    pub values: Vec<String>,
+    firings: &'a [RuleFiring],
+    roster: Roster,
+}
+
+/// The event in which an operation ended or, if it never did, began.
+fn last_event(operation: &OperationRecord) -> EventId {
+    operation.completed_by.unwrap_or(operation.invoked_by)
+}
+
+/// The share of the words of `text` that `other` also has, in percent. Short words do not count, unless they have a digit.
+pub(super) fn overlap(text: &str, other: &str) -> usize {
+    let words = || {
+        let all = text.split(|letter: char| !letter.is_alphanumeric());
+        all.filter(|word| word.len() > 3 || word.contains(|letter: char| letter.is_ascii_digit()))
+    };
+    let stem = |word: &str| word.chars().take(4).collect::<String>();
+    let is_shared = |word: &&str| if word.len() > 3 { other.contains(&stem(word)) } else { mentions(other, word) };
+    words().filter(is_shared).count() * 100 / words().count().max(1)
+}
+
+/// Turns a clause into a sentence that names each actor's kind and has no more than three decimals in a number.
+pub(super) fn polish(roster: &Roster, clause: &str) -> String {
+    let shorten = |word: &str| match word.split_once('.') {
+        Some((whole, part)) if part.len() > 3 && word.parse::<f64>().is_ok() => format!("{whole}.{}", &part[..3]),
+        _ => word.to_owned(),
+    };
+    let words: Vec<String> = clause.trim_end_matches('.').split(' ').map(shorten).collect();
+    capitalized(&roster.label_ids_with_actor_kinds(&words.join(" "))) + "."
+}
+
+impl<'a> Narrator<'a> {
+    pub fn new(failure: &'a Failure, firings: &'a [RuleFiring]) -> Self {
+        let Failure { run, trace, harm, .. } = failure;
+        let mut witnesses: Vec<_> = harm.witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
+        witnesses.sort_by_key(|operation| last_event(operation));
+        witnesses.drain(..witnesses.len().saturating_sub(MAX_WITNESSES));
+        let is_word = |value: &String| value.contains(char::is_alphabetic);
+        let values = witnesses.iter().filter_map(|operation| written_text(operation)).filter(is_word).collect();
+        Self { failure, witnesses, values, firings, roster: run.lab().cast(&run.parameters) }
+    }
+
+    pub fn time_of(&self, event: EventId) -> Time {
+        self.failure.trace.event(event).map_or(Time::ZERO, |record| record.at)
+    }
+
+    pub fn mentions_value(&self, text: &str) -> bool {
+        self.values.iter().any(|value| mentions(text, value))
+    }
+
+    /// The rules that fired in `event`.
+    pub fn rules_in(&self, event: EventId) -> &'a [RuleFiring] {
+        let from = self.firings.partition_point(|firing| firing.event < event);
+        &self.firings[from..self.firings.partition_point(|firing| firing.event <= event)]
+    }
+
+    /// Describes an event by its most significant fact, or else by its kind.
+    pub fn describe_event(&self, event: EventId) -> String {
+        let trace = &self.failure.trace;
+        trace.event(event).map_or_else(String::new, |record| TraceExplainer::new(trace).describe_event(event, record))
+    }
+
+    /// Describes a fact. If a rule says the same with its reason, returns the rule's words instead.
+    pub fn describe_fact(&self, fact: &FactRecord<'_>) -> String {
+        let sentence = fact.sentence.to_string();
+        let rules = self.rules_in(fact.event).iter().map(|it| format!("{} {}", it.actor, it.explanation));
+        let same = rules.filter(|rule| overlap(&sentence, rule) >= 60 && rule.len() > sentence.len());
+        same.max_by_key(|rule| overlap(&sentence, rule)).unwrap_or(sentence)
+    }
+
+    /// The event in which the response to `operation` was decided, which may be before a disk sync held it back.
+    pub fn response_event(&self, operation: &OperationRecord) -> Option<EventId> {
+        let trace = &self.failure.trace;
+        let delivery = trace.event(operation.completed_by?)?;
+        let sent = Some(delivery.trigger).filter(|_| matches!(delivery.kind, EventKind::Deliver(_)))?;
+        let sync = trace.event(sent).filter(|it| it.kind == EventKind::DiskSynced && self.rules_in(sent).is_empty());
+        Some(sync.map_or(sent, |sync| sync.trigger))
+    }
+
+    /// Tells how an operation ended or, if that was after `until`, that it began.
+    fn request_beat(&self, operation: &OperationRecord, until: EventId) -> Beat {
+        let trace = &self.failure.trace;
+        let has_response = operation.outcome != OperationOutcome::Unknown;
+        let Some(event) = operation.completed_by.filter(|event| *event <= until && has_response) else {
+            let sentence = format!("{} sends the request “{}”", operation.client, operation.label);
+            return Beat::new(operation.invoked_by, Purpose::Request, sentence);
+        };
+        let own = trace.facts.iter_for_event(event).find(|fact| fact.matters && fact.actor == operation.client);
+        let sentence = own.map_or_else(|| describe_outcome(operation, trace.names()), |it| it.sentence.to_string());
+        Beat::new(event, Purpose::Request, sentence)
+    }
+
+    /// The beats that every story has, apart from its faults: the misfire, the requests, and the violations.
+    pub fn essential_beats(&self, minimal: &Run, misfire: &Misfire, remedy: Option<&Remedy>) -> Vec<Beat> {
+        let Failure { run, trace, harm, violations, .. } = self.failure;
+        let mut beats = Vec::new();
+        if let Some(firing) = &misfire.firing {
+            let mut beat = Beat::new(firing.event, Purpose::Misfire, format!("{} {}", firing.actor, firing.explanation));
+            beat.sentences.extend(self.significant_facts(firing.event).take(2));
+            beats.push(beat);
+        }
+        let is_program = run.parameters.code().is_some();
+        for operation in &self.witnesses {
+            let mut beat = self.request_beat(operation, harm.event);
+            let decided = self.response_event(operation).filter(|event| *event < beat.event && !is_program);
+            let rule = decided.filter(|event| beats.iter().all(|it| it.event != *event)).and_then(|it| self.rules_in(it).last());
+            beat.sentences.splice(..0, rule.map(|rule| format!("{} {}", rule.actor, rule.explanation)));
+            beats.push(beat);
+        }
+        for (_, timed, mark) in self.failure.commands().filter(|(_, it, _)| is_request(&it.command)) {
+            let first = trace.story.operations.partition_point(|operation| operation.invoked_by < mark.event);
+            let client = mark.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
+            let operation = trace.story.operations[first..].iter().find(|it| Some(it.client) == client && it.invoked == mark.at);
+            if minimal.commands.contains(timed) && operation.is_none_or(|it| !harm.witnesses.contains(&it.id)) {
+                let request = || Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command));
+                beats.push(operation.map_or_else(request, |operation| self.request_beat(operation, harm.event)));
+            }
+        }
+
+        // Other violations belong to this story only if the same fix prevents them.
+        let is_related = |id| remedy.is_some_and(|it| it.rerun.violations.iter().all(|other| other.id != id));
+        let others = || violations.iter().filter(|it| Some(it.id) != harm.guarantee() && is_related(it.id));
+        let internal = others().filter(|it| it.violation.operations.is_empty() && it.violation.event < harm.event);
+        if let Some(first) = internal.min_by_key(|it| it.violation.event) {
+            let anomaly = crate::guarantees::describe_guarantee(run.lab(), first.id).title;
+            let sentence = format!("{}, which violates “{anomaly}”", first.violation.sentence);
+            beats.push(Beat::new(first.violation.event, Purpose::Evidence, sentence));
+        }
+        let has_proof = violations.iter().any(|it| Some(it.id) == harm.guarantee() && !it.violation.operations.is_empty());
+        if harm.guarantee().is_some() && !has_proof {
+            beats.extend(self.detection_beat(harm));
+            let seen = others().filter(|it| !it.violation.operations.is_empty() && it.violation.event > harm.event);
+            beats.extend(seen.min_by_key(|it| it.violation.event).map(|it| {
+                let last = it.violation.operations.iter().filter_map(|id| find_operation(trace, *id));
+                match last.max_by_key(|operation| last_event(operation)).filter(|_| it.id != "progress") {
+                    Some(operation) => self.request_beat(operation, it.violation.event),
+                    None => {
+                        let sentence = Harm::of_violation(run, trace, it, violations).sentence;
+                        Beat::new(it.violation.event, Purpose::Evidence, sentence)
+                    }
+                }
+            }));
+        }
+        beats
+    }
+
+    fn significant_facts(&self, event: EventId) -> impl Iterator<Item = String> {
+        let facts = self.failure.trace.facts.iter_for_event(event);
+        facts.filter(|fact| fact.matters).map(|fact| self.describe_fact(&fact))
+    }
+
+    /// Tells the event at which an invariant failed, without repeating the headline.
+    fn detection_beat(&self, harm: &Harm) -> Option<Beat> {
+        let mut sentences: Vec<String> = self.significant_facts(harm.event).take(2).collect();
+        if sentences.is_empty() {
+            let fact = self.failure.trace.facts.iter_for_event(harm.event).next();
+            let rule = self.rules_in(harm.event).last().map(|rule| format!("{} {}", rule.actor, rule.explanation));
+            sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule));
+        }
+        if harm.lost_value.is_some() {
+            sentences.push(harm.evidence.clone());
+        }
+        let beat = Beat::new(harm.event, Purpose::Evidence, String::new());
+        (!sentences.is_empty()).then_some(Beat { sentences, ..beat })
+    }
+
+    /// Puts the beats in order, and merges the closest neighbours until they fit into [`MAX_STEPS`] steps.
+    pub fn group(&self, mut beats: Vec<Beat>) -> Vec<Vec<Beat>> {
+        beats.sort_by_key(|beat| (beat.event, beat.purpose));
+        let mut groups: Vec<Vec<Beat>> = beats.into_iter().map(|beat| vec![beat]).collect();
+        let cost = |pair: &[Vec<Beat>]| {
+            let (left, right) = (&pair[0][pair[0].len() - 1], &pair[1][0]);
+            let gap = self.time_of(right.event).since(self.time_of(left.event)).0;
+            let is_alike = left.purpose == right.purpose;
+            let length: usize = pair.iter().flatten().map(|beat| beat.sentences.len()).sum();
+            match left.event == right.event || gap == 0 && is_alike {
+                true => 0,
+                false => (1 + gap.isqrt()).saturating_mul((length * length) as u64 * if is_alike { 1 } else { 2 }),
+            }
+        };
+        while let Some((cost, index)) = groups.windows(2).map(cost).zip(0..).min()
+            && (cost == 0 || groups.len() > MAX_STEPS)
+        {
+            let next = groups.remove(index + 1);
+            groups[index].extend(next);
+        }
+        groups
+    }
+
+    /// Words a group of beats, which must not be empty.
+    pub fn step(&self, group: &[Beat]) -> Step {
+        let (first, last) = (group[0].event, group[group.len() - 1].event);
+        let mut sentences: Vec<String> = Vec::new();
+        for beat in group {
+            for sentence in &beat.sentences {
+                let is_said = |earlier: &String| beat.fault.is_none() && overlap(sentence, earlier) >= 85;
+                if !sentences.iter().any(is_said) {
+                    sentences.push(capitalized(sentence.trim_end_matches('.')));
+                }
+            }
+        }
+        let text = polish(&self.roster, &sentences.join(". "));
+        let mut actors: Vec<ActorId> = Vec::new();
+        for actor in text.split(|letter: char| !letter.is_alphanumeric()).filter_map(|word| word.parse().ok()) {
+            if !actors.contains(&actor) && self.failure.trace.story.lane(actor).is_some() {
+                actors.push(actor);
+            }
+        }
+        Step {
+            at: self.time_of(first),
+            moment: self.failure.position_after_events(last.0 + 1),
+            event: last,
+            actors,
+            values: self.values.iter().filter(|value| mentions(&text, value)).cloned().collect(),
+            text,
+            faults: group.iter().filter_map(|beat| beat.fault.clone()).collect(),
+            code: group.iter().flat_map(|beat| beat.code.clone()).collect(),
+        }
+    }
+
+    /// The messages that the beats depend on: those that they mention or that triggered them, and the witnesses' requests.
+    pub fn messages_of(&self, beats: &[Beat]) -> Vec<Message> {
+        let trace = &self.failure.trace;
+        let delivered = |event: EventId| match trace.event(event)?.kind {
+            EventKind::Deliver(id) => Some(id),
+            _ => None,
+        };
+        let request_of = |operation: &OperationRecord| {
+            let first = trace.story.arrows.partition_point(|arrow| arrow.sent < operation.invoked);
+            let sent = trace.story.arrows.range(first..).take_while(|arrow| arrow.sent_by <= last_event(operation));
+            let answered = |to| operation.answered_by.is_none_or(|node| node == to);
+            let mut own = (first as u64..).zip(sent).filter(|(_, it)| it.from == operation.client && answered(it.to));
+            own.next().map(|(id, _)| MessageId(id))
+        };
+        let mut ids: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();
+        ids.extend(beats.iter().filter_map(|beat| delivered(beat.event)));
+        ids.extend(self.witnesses.iter().filter_map(|operation| request_of(operation)));
+        ids.sort_unstable();
+        ids.dedup();
+        let explainer = TraceExplainer::new(trace);
+        let message = |id: MessageId| {
+            let arrow = trace.story.arrow(id)?;
+            let witness = self.witnesses.iter().find(|it| request_of(it) == Some(id));
+            let answered = self.witnesses.iter().find(|it| it.completed_by == Some(arrow.end_event));
+            let label = witness.map(|it| it.label.to_string()).or(answered.map(|it| it.result_label()));
+            Some(Message {
+                event: arrow.end_event,
+                from: arrow.from,
+                to: arrow.to,
+                label: label.unwrap_or_else(|| explainer.message_type_title(&arrow).into_owned()),
+                is_request: arrow.asks,
+                is_lost: arrow.end.is_lost(),
+            })
+        };
+        let mut messages: Vec<Message> = ids.into_iter().filter_map(message).collect();
+        messages.sort_by_key(|message| message.event);
+        messages
+    }
+}
