@@ -146,11 +146,13 @@ pub(super) fn write_output_files(
     if let Some(path) = &output_options.history {
         history::write_history_file(run, execution.trace(), path, out)?;
     }
-    let (stories, others): (Vec<_>, Vec<_>) = output_options.export.iter().partition(|path| is_markdown(path));
+    let (stories, others): (Vec<_>, Vec<_>) =
+        output_options.export.iter().partition(|path| is_markdown(path));
     others.into_iter().try_for_each(|path| export_run(run, execution, output_options, path))?;
     for path in stories {
         let story = story.cloned().or_else(|| story::investigate(run, execution, out));
-        let page = story.map_or_else(|| "Nothing went wrong in this run.\n".to_owned(), |story| story.to_markdown(run));
+        let page = story
+            .map_or_else(|| "Nothing went wrong in this run.\n".to_owned(), |story| story.to_markdown(run));
         atomic_write::write_atomically(path, page.into_bytes())?;
     }
     Ok(())
@@ -210,7 +212,13 @@ pub(super) fn write_outputs_and_report(
         out.print_json(&DocumentWithStory { document: &document, story: story.as_ref() })?;
     } else {
         let coverage = output_options.coverage;
-        out.print_line(&text::format_report(run, execution, (&document, story.as_ref()), page_url, coverage))?;
+        out.print_line(&text::format_report(
+            run,
+            execution,
+            (&document, story.as_ref()),
+            page_url,
+            coverage,
+        ))?;
     }
     Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
 }

@@ -1,8 +1,8 @@
 //! Prints a failure's [`Story`] in the terminal.
 
+use ::run::Run;
 use ::run::report::RunExecution;
 use ::run::story::Story;
-use ::run::Run;
 
 use super::terminal::Console;
 
@@ -25,7 +25,11 @@ pub(super) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
     }
     lines.extend(story.steps.first().map(|_| String::new()));
     for (number, step) in (1..).zip(&story.steps) {
-        lines.extend(wrap(&format!("  {number}. {:>9}  ", step.at.to_string()), &step.text));
+        let mut prefix = format!("  {number}. {:>9}  ", step.at.to_string());
+        for line in step.text.lines() {
+            lines.extend(wrap(&prefix, line));
+            prefix = " ".repeat(prefix.len());
+        }
         lines.extend(step.code.iter().map(|(line, text)| format!("{line:>20} | {text}")));
     }
     lines.push(String::new());

@@ -235,7 +235,12 @@ fn potholes_to_enable_table(base_run: &Run, goal: SearchGoal) -> Table {
 
 /// Returns the lines of text that report a failing run after it has been minimised: its story, its commands, and
 /// how to replay it.
-fn format_failure(run: &Run, violation: &FoundViolation, story: Option<&Story>, shrink_stats: ShrinkStats) -> Vec<String> {
+fn format_failure(
+    run: &Run,
+    violation: &FoundViolation,
+    story: Option<&Story>,
+    shrink_stats: ShrinkStats,
+) -> Vec<String> {
     let (lab, names) = (run.lab(), run.lab().names());
     let id = violation.goal.guarantee_id(lab);
     let verdict = match story {

@@ -139,9 +139,11 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
     let claimed = promises.iter().map(|status| {
         let mut name = guarantees::describe_guarantee(playback.lab(), status.guarantee);
         let proof = status.broken.as_ref().map_or(&[][..], |breach| &breach.operations);
-        if let Some(anomaly) =
-            run::story::anomaly::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
-        {
+        if let Some(anomaly) = run::story::anomaly::anomaly_name_override(
+            status.guarantee,
+            &playback.timeline().operations,
+            proof,
+        ) {
             name.violation_name = anomaly.into();
         } else if let Some(anomaly) =
             status.broken.as_ref().and_then(|it| guarantees::basic_anomaly(&it.sentence))

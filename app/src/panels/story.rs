@@ -27,8 +27,12 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     for (index, step) in story.steps.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
         let names = state.lab().names();
-        let commands = step.faults.iter().map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
-        if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked() {
+        let commands = step
+            .faults
+            .iter()
+            .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
+        if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
+        {
             actions.extend(story.smaller_run.as_ref().map(|smaller| UiAction::OpenText(smaller.run.clone())));
             actions.push(UiAction::Seek(step.moment));
         }
@@ -59,7 +63,8 @@ pub(super) fn show_buttons(ui: &mut Ui, state: &State, builder: &StoryBuilder, a
     if let Some(fix) = story.fix.as_ref().filter(|fix| state.beside.is_none() && changes_run(&fix.set))
         && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
     {
-        actions.push(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set.clone()))));
+        actions
+            .push(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set.clone()))));
         actions.push(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
     }
     if builder.is_done() && Button::secondary("Copy as Markdown").full_width().show(ui).clicked() {

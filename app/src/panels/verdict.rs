@@ -81,10 +81,7 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
             let status =
                 state.playback.guarantee_statuses().iter().find(|status| status.guarantee == guarantee_id)?;
             let breach = status.broken.as_ref()?;
-            Some(ViolationDetails {
-                violating_event: breach.event,
-                description: breach.sentence.clone(),
-            })
+            Some(ViolationDetails { violating_event: breach.event, description: breach.sentence.clone() })
         }
         HeadlineSubject::Invariant(guarantee_id) => {
             let standings = state.playback.invariant_statuses();

@@ -86,7 +86,9 @@ impl VerdictHeadline {
         }
         match (violation, playback.harm()) {
             (Some((_, allowed)), _) => allowed,
-            (None, Some(harm)) => Self::new(Verdict::Undecided, &harm.name, "", HeadlineSubject::Unavailability),
+            (None, Some(harm)) => {
+                Self::new(Verdict::Undecided, &harm.name, "", HeadlineSubject::Unavailability)
+            }
             (None, None) => headline_without_violation(playback),
         }
     }
@@ -104,7 +106,9 @@ impl VerdictHeadline {
         };
         let (verdict, qualifier) = match harm.promised {
             // A guarantee that only applies later is reported like any other.
-            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => (Verdict::Violated, ""),
+            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
+                (Verdict::Violated, "")
+            }
             GuaranteeOfferStatus::Outside(_) => (Verdict::NotGuaranteed, " (outside the fault model)"),
             GuaranteeOfferStatus::No(_) => (Verdict::NotGuaranteed, " (allowed by these settings)"),
         };

@@ -59,11 +59,16 @@ impl RunSummary {
     fn fill_from(&mut self, lab: &dyn Lab, story: &Story) {
         let steps = || story.steps.iter().filter(|_| story.smaller_run.is_none());
         self.chapters = steps()
-            .map(|step| SummaryStep { moment: step.moment, told: step.text.clone(), by_hand: !step.faults.is_empty() })
+            .map(|step| SummaryStep {
+                moment: step.moment,
+                told: step.text.clone(),
+                by_hand: !step.faults.is_empty(),
+            })
             .collect();
         let faults = steps().flat_map(|step| step.faults.iter().map(|timed| (step.moment, timed)));
-        self.faults =
-            faults.map(|(moment, it)| (moment, it.clone(), lab.names().format_with_aliases(&it.command))).collect();
+        self.faults = faults
+            .map(|(moment, it)| (moment, it.clone(), lab.names().format_with_aliases(&it.command)))
+            .collect();
         self.because = story.conclusions().map(str::to_owned).collect();
         self.without = story.fix.as_ref().map(|fix| fix.set.clone());
         if let Some((from, to)) = &mut self.timeline_auto_fit_target.range {
@@ -209,18 +214,23 @@ impl RunSummaryState {
             && changed_run.parameters.assign(without).is_ok()
             && changed_run != self.summarized_run
         {
-            let is_bug = changed_run.lab().potholes().iter().any(|it| without.split('=').next() == Some(it.id));
+            let is_bug =
+                changed_run.lab().potholes().iter().any(|it| without.split('=').next() == Some(it.id));
             let set = changed_run.lab().names().format_setting_with_aliases(without);
             alternatives.push(WhatIfAlternative {
                 words: if is_bug { "Fix the bug".to_owned() } else { format!("Set {set}") },
                 changed_run,
-                playback_start: summary.chapters.first().map_or(RunPosition::START, |it| summary.position_before(it)),
+                playback_start: summary
+                    .chapters
+                    .first()
+                    .map_or(RunPosition::START, |it| summary.position_before(it)),
             });
         }
         for (number, step) in (1..).zip(&summary.chapters) {
             let mut changed_run = self.summarized_run.clone();
             for timed in &mut changed_run.commands {
-                timed.disabled |= summary.faults.iter().any(|(moment, fault, _)| *moment == step.moment && fault == timed);
+                timed.disabled |=
+                    summary.faults.iter().any(|(moment, fault, _)| *moment == step.moment && fault == timed);
             }
             if changed_run != self.summarized_run {
                 let (words, playback_start) = (format!("Skip step {number}"), summary.position_before(step));
@@ -265,7 +275,11 @@ impl RunSummaryState {
                 let event = harm.guarantee().map(|_| harm.event);
                 let timeline_auto_fit_target =
                     super::focus::auto_fit_target_for_violation(replay, harm.at, event, &harm.witnesses);
-                RunSummary { sentence: harm.sentence.clone(), timeline_auto_fit_target, ..RunSummary::default() }
+                RunSummary {
+                    sentence: harm.sentence.clone(),
+                    timeline_auto_fit_target,
+                    ..RunSummary::default()
+                }
             }
             None => summary_without_failure(replay, self.summarized_until),
         };

@@ -55,7 +55,8 @@ impl State {
 
     /// The story's step that ends at `moment`, if the steps describe the open run.
     fn story_step_at(&self, moment: sim::RunPosition) -> Option<&Step> {
-        let story: &Story = self.story().map(StoryBuilder::story).filter(|story| story.smaller_run.is_none())?;
+        let story: &Story =
+            self.story().map(StoryBuilder::story).filter(|story| story.smaller_run.is_none())?;
         story.steps.iter().find(|step| step.moment == moment)
     }
 
@@ -74,7 +75,9 @@ impl State {
         self.why = None;
         // The inspector shows the story only while nothing is selected.
         let layout = &mut self.saved.layout;
-        for tab in [&mut layout.tab, &mut layout.sheet].into_iter().filter(|tab| **tab == SidePanelTab::Inspector) {
+        for tab in
+            [&mut layout.tab, &mut layout.sheet].into_iter().filter(|tab| **tab == SidePanelTab::Inspector)
+        {
             *tab = SidePanelTab::Verdict;
         }
     }

@@ -186,9 +186,11 @@ impl OverviewTab {
                     let mut words = text.split(|letter: char| !letter.is_alphanumeric());
                     words.any(|word| self.highlighted_values.iter().any(|value| value == word))
                 };
-                let items = panel.interactive_item_rects.iter().filter(|_| !self.highlighted_values.is_empty());
+                let items =
+                    panel.interactive_item_rects.iter().filter(|_| !self.highlighted_values.is_empty());
                 for (rect, _) in items.filter(|(_, item)| shows_value(&item.text)) {
-                    let (rect, outside) = (rect.translate(place.min.to_vec2()), eframe::egui::StrokeKind::Outside);
+                    let (rect, outside) =
+                        (rect.translate(place.min.to_vec2()), eframe::egui::StrokeKind::Outside);
                     ui.painter().rect_stroke(rect, 3, theme::focus_ring_stroke(ui), outside);
                 }
                 self.interaction.handle_panel_input(

@@ -239,7 +239,11 @@ pub(crate) fn find_command_outside_fault_model(
 
 /// Returns the lab's planted bugs ("potholes") that were enabled at any time up to `event`. Those still enabled at that event
 /// come first.
-pub(crate) fn injected_bugs_enabled_up_to(run: &Run, trace: &Trace, event: EventId) -> Vec<&'static sim::lab::Pothole> {
+pub(crate) fn injected_bugs_enabled_up_to(
+    run: &Run,
+    trace: &Trace,
+    event: EventId,
+) -> Vec<&'static sim::lab::Pothole> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
     let set: Vec<Command> = marks.filter_map(|mark| command::parse_command(&mark.text).ok()).collect();
     // For each `set` command on this pothole, whether it enabled the pothole.

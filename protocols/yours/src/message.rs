@@ -37,10 +37,6 @@ pub struct Message {
     /// receiving program sees that actor as the sender.
     #[serde(skip)]
     pub(crate) forwarded_from: Option<sim::ActorId>,
-    /// Whether an external program sent this message. If so, the app shows more of the body before truncating it, because such a
-    /// program's state cannot be inspected.
-    #[serde(skip)]
-    is_external: bool,
 }
 
 impl Message {
@@ -61,12 +57,11 @@ impl Message {
             body: Arc::new(body),
             cached_value: CachedBodyValue(None),
             forwarded_from: None,
-            is_external: false,
         }
     }
 
     pub(crate) fn mark_sent_by_external_program(self, forwarded_from: Option<sim::ActorId>) -> Self {
-        Self { forwarded_from, is_external: true, ..self }
+        Self { forwarded_from, ..self }
     }
 
     /// Caches `value`, the unserialised form of the body, so that the receiver need not convert the body back from JSON. A value
@@ -122,8 +117,7 @@ impl sim::Message for Message {
     }
 
     fn detail(&self) -> String {
-        let max_chars = if self.is_external { 1_500 } else { 300 };
-        truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), max_chars)
+        truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), 1_500)
     }
 
     fn bytes(&self) -> u32 {

@@ -194,8 +194,14 @@ fn guarantee_outcomes<'a>(
     outcomes
 }
 
-fn format_verdict(lab: &dyn Lab, report: &RunReport, outcomes: &[GuaranteeOutcome<'_>], story: Option<&Story>) -> String {
-    let anomaly = story.filter(|story| story.guarantee.is_some()).map(|it| format!(" at {}: {}", it.at, it.anomaly));
+fn format_verdict(
+    lab: &dyn Lab,
+    report: &RunReport,
+    outcomes: &[GuaranteeOutcome<'_>],
+    story: Option<&Story>,
+) -> String {
+    let anomaly =
+        story.filter(|story| story.guarantee.is_some()).map(|it| format!(" at {}: {}", it.at, it.anomaly));
     if report.has_violation() {
         return format!("Violation{}", anomaly.unwrap_or_default());
     }

@@ -130,7 +130,14 @@ impl Broker {
                     let check = sequence.map_or("without checking for a duplicate".to_owned(), |it| {
                         format!("because its sequence number, {}, is the next one", it.number)
                     });
-                    format!("appends {value}{} {check}", if syncs { "" } else { " to the page cache" })
+                    let cache = if syncs { "" } else { " to the page cache" };
+                    let waits = acks != Acks::Leader;
+                    let reply = if waits {
+                        ""
+                    } else {
+                        ", and acknowledges it without waiting for a follower (acks=1)"
+                    };
+                    format!("appends {value}{cache} {check}{reply}")
                 });
                 context.report_fact(Fact::Appended { value, offset, partition });
                 offset

@@ -230,7 +230,13 @@ impl PartitionHistory {
 
     /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
     /// that record, even if another broker or an earlier epoch acknowledged it.
-    fn on_record_acknowledged(&mut self, ack: &ObservedRecord, request: &Arc<str>, broker: ActorId, report: &mut MonitorReport) {
+    fn on_record_acknowledged(
+        &mut self,
+        ack: &ObservedRecord,
+        request: &Arc<str>,
+        broker: ActorId,
+        report: &mut MonitorReport,
+    ) {
         let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *ack;
         self.acked_records.push((offset, request_key, request.clone()));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };

@@ -31,7 +31,6 @@ pub use seek::{PlaybackProgress, SignificantEventKind};
 
 use crate::blame;
 use crate::counterfactual::CounterfactualCauses;
-use crate::story::{self, Harm, Task, Violated};
 use crate::explanation::{ExplanationStep, TraceExplainer};
 use crate::failure_search::SearchGoal;
 use crate::guarantee_status::{
@@ -41,6 +40,7 @@ use crate::ineffective_commands::IneffectiveCommand;
 use crate::live_checker::{Counterexample, LiveChecker, LiveVerdict};
 use crate::outage::Outage;
 use crate::run::{ParsedRun, Run, enabled_commands, short_digest};
+use crate::story::{self, Harm, Task, Violated};
 use edit::UndoEntry;
 use keyframes::Keyframes;
 use sim::command::{Command, TimedCommand};

@@ -272,7 +272,12 @@ impl Playback {
 
     /// Returns the earliest position in the run at which the first `event_count` events have happened.
     pub(crate) fn position_after_events(&self, event_count: u64) -> RunPosition {
-        position_after_events(&self.trace, &self.enabled_commands, self.latest_simulation.chaos(), event_count)
+        position_after_events(
+            &self.trace,
+            &self.enabled_commands,
+            self.latest_simulation.chaos(),
+            event_count,
+        )
     }
 
     /// The moment just after `event`, or `None` if the event has not been computed.
@@ -476,13 +481,17 @@ impl Playback {
     }
 }
 
-
 /// Returns the earliest position in the run at which the first `event_count` events have happened.
 ///
 /// This is normally the last event's time, with the number of events other than commands at that time. A command can be
 /// scheduled after more events than occur at its time, such as after the fifth when there are only three. If such a command
 /// has run, the result is its scheduled position.
-pub(crate) fn position_after_events(trace: &sim::Trace, scripted: &[sim::TimedCommand], chaos: &[sim::TimedCommand], event_count: u64) -> RunPosition {
+pub(crate) fn position_after_events(
+    trace: &sim::Trace,
+    scripted: &[sim::TimedCommand],
+    chaos: &[sim::TimedCommand],
+    event_count: u64,
+) -> RunPosition {
     let records = &trace.events;
     let count = (event_count as usize).min(records.len());
     let Some(last) = records.range(..count).next_back() else { return RunPosition::START };

@@ -3,6 +3,7 @@
 //! Candidates are removed cumulatively, in ever smaller chunks. If two faults can each do the job, one of them survives, whereas
 //! leaving out one at a time from the whole run would find neither necessary.
 
+use super::fix::Change;
 use super::harm::Harm;
 use super::reruns::Reruns;
 use crate::run::Run;
@@ -36,7 +37,10 @@ pub(super) fn changed_settings(run: &Run) -> Vec<usize> {
     let neutral = || run.lab().quiet().iter().chain(run.lab().quick());
     let specs = run.parameters.specs().iter().enumerate();
     let changed = specs.filter(|(index, spec)| run.parameters.value_at(*index) != Some(spec.default));
-    changed.map(|(index, _)| index).filter(|index| !neutral().any(|set| **set == assignment(run, *index))).collect()
+    changed
+        .map(|(index, _)| index)
+        .filter(|index| !neutral().any(|set| **set == assignment(run, *index)))
+        .collect()
 }
 
 /// The setting at `index` as `ID=VALUE`.
@@ -47,20 +51,29 @@ pub(super) fn assignment(run: &Run, index: usize) -> String {
 
 /// Whether the lab accepts every command of `run`, which it may not after a setting has changed.
 pub(super) fn is_valid(run: &Run) -> bool {
-    run.commands.iter().all(|timed| run.lab().check_in(&timed.command, &run.parameters, &run.commands).is_ok())
+    run.commands
+        .iter()
+        .all(|timed| run.lab().check_in(&timed.command, &run.parameters, &run.commands).is_ok())
 }
 
 struct Minimizer {
     reruns: Reruns,
     /// How long a rerun goes on after the harm.
     margin: Span,
+    fix: Option<Change>,
     smallest: Minimal,
 }
 
 /// Minimises `run`, in which `harm` happens. Each rerun goes on for `margin` after the harm.
-pub(super) async fn minimize(reruns: Reruns, run: &Run, harm: &Harm, margin: Span) -> Minimal {
+pub(super) async fn minimize(
+    reruns: Reruns,
+    run: &Run,
+    harm: &Harm,
+    margin: Span,
+    fix: Option<Change>,
+) -> Minimal {
     let smallest = Minimal { run: run.clone(), harm: harm.clone(), until: reruns.until, is_proved: false };
-    let mut search = Minimizer { reruns, margin, smallest };
+    let mut search = Minimizer { reruns, margin, fix, smallest };
     search.remove(|_, timed| timed.at.at > harm.at).await;
     let mut size = search.smallest.run.commands.len() / 2;
     while size > 1 {
@@ -93,7 +106,8 @@ impl Minimizer {
     async fn remove(&mut self, is_removed: impl Fn(usize, &TimedCommand) -> bool) -> bool {
         let mut run = self.smallest.run.clone();
         let commands = std::mem::take(&mut run.commands).into_iter().enumerate();
-        let kept = commands.filter(|(index, timed)| is_definition(&timed.command) || !is_removed(*index, timed));
+        let kept =
+            commands.filter(|(index, timed)| is_definition(&timed.command) || !is_removed(*index, timed));
         run.commands = kept.map(|(_, timed)| timed).collect();
         self.adopt_if_failing(run).await
     }
@@ -103,9 +117,18 @@ impl Minimizer {
         for index in changed_settings(&self.smallest.run) {
             let mut run = self.smallest.run.clone();
             run.parameters.set_value(index, run.parameters.specs()[index].default);
-            has_shrunk |= is_valid(&run) && self.adopt_if_failing(run).await;
+            has_shrunk |=
+                is_valid(&run) && self.is_still_fixable(&run).await && self.adopt_if_failing(run).await;
         }
         has_shrunk
+    }
+
+    /// Whether the fix also works for `run`. If not, the change of settings has replaced the failure with another.
+    async fn is_still_fixable(&self, run: &Run) -> bool {
+        let Some(fixed) = self.fix.map(|fix| fix.applied_to(run)).filter(|fixed| fixed != run) else {
+            return true;
+        };
+        self.reruns.test(&fixed).await.is_none_or(|rerun| rerun.harm.is_none())
     }
 
     async fn adopt_if_failing(&mut self, run: Run) -> bool {
@@ -116,8 +139,10 @@ impl Minimizer {
             self.smallest.is_proved = false;
             return false;
         };
-        // A broken promise must not turn into an anomaly that the settings allow.
-        let Some(harm) = rerun.harm.filter(|harm| harm.is_failure() || !self.smallest.harm.is_failure()) else {
+        // A broken promise must not turn into an anomaly that the settings or the fault model allow.
+        let is_promised = |harm: &Harm| (harm.is_failure(), harm.promised.not_offered_reason().is_none());
+        let Some(harm) = rerun.harm.filter(|harm| is_promised(harm) >= is_promised(&self.smallest.harm))
+        else {
             return false;
         };
         self.reruns.until = self.reruns.until.min(harm.at + self.margin);

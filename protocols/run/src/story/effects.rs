@@ -2,6 +2,7 @@
 
 use super::conditions::is_request;
 use super::fix::Remedy;
+use super::harm::mentions;
 use super::investigation::Failure;
 use super::replay::Replay;
 use super::reruns::Reruns;
@@ -11,7 +12,7 @@ use crate::loss_cause::MessageLossCauseFinder;
 use crate::run::Run;
 use sim::command::{Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::kit::{join_as_prose_list, plural_form, pluralize, with_indefinite_article};
+use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
@@ -20,6 +21,8 @@ use sim::trace::Trace;
 
 /// The maximum number of faults that are each left out of a rerun.
 const MAX_FAULTS_RERUN: usize = 16;
+/// If a story has more faults than this, only the losses of the clients' values are spelled out.
+const MAX_FAULTS_IN_DETAIL: usize = 6;
 /// The maximum number of facts of one run that are compared with another's.
 pub(super) const MAX_FACTS_COMPARED: usize = 4_000;
 /// How long after the harm a rerun's facts still count as having happened.
@@ -59,7 +62,8 @@ pub(super) async fn add_faults(
         let is_necessary = minimal.commands.contains(timed);
         let mut without = run.clone();
         without.commands.remove(index);
-        let is_worth_it = faults.len() <= MAX_FAULTS_RERUN || is_necessary && minimal.commands.len() <= MAX_FAULTS_RERUN;
+        let is_worth_it =
+            faults.len() <= MAX_FAULTS_RERUN || is_necessary && minimal.commands.len() <= MAX_FAULTS_RERUN;
         let rerun = if is_worth_it && !mark.nothing_to_do { reruns.test(&without).await } else { None };
         // If the run fails just the same without this fault, a reader need not hear of it.
         if !is_necessary && rerun.as_ref().is_none_or(|it| it.harm.is_some()) {
@@ -67,13 +71,24 @@ pub(super) async fn add_faults(
         }
         let mut beat = Beat::new(mark.event, Purpose::Fault, describe_fault(trace, timed, mark));
         beat.fault = Some(timed.clone());
-        add_lost_messages(narrator, &timed.command, mark, &mut beat);
+        let is_brief = faults.len() > MAX_FAULTS_IN_DETAIL;
+        let victims = add_lost_messages(narrator, &timed.command, mark, is_brief, &mut beat);
         if let Some(rerun) = rerun.filter(|it| it.harm.is_none()) {
             let facts = rerun.trace.facts.range(rerun.trace.facts.first_fact_index_from_event(mark.event)..);
-            let facts = facts.take_while(|fact| fact.at <= harm.at).take(MAX_FACTS_COMPARED);
-            let mut prevented = facts.filter(|fact| fact.actor.is_node()).map(|fact| fact.sentence.to_string());
-            let first = prevented.find(|text| narrator.mentions_value(text) && !happened.contains(text));
-            beat.sentences.extend(first.map(|fact| format!("In a rerun without this, {fact}")));
+            let facts = facts.take_while(|fact| fact.at <= harm.at && !is_brief).take(MAX_FACTS_COMPARED);
+            let is_hit = |actor: ActorId| {
+                victims.contains(&actor) || victims.is_empty() && mentions(&mark.text, &actor.to_string())
+            };
+            // What a node stores is the direct effect. What it tells a client is a later consequence.
+            let facts = facts
+                .filter(|fact| fact.actor.is_node() && is_hit(fact.actor))
+                .map(|it| it.sentence.to_string());
+            let mut prevented =
+                facts.filter(|text| narrator.mentions_value(text) && !happened.contains(text));
+            let first = prevented
+                .next()
+                .filter(|text| !narrator.witnesses.iter().any(|it| mentions(text, &it.client.to_string())));
+            beat.sentences.extend(first.map(|fact| format!("in a rerun without this, {fact}")));
             counterfactuals.without_fault.push((mark.event, facts_between(&rerun.trace, mark.at, end)));
         }
         beats.push(beat);
@@ -92,6 +107,9 @@ fn describe_fault(trace: &Trace, timed: &TimedCommand, mark: &ExecutedCommand) -
         _ => None,
     };
     let subject = text.split_once(' ').and_then(|(word, rest)| Some((leader(word.parse().ok()?)?, rest)));
+    if matches!(timed.command, Command::Restart(_)) {
+        return text;
+    }
     if let Some(((actor, role), rest)) = subject.filter(|(_, rest)| !rest.starts_with("and ")) {
         return format!("the {role}, {actor}, {rest}");
     }
@@ -100,45 +118,61 @@ fn describe_fault(trace: &Trace, timed: &TimedCommand, mark: &ExecutedCommand) -
     match (leaders.next(), leaders.next()) {
         (Some((actor, role)), None) => match text.strip_prefix(&format!("the {role} ")) {
             Some(rest) if !rest.starts_with("at ") => format!("the {role}, {actor}, {rest}"),
-            _ => text,
+            _ => text
+                .strip_suffix(&format!(" {actor}"))
+                .map_or(text.clone(), |rest| format!("{rest} the {role}, {actor}")),
         },
         _ => text,
     }
 }
 
-/// Names the first messages that were lost to a fault, other than background traffic if there are any.
-fn add_lost_messages(narrator: &Narrator<'_>, command: &Command, mark: &ExecutedCommand, beat: &mut Beat) {
+/// Names the most telling message that was lost to a fault. Returns the receivers of all the lost messages.
+fn add_lost_messages(
+    narrator: &Narrator<'_>,
+    command: &Command,
+    mark: &ExecutedCommand,
+    is_brief: bool,
+    beat: &mut Beat,
+) -> Vec<ActorId> {
     let Failure { trace, harm, .. } = narrator.failure;
     let (story, explainer) = (&trace.story, TraceExplainer::new(trace));
     let finder = MessageLossCauseFinder::new(&story.sites, &story.marks);
     let range = story.arrow_indices_between(mark.at, harm.at);
     let arrows = range.clone().map(|index| MessageId(index as u64)).zip(story.arrows.range(range));
-    let lost = arrows.filter(|(_, arrow)| arrow.end.is_lost() && (mark.event..=harm.event).contains(&arrow.end_event));
+    let lost = arrows
+        .filter(|(_, arrow)| arrow.end.is_lost() && (mark.event..=harm.event).contains(&arrow.end_event));
     let lost: Vec<(MessageId, MessageArrow)> = lost
         .take(MAX_FACTS_COMPARED)
         .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|cause| cause.event == mark.event))
         .collect();
     let carries_value = |(_, arrow): &&(MessageId, MessageArrow)| {
         let sender = trace.event(arrow.sent_by).map_or(arrow.sent_by, |record| record.trigger);
-        let mut facts = [arrow.sent_by, sender].into_iter().flat_map(|event| trace.facts.iter_for_event(event));
-        arrow.from.is_node() && facts.any(|fact| fact.actor == arrow.from && narrator.mentions_value(&fact.sentence.to_string()))
+        let mut facts =
+            [arrow.sent_by, sender].into_iter().flat_map(|event| trace.facts.iter_for_event(event));
+        arrow.from.is_node()
+            && facts
+                .any(|fact| fact.actor == arrow.from && narrator.mentions_value(&fact.sentence.to_string()))
     };
     let notable = || lost.iter().filter(|(_, arrow)| !arrow.routine && arrow.from.is_node());
-    let Some((_, first)) = notable().find(carries_value).or(notable().next()).or(lost.first()) else { return };
-    let alike = || lost.iter().filter(|(_, arrow)| (arrow.from, arrow.kind) == (first.from, first.kind));
-    beat.messages = alike().filter(|(_, arrow)| arrow.sent_by == first.sent_by).map(|(id, _)| *id).collect();
-    // The description of a drop already names its message.
-    if matches!(command, Command::Drop(_) | Command::DropNext { .. }) {
-        return;
-    }
-    let receivers: SortedSet<ActorId> = alike().map(|(_, arrow)| arrow.to).collect();
-    let (noun, count) = (explainer.message_type_noun(first), alike().count());
-    let what = if count == 1 { with_indefinite_article(&noun) } else { format!("{count} {}", plural_form(&noun)) };
-    let others = match lost.len() - count {
-        0 => String::new(),
-        count => format!(", and {}", pluralize(count as u64, "other message")),
-    };
-    beat.sentences.push(format!("This loses {what} from {} to {}{others}", first.from, join_as_prose_list(&receivers)));
+    let carrier = notable().find(carries_value);
+    let Some((_, first)) = carrier.or(notable().next()).or(lost.first()) else { return Vec::new() };
+    let copies =
+        || lost.iter().filter(|(_, arrow)| (arrow.sent_by, arrow.kind) == (first.sent_by, first.kind));
+    beat.messages = copies().map(|(id, _)| *id).collect();
+    let receivers: SortedSet<ActorId> = copies().map(|(_, arrow)| arrow.to).collect();
+    let (from, to, noun) = (first.from, join_as_prose_list(&receivers), explainer.message_type_noun(first));
+    beat.sentences.extend(match command {
+        // The description of a drop already names its message.
+        Command::Drop(_) | Command::DropNext { .. } => None,
+        _ if carrier.is_some() => {
+            Some(format!("as a result, {from}'s {noun} of {} never reaches {to}", first.sent))
+        }
+        Command::Crash { .. } => None,
+        _ if is_brief => None,
+        _ if lost.len() == 1 => Some(format!("as a result, {from}'s {noun} to {to} is lost")),
+        _ => Some(format!("as a result, {} messages are lost, such as {from}'s {noun} to {to}", lost.len())),
+    });
+    lost.iter().map(|(_, arrow)| arrow.to).collect()
 }
 
 /// The crashes before `until` after which a node came back, as the node and the events of its crash and its restart.
@@ -146,43 +180,80 @@ pub(super) fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, 
     let mut all = Vec::new();
     for lane in &trace.story.lanes {
         let pairs = lane.bands.windows(2).skip(1).filter(|pair| pair[0].state == TimelineActorState::Down);
-        all.extend(pairs.filter(|pair| pair[1].event <= until).map(|pair| (lane.actor, pair[0].event, pair[1].event)));
+        all.extend(
+            pairs
+                .filter(|pair| pair[1].event <= until)
+                .map(|pair| (lane.actor, pair[0].event, pair[1].event)),
+        );
     }
     all.sort_by_key(|(_, _, restart)| *restart);
     all
 }
 
-/// Says what each node in the story forgot in a crash and, with the fix, would have remembered.
-pub(super) async fn add_restarts(reruns: &Reruns, failure: &Failure, remedy: Option<&Remedy>, beats: &mut Vec<Beat>) {
-    let is_told = |crash: EventId| beats.iter().any(|beat| beat.event == crash);
+/// Says which nodes a fault brought down, what they had not synced, and what they forgot but would have remembered with the fix.
+pub(super) async fn add_crashes(
+    reruns: &Reruns,
+    failure: &Failure,
+    remedy: Option<&Remedy>,
+    beats: &mut Vec<Beat>,
+) {
+    let has_disk_fault = |node: ActorId| {
+        let mut faults = beats.iter().filter_map(|beat| beat.fault.as_ref());
+        faults.any(|it| {
+            matches!(it.command, Command::Disk { .. }) && mentions(&it.command.to_string(), &node.to_string())
+        })
+    };
+    let aborts = failure
+        .trace
+        .facts_by_name_up_to(failure.harm.event, "aborted")
+        .filter(|it| has_disk_fault(it.actor));
+    let aborts: Vec<Beat> = aborts
+        .take(MAX_FAULTS_IN_DETAIL)
+        .map(|it| Beat::new(it.event, Purpose::Fault, it.sentence.to_string()))
+        .collect();
+    beats.extend(aborts);
     let mut all = restarts(&failure.trace, failure.harm.event);
-    all.retain(|(_, crash, _)| is_told(*crash));
-    for (node, crash, restart) in all {
-        let (Some(remedy), false) = (remedy, reruns.is_exhausted()) else { return };
-        let fields = |replay: &Replay<'_>| replay.simulation.view().actor(node).map(|it| it.fields.clone()).unwrap_or_default();
+    all.retain(|(_, crash, _)| beats.iter().any(|beat| beat.event == *crash));
+    for (node, crash, restart) in all.into_iter().take_while(|_| !reruns.is_exhausted()) {
+        let fields = |replay: &Replay<'_>| {
+            replay.simulation.view().actor(node).map(|it| it.fields.clone()).unwrap_or_default()
+        };
         let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
         replay.skip_to(crash).await;
         let (before, unsynced) = (fields(&replay), replay.simulation.unsynced_writes(node));
         replay.skip_to(EventId(restart.0 + 1)).await;
         let after = fields(&replay);
-        if let Some(beat) = beats.iter_mut().find(|beat| beat.event == crash && unsynced > 0) {
-            beat.sentences.insert(1, format!("{node} has not yet synced {}", pluralize(unsynced.into(), "write")));
+        if let Some(beat) =
+            beats.iter_mut().find(|beat| beat.event == crash && beat.purpose == Purpose::Fault)
+        {
+            // Whether a crash would lose unsynced writes matters only if there are any.
+            let text = beat.sentences[0].replace(" and loses its unsynced writes", "");
+            beat.sentences[0] = match unsynced {
+                0 => text,
+                count if text == beat.sentences[0] => {
+                    format!("{text}, with {} not yet synced", pluralize(count.into(), "write"))
+                }
+                count => format!("{text} and loses {}", pluralize(count.into(), "unsynced write")),
+            };
         }
+        let Some(remedy) = remedy else { continue };
 
         let at = |trace: &Trace, event| trace.event(event).map(|record| record.at);
         let mut same = restarts(&remedy.rerun.trace, EventId(u64::MAX)).into_iter();
-        let same = same.find(|it| it.0 == node && at(&remedy.rerun.trace, it.2) == at(&failure.trace, restart));
+        let same =
+            same.find(|it| it.0 == node && at(&remedy.rerun.trace, it.2) == at(&failure.trace, restart));
         let Some((.., fixed_restart)) = same else { continue };
         let mut replay = Replay::new(&reruns.quickened(&remedy.run), &reruns.meter);
         replay.skip_to(EventId(fixed_restart.0 + 1)).await;
         let fixed = fields(&replay);
         let forgotten = after.iter().filter_map(|now| {
-            let was = before.iter().find(|it| it.id == now.id && it.value != now.value && fixed.contains(it))?;
+            let was =
+                before.iter().find(|it| it.id == now.id && it.value != now.value && fixed.contains(it))?;
             Some(format!("“{}” is {} (it was {})", now.name, now.value, was.value))
         });
         let forgotten: Vec<String> = forgotten.take(3).collect();
         if !forgotten.is_empty() {
-            let sentence = format!("After {node}'s restart, {}", join_as_prose_list(forgotten));
+            let sentence = format!("after {node}'s restart, {}", join_as_prose_list(forgotten));
             beats.push(Beat::new(restart, Purpose::Fault, sentence));
         }
     }

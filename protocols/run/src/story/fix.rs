@@ -11,7 +11,9 @@ use sim::parameter::{ParameterKind, ParameterValue};
 use sim::trace::Trace;
 
 /// Changing one of these settings moves every event a little, which can avoid a failure without fixing anything.
-const TIMING_SETTINGS: [&str; 7] = ["nodes", "clients", "load", "latency_min", "latency_max", "sync_min", "sync_max"];
+pub(super) const TIMING_SETTINGS: [&str; 4] = ["latency_min", "latency_max", "sync_min", "sync_max"];
+/// These settings describe the experiment, not the protocol.
+const SCENARIO_SETTINGS: [&str; 3] = ["nodes", "clients", "load"];
 
 /// A change of one setting.
 #[derive(Clone, Copy)]
@@ -70,13 +72,17 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
     let reset = |index: usize, pothole| Change { index, value: specs[index].default, pothole };
     let mut potholes = blame::injected_bugs_enabled_up_to(run, trace, harm.event);
     potholes.sort_by_key(|pothole| !pothole.breaks.contains(&id));
-    let turn_off = |pothole: &'static Pothole| Some(reset(run.parameters.find(pothole.id).ok()?.0, Some(pothole)));
+    let turn_off =
+        |pothole: &'static Pothole| Some(reset(run.parameters.find(pothole.id).ok()?.0, Some(pothole)));
     let mut changes: Vec<Change> = potholes.into_iter().filter_map(turn_off).collect();
     // The settings of a program choose its task, not its algorithm.
     if lab.code(&run.parameters).is_some() {
         return changes;
     }
-    let is_relevant = |index: &usize| !specs[*index].pothole && !TIMING_SETTINGS.contains(&specs[*index].id);
+    let is_relevant = |index: &usize| {
+        let spec = &specs[*index];
+        !spec.pothole && !TIMING_SETTINGS.contains(&spec.id) && !SCENARIO_SETTINGS.contains(&spec.id)
+    };
     let mut resets: Vec<Change> =
         changed_settings(run).into_iter().filter(is_relevant).map(|index| reset(index, None)).collect();
     resets.sort_by_key(|change| match specs[change.index].kind {
@@ -84,17 +90,25 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
         ParameterKind::Count { .. } => 1,
         ParameterKind::Span { .. } => 2,
     });
+    // The lab may say which setting withdrew the guarantee.
+    let reason = harm.promised.not_offered_reason().unwrap_or_default();
+    resets.sort_by_key(|change| {
+        !reason.contains(&lab.names().format_setting_with_aliases(&assignment(run, change.index)))
+    });
     if !harm.is_failure() {
         let alternatives = (0..specs.len()).filter(is_relevant).flat_map(|index| {
             let values: Vec<ParameterValue> = match specs[index].kind {
                 ParameterKind::Switch => vec![ParameterValue::Switch(false), ParameterValue::Switch(true)],
-                ParameterKind::Choice(options) => (0..options.len() as u8).map(ParameterValue::Choice).collect(),
+                ParameterKind::Choice(options) => {
+                    (0..options.len() as u8).map(ParameterValue::Choice).collect()
+                }
                 _ => Vec::new(),
             };
             values.into_iter().map(move |value| Change { index, value, pothole: None })
         });
-        let offers_it =
-            |change: &Change| lab.claims(&change.applied_to(run).parameters).iter().any(|claim| claim.guarantee == id);
+        let offers_it = |change: &Change| {
+            lab.claims(&change.applied_to(run).parameters).iter().any(|claim| claim.guarantee == id)
+        };
         changes.extend(resets.iter().copied().chain(alternatives).filter(offers_it));
     }
     changes.extend(resets);

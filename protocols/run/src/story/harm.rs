@@ -113,7 +113,8 @@ impl Violated {
 impl Harm {
     /// Finds the harm in a run that has reached `now`, given its violations so far.
     pub(crate) fn find(run: &Run, trace: &Trace, all: &[Violated], now: Time) -> Option<Self> {
-        let violation = Violated::worst(run.lab(), all).map(|worst| Self::of_violation(run, trace, worst, all));
+        let violation =
+            Violated::worst(run.lab(), all).map(|worst| Self::of_violation(run, trace, worst, all));
         violation.or_else(|| Self::outage(trace, now)).or_else(|| Self::churn(run, trace, now))
     }
 
@@ -152,13 +153,16 @@ impl Harm {
                 .map_or_else(|| guarantees::violation_headline(lab, id, &violation.sentence), str::to_owned)
         };
         let sentence = match (lost, &proof[..]) {
-            (Some(write), _) => format!("{}'s “{}” was acknowledged and then lost", write.client, write.label),
+            (Some(write), _) => {
+                format!("{}'s “{}” was acknowledged and then lost", write.client, write.label)
+            }
             (None, [request, ..]) if *id == "progress" => format!(
-                "{}'s request “{}” from {} still had no response at {}, long after the last fault had ended",
-                request.client, request.label, request.invoked, violation.at
+                "{}'s request “{}” had no response after {}, although no fault was active",
+                request.client,
+                request.label,
+                violation.at.since(request.invoked).rounded()
             ),
-            // The rest of the text is the proof.
-            _ => violation.sentence.split(". ").next().unwrap_or_default().to_owned(),
+            _ => opening_of(&violation.sentence).to_owned(),
         };
         let mut witnesses = witnesses;
         witnesses.extend(lost.map(|write| write.id).filter(|id| !witnesses.contains(id)));
@@ -187,12 +191,15 @@ impl Harm {
 
     pub(super) fn churn(run: &Run, trace: &Trace, now: Time) -> Option<Self> {
         let from = Time(now.0.checked_sub(CHURN_PERIOD.0)?);
-        let is_disturbed = trace.story.marks.iter().any(|it| (from..=now).contains(&it.at) && !it.is_client_request());
+        let is_disturbed =
+            trace.story.marks.iter().any(|it| (from..=now).contains(&it.at) && !it.is_client_request());
         if is_disturbed || run.lab().write_quorums(&run.parameters).len() != 1 {
             return None;
         }
         let bands = trace.story.lanes.iter().flat_map(|lane| {
-            lane.bands[lane.bands.partition_point(|band| band.from < from)..].iter().take_while(|it| it.from <= now)
+            lane.bands[lane.bands.partition_point(|band| band.from < from)..]
+                .iter()
+                .take_while(|it| it.from <= now)
         });
         let terms: SortedSet<u64> = bands
             .filter_map(|band| match band.state {
@@ -224,6 +231,14 @@ impl Harm {
     }
 }
 
+/// Returns the description of a violation without the proof that follows its first sentence, unless that sentence is too short
+/// to stand alone.
+fn opening_of(description: &str) -> &str {
+    const MIN_BYTES: usize = 36;
+    let end = description.match_indices(". ").map(|(at, _)| at).find(|at| *at >= MIN_BYTES);
+    &description[..end.unwrap_or(description.len())]
+}
+
 /// Returns the acknowledged write that was lost, if `violated` is about one and some violation identifies it.
 fn lost_write<'a>(
     lab: &dyn Lab,
@@ -250,7 +265,9 @@ fn operations_named_by(trace: &Trace, violation: &GuaranteeViolation) -> Vec<Ope
         let Some(value) = written_text(operation) else { continue };
         // A number may just as well be a term or an index.
         let is_named = text.contains(&format!("“{}”", operation.label))
-            || value.contains(char::is_alphabetic) && mentions(text, &value);
+            || value.contains(char::is_alphabetic)
+                && mentions(text, &value)
+                && operation.label.contains(&value);
         if is_named && !names.contains(&value) {
             names.push(value);
             found.insert(0, operation.id);
@@ -269,12 +286,16 @@ pub(super) fn written_text(operation: &OperationRecord) -> Option<String> {
 /// Whether `text` contains `word`, and not just as a part of a longer word or number.
 pub(super) fn mentions(text: &str, word: &str) -> bool {
     text.match_indices(word).any(|(at, _)| {
-        !text[..at].ends_with(char::is_alphanumeric) && !text[at + word.len()..].starts_with(char::is_alphanumeric)
+        !text[..at].ends_with(char::is_alphanumeric)
+            && !text[at + word.len()..].starts_with(char::is_alphanumeric)
     })
 }
 
 fn is_isolation_level(id: &str) -> bool {
-    matches!(id.parse(), Ok(Guarantee::Serializable | Guarantee::StrictSerializable | Guarantee::SnapshotIsolation))
+    matches!(
+        id.parse(),
+        Ok(Guarantee::Serializable | Guarantee::StrictSerializable | Guarantee::SnapshotIsolation)
+    )
 }
 
 /// Whether violating the guarantee with this ID means that an acknowledged write was lost.

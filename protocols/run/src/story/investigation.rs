@@ -16,7 +16,7 @@ use crate::run::{Run, enabled_commands};
 use sim::chaos::ChaosLevel;
 use sim::command::TimedCommand;
 use sim::ids::EventId;
-use sim::kit::{join_as_prose_list, plural_form, pluralize};
+use sim::kit::{join_as_prose_list, pluralize};
 use sim::rules::{RuleCard, RuleFiring};
 use sim::time::{RunPosition, Span, Time};
 use sim::timeline_data::ExecutedCommand;
@@ -25,6 +25,8 @@ use std::sync::Arc;
 
 /// A run with more faults than this is told through a smaller rerun.
 const MAX_FAULTS_TOLD: usize = 12;
+/// The conditions name at most this many faults, and as many requests. Longer lists are only counted.
+const MAX_COMMANDS_LISTED: usize = 5;
 /// How long reruns go on after the harm. Reruns of a run with few events can afford to look further.
 const MARGIN: Span = Span::secs(2);
 const LONG_MARGIN: Span = Span::secs(45);
@@ -53,8 +55,26 @@ impl Failure {
     /// The run's commands up to the harm, each with its index and its record in the trace.
     pub fn commands(&self) -> impl Iterator<Item = (usize, &TimedCommand, &ExecutedCommand)> {
         let marks = self.trace.story.marks.iter().filter(|mark| !mark.by_chaos);
-        let all = self.run.commands.iter().zip(marks).enumerate().map(|(index, (timed, mark))| (index, timed, mark));
+        let all = self
+            .run
+            .commands
+            .iter()
+            .zip(marks)
+            .enumerate()
+            .map(|(index, (timed, mark))| (index, timed, mark));
         all.filter(|(_, timed, mark)| mark.event <= self.harm.event && !is_definition(&timed.command))
+    }
+
+    /// The other violations that belong to this story, because the same fix prevents them.
+    pub fn related_violations<'a>(&'a self, remedy: &'a Remedy) -> impl Iterator<Item = &'a Violated> {
+        let is_prevented = |id| remedy.rerun.violations.iter().all(|other| other.id != id);
+        self.violations.iter().filter(move |it| Some(it.id) != self.harm.guarantee() && is_prevented(it.id))
+    }
+
+    /// The first related invariant that failed on the way to the harm.
+    pub fn first_internal_violation<'a>(&'a self, remedy: &'a Remedy) -> Option<&'a Violated> {
+        let earlier = self.related_violations(remedy).filter(|it| it.violation.event < self.harm.event);
+        earlier.filter(|it| it.violation.operations.is_empty()).min_by_key(|it| it.violation.event)
     }
 
     fn fault_count(&self) -> usize {
@@ -80,7 +100,8 @@ async fn reproduce(reruns: &mut Reruns, run: &Run, harm: &Harm) -> Option<Failur
     explicit.sort_commands();
     let (until, quick) = (reruns.until, run.lab().quick());
     // A write that was missing for a while may be back by the end of the margin.
-    let forms = [(&explicit, quick, until), (&explicit, &[], until), (&plain, &[], until), (&plain, &[], harm.at)];
+    let forms =
+        [(&explicit, quick, until), (&explicit, &[], until), (&plain, &[], until), (&plain, &[], harm.at)];
     for (run, speedups, until) in forms {
         (reruns.speedups, reruns.until) = (speedups, until);
         let failure = Failure::new(run.clone(), reruns.examine(run).await?);
@@ -105,7 +126,9 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let margin = margin(&run, &harm);
     let mut reruns = Reruns::new(meter, harm.kind, run.end.min(harm.at + margin));
     let Some(original) = reproduce(&mut reruns, &run, &harm).await else {
-        story.unknown.push("The causes are unknown, because this run is too long to rerun within the budget.".to_owned());
+        story.unknown.push(
+            "The causes are unknown, because this run is too long to rerun within the budget.".to_owned(),
+        );
         return story;
     };
     // The fix is the most useful finding, so it gets its share of the budget first.
@@ -115,13 +138,22 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         let (set, diverges_at) = (remedy.change.assignment(&run), diverges_at.map_or(harm.at, |it| it.at));
         story.fix = Some(Fix { set, sentence: String::new(), diverges_at });
     }
-    let minimal = conditions::minimize(reruns.share(60), &original.run, &original.harm, margin).await;
+    let minimal = conditions::minimize(
+        reruns.share(60),
+        &original.run,
+        &original.harm,
+        margin,
+        remedy.as_ref().map(|it| it.change),
+    )
+    .await;
 
     let total_faults = original.fault_count();
     let mut failure = original;
     if (run.chaos != ChaosLevel::None || total_faults > MAX_FAULTS_TOLD) && minimal.harm.at != harm.at {
         let smaller = Reruns { until: minimal.until, ..reruns.clone() };
-        if let Some(found) = smaller.examine(&minimal.run).await.and_then(|it| Failure::new(minimal.run.clone(), it)) {
+        if let Some(found) =
+            smaller.examine(&minimal.run).await.and_then(|it| Failure::new(minimal.run.clone(), it))
+        {
             let sentence = format!(
                 "The steps describe a rerun with {} of its {}, in which the same guarantee fails at {}. {}",
                 found.fault_count(),
@@ -143,13 +175,15 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     };
     let narrator = Narrator::new(&failure, &firings);
     let mut beats = narrator.essential_beats(&minimal.run, &misfire, remedy.as_ref());
-    let counterfactuals = effects::add_faults(&reruns, &narrator, &minimal.run, remedy.as_ref(), &mut beats).await;
-    if failure.run.parameters.code().is_some() {
+    let counterfactuals =
+        effects::add_faults(&reruns, &narrator, &minimal.run, remedy.as_ref(), &mut beats).await;
+    effects::add_crashes(&reruns, &failure, remedy.as_ref(), &mut beats).await;
+    if failure.run.parameters.code().is_some_and(|code| !code.is_external()) {
         program::add_handlers(&reruns, &narrator, &mut beats).await;
     } else {
-        effects::add_restarts(&reruns, &failure, remedy.as_ref(), &mut beats).await;
+        context::add_surges(&narrator, remedy.as_ref(), &mut beats);
+        context::add_links(&narrator, &counterfactuals, &mut beats);
     }
-    context::add_links(&narrator, &counterfactuals, &mut beats);
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
     story.steps = groups.iter().map(|group| narrator.step(group)).collect();
@@ -159,7 +193,11 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         false => story.unknown.push(format!(
             "The reruns could not settle which of the {} in these steps are necessary, because {}.",
             pluralize(failure.fault_count() as u64, "fault"),
-            if run.has_external_program() { "they need the program and take long" } else { "the budget ran out" }
+            if run.has_external_program() {
+                "they need the program and take long"
+            } else {
+                "the budget ran out"
+            }
         )),
     }
     story
@@ -187,23 +225,35 @@ fn conclude(
     card: &RuleCard,
 ) {
     let (lab, roster) = (run.lab(), run.lab().cast(&run.parameters));
-    let step = step_numbers(groups, |beat| beat.purpose == Purpose::Misfire).pop();
+    let steps = step_numbers(groups, |beat| beat.purpose == Purpose::Misfire);
+    let step =
+        misfire.firing.as_ref().and_then(|it| step_numbers(groups, |beat| beat.event == it.event).pop());
     let pothole = remedy.and_then(|remedy| remedy.change.pothole);
     let doc = remedy.map_or("", |remedy| run.parameters.specs()[remedy.change.index].doc);
     let blame = harm.guarantee().map(|id| attribute_violation(run, trace, id, harm.event));
+    let suspect = match blame {
+        Some(ViolationCause::Pothole { id, .. }) => Some(id),
+        _ => None,
+    };
     story.cause = match (pothole, step, blame) {
-        (Some(it), Some(step), _) => format!("The bug is in step {step}. It is the pothole “{}”: {doc}", it.title),
-        (Some(it), None, _) => format!("The bug is the pothole “{}”: {doc}", it.title),
-        (_, _, None) => "No guarantee is violated, because none promises progress while a fault lasts.".to_owned(),
-        (_, _, Some(ViolationCause::NotPromised { sentence })) => format!("The lab never promised otherwise. {sentence}"),
-        (_, _, Some(ViolationCause::Pothole { title, .. })) => {
-            format!("The pothole “{title}” is on, but no rerun confirmed that turning it off prevents this.")
+        (Some(it), Some(_), _) => {
+            format!("The bug is in {}. It is the pothole “{}”: {doc}", name_steps(&steps), it.title)
         }
+        (Some(it), None, _) => format!("The bug is the pothole “{}”: {doc}", it.title),
+        (_, _, None) => "The lab does not promise progress while a fault lasts.".to_owned(),
+        (_, _, Some(ViolationCause::NotPromised { sentence })) => {
+            format!("No promise was broken. {sentence}")
+        }
+        (_, _, Some(ViolationCause::Pothole { id, title })) => format!(
+            "The pothole “{title}” is on: {} No rerun showed that turning it off is enough to prevent this.",
+            run.parameters.find(id).map_or("", |(_, spec)| spec.doc)
+        ),
         (_, _, Some(blame)) => blame.describe_for_lab(lab),
     };
     let changed = |id| card.rules.iter().find(|rule| rule.is_changed_by_pothole(id));
-    let rule = misfire.firing.as_ref().and_then(|it| card.rule(it.rule_id)).or(pothole.and_then(|it| changed(it.id)));
-    let pothole = pothole.map(|pothole| pothole.id);
+    let has_pothole = pothole.is_some();
+    let pothole = pothole.map(|pothole| pothole.id).or(suspect);
+    let rule = misfire.firing.as_ref().and_then(|it| card.rule(it.rule_id)).or(pothole.and_then(changed));
     story.mechanism = rule.map(|rule| Mechanism {
         pothole,
         rule: rule.id.clone(),
@@ -214,49 +264,65 @@ fn conclude(
     let Some(fix) = &mut story.fix else { return };
     let set = lab.names().format_setting_with_aliases(&fix.set);
     fix.sentence = format!("In a rerun with `{set}`, this failure does not happen.");
-    if let (Some(instead), true) = (&misfire.instead, remedy.is_some_and(|it| it.change.assignment(run) == fix.set)) {
-        let when = step.map_or_else(|| format!("at {}", instead.at), |step| format!("in step {step}"));
-        let does = format!("With that change {when}, {} {}", instead.actor, instead.explanation);
-        fix.sentence = format!("{} {}", fix.sentence, polish(&roster, &does));
-    } else if pothole.is_none() {
+    if !has_pothole {
         fix.sentence = format!("{} About this setting: {doc}", fix.sentence);
     }
+    if let Some(instead) =
+        misfire.instead.as_ref().filter(|_| remedy.is_some_and(|it| it.change.assignment(run) == fix.set))
+    {
+        let when = step
+            .map_or_else(|| format!(", at {}", instead.at), |step| format!(" made just before step {step}"));
+        let does = format!("With the change{when}, {} {}", instead.actor, instead.explanation);
+        fix.sentence = format!("{} {}", fix.sentence, polish(&roster, &does));
+    }
+}
+
+/// Refers to steps by number: "step 2" or "steps 1 and 3".
+fn name_steps(numbers: &[usize]) -> String {
+    format!("step{} {}", if numbers.len() == 1 { "" } else { "s" }, join_as_prose_list(numbers))
 }
 
 fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>]) -> Conditions {
     let (run, names) = (&minimal.run, minimal.run.lab().names());
     let commands = || run.commands.iter().filter(|timed| !is_definition(&timed.command));
-    let settings: Vec<String> = changed_settings(run).into_iter().map(|index| assignment(run, index)).collect();
-    let requests = commands().filter(|timed| is_request(&timed.command)).count();
-    let faults = commands().count() - requests;
-    let steps = step_numbers(groups, |beat| beat.fault.as_ref().is_some_and(|timed| run.commands.contains(timed)));
-    let noun = |count: usize, noun: &str| if count == 1 { noun.to_owned() } else { plural_form(noun) };
-    let is_fault = |timed: &TimedCommand| is_request(&timed.command) || timed.command.is_fault();
-    let kind = if commands().all(is_fault) { "fault" } else { "injected event" };
-    let mut parts = Vec::new();
-    if !steps.is_empty() {
-        parts.push(format!("the {} in {} {}", noun(faults, kind), noun(steps.len(), "step"), join_as_prose_list(&steps)));
+    let settings: Vec<String> =
+        changed_settings(run).into_iter().map(|index| assignment(run, index)).collect();
+    let (requests, faults): (Vec<_>, Vec<_>) = commands().partition(|timed| is_request(&timed.command));
+    let typed = |timed: &&TimedCommand| format!("`{}`", names.format_with_aliases(&timed.command));
+    let mut parts: Vec<String> = Vec::new();
+    if faults.len() <= MAX_COMMANDS_LISTED {
+        parts.extend(faults.iter().map(typed));
+    } else {
+        let steps = step_numbers(groups, |beat| {
+            beat.fault.as_ref().is_some_and(|timed| run.commands.contains(timed))
+        });
+        parts.push(format!("{} faults and repairs, in {}", faults.len(), name_steps(&steps)));
     }
-    if requests > 0 {
-        parts.push(pluralize(requests as u64, "request"));
+    if requests.len() <= MAX_COMMANDS_LISTED {
+        parts.extend(requests.iter().map(typed));
+    } else {
+        parts.push(format!("{} requests", requests.len()));
     }
-    parts.extend(settings.iter().map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
+    // A scripted failure always depends on its timing.
+    let notable = settings.iter().filter(|set| !fix::TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
+    parts.extend(notable.map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
     let mut sentences = Vec::new();
-    if faults == 0 {
+    if faults.is_empty() {
         sentences.push("It needs no fault.".to_owned());
     }
     if !parts.is_empty() {
-        let any = if faults + requests + settings.len() == 1 { "it" } else { "any one of these" };
-        sentences.push(format!("Necessary: {}. Without {any}, it does not happen.", parts.join("; ")));
+        let any = if commands().count() + settings.len() == 1 { "it" } else { "any one of these" };
+        sentences
+            .push(format!("Necessary: {}. Without {any}, the failure does not happen.", parts.join("; ")));
     }
-    let spare = step_numbers(groups, |beat| beat.fault.as_ref().is_some_and(|timed| !run.commands.contains(timed)));
-    let others = failure.fault_count().saturating_sub(faults);
-    if others > 0 {
-        let shapes = match &spare[..] {
-            [] => String::new(),
-            steps => format!(", although it then takes a different course from {} {}", noun(steps.len(), "step"), join_as_prose_list(steps)),
-        };
-        sentences.push(format!("It also happens without the run's {}{shapes}.", pluralize(others as u64, if faults == 0 { "fault" } else { "other fault" })));
+    let spare = failure.commands().map(|(_, timed, _)| timed);
+    let spare: Vec<_> =
+        spare.filter(|timed| !is_request(&timed.command) && !run.commands.contains(timed)).collect();
+    match spare.len() {
+        0 => {}
+        1..=MAX_COMMANDS_LISTED => sentences
+            .push(format!("Not necessary: {}.", spare.iter().map(typed).collect::<Vec<_>>().join("; "))),
+        count => sentences.push(format!("The run's other {count} faults and repairs are not necessary.")),
     }
     Conditions {
         sentence: sentences.join(" "),
@@ -275,14 +341,16 @@ pub(crate) async fn counterfactual_causes(
     goal: SearchGoal,
     meter: Arc<Meter>,
 ) -> CounterfactualCauses {
-    let mut causes = CounterfactualCauses { goal, broken: harm.event, mistake: None, between: None, needed: Vec::new() };
+    let mut causes =
+        CounterfactualCauses { goal, broken: harm.event, mistake: None, between: None, needed: Vec::new() };
     let mut reruns = Reruns::new(meter, harm.kind, run.end.min(harm.at + mechanism::TOLERANCE));
     let Some(failure) = reproduce(&mut reruns, &run, &harm).await else { return causes };
     let remedy = fix::find(&reruns, &failure.run, &failure.trace, &failure.harm).await;
     if let Some((change, pothole)) = remedy.and_then(|it| Some((it.change, it.change.pothole?)))
         && let Some(event) = mechanism::bisect(&reruns, &failure, change).await
     {
-        causes.between = Some((failure.position_after_events(event.0), failure.position_after_events(event.0 + 1)));
+        causes.between =
+            Some((failure.position_after_events(event.0), failure.position_after_events(event.0 + 1)));
         let sentence = format!(
             "{}. If the bug “{}” had been fixed by this point, this violation would not have happened",
             Narrator::new(&failure, &[]).describe_event(event),
@@ -291,10 +359,13 @@ pub(crate) async fn counterfactual_causes(
         let at = failure.trace.event(event).map_or(Time::ZERO, |record| record.at);
         causes.mistake = Some(ExplanationStep { at, event, sentence, note: None });
     }
-    let minimal = conditions::minimize(reruns, &failure.run, &failure.harm, mechanism::TOLERANCE).await;
+    let minimal = conditions::minimize(reruns, &failure.run, &failure.harm, mechanism::TOLERANCE, None).await;
     let is_needed = |timed: &TimedCommand| {
-        minimal.is_proved && !is_request(&timed.command) && [&minimal.run, &run].iter().all(|it| it.commands.contains(timed))
+        minimal.is_proved
+            && !is_request(&timed.command)
+            && [&minimal.run, &run].iter().all(|it| it.commands.contains(timed))
     };
-    causes.needed = failure.commands().filter(|(_, timed, _)| is_needed(timed)).map(|(.., mark)| mark.event).collect();
+    causes.needed =
+        failure.commands().filter(|(_, timed, _)| is_needed(timed)).map(|(.., mark)| mark.event).collect();
     causes
 }

@@ -18,8 +18,14 @@ impl Story {
             let _ = writeln!(page, "{}\n", escape(&smaller.sentence));
         }
         for (number, step) in (1..).zip(&self.steps) {
-            let _ = writeln!(page, "{number}. **{}.** {}", step.at, escape(&step.text));
-            let code: Vec<String> = step.code.iter().map(|(line, text)| format!("{line:>4}  {text}")).collect();
+            let _ = writeln!(
+                page,
+                "{number}. **{}.** {}",
+                step.at,
+                step.text.lines().map(escape).collect::<Vec<_>>().join("\\\n   ")
+            );
+            let code: Vec<String> =
+                step.code.iter().map(|(line, text)| format!("{line:>4}  {text}")).collect();
             if !code.is_empty() {
                 page.extend(fenced("text", &code.join("\n")).lines().map(|line| format!("   {line}\n")));
             }
@@ -28,7 +34,12 @@ impl Story {
             let _ = write!(page, "\n{}\n", escape(paragraph));
         }
         if let Some(rule) = &self.mechanism {
-            let _ = write!(page, "\n## Rule: {}\n\n{}", escape(&rule.title), fenced("diff", &rule.pseudocode.join("\n")));
+            let _ = write!(
+                page,
+                "\n## Rule: {}\n\n{}",
+                escape(&rule.title),
+                fenced("diff", &rule.pseudocode.join("\n"))
+            );
         }
         if !self.steps.is_empty() {
             let _ = write!(page, "\n## Messages\n\n{}", fenced("mermaid", &self.sequence_diagram()));
@@ -44,7 +55,8 @@ impl Story {
 
     fn sequence_diagram(&self) -> String {
         let ends = self.messages.iter().flat_map(|message| [message.from, message.to]);
-        let actors: SortedSet<ActorId> = ends.chain(self.steps.iter().filter_map(|it| it.actors.first().copied())).collect();
+        let actors: SortedSet<ActorId> =
+            ends.chain(self.steps.iter().filter_map(|it| it.actors.first().copied())).collect();
         let mut lines = vec!["sequenceDiagram".to_owned()];
         lines.extend(actors.iter().map(|actor| format!("    participant {actor}")));
         let mut events = Vec::new();
@@ -60,12 +72,16 @@ impl Story {
         }
         for (number, step) in (1..).zip(&self.steps) {
             let Some(actor) = step.actors.first().or(actors.first()) else { continue };
-            let clause = step.text.split(['.', ':']).next().unwrap_or_default();
+            let clause =
+                step.text.lines().next().and_then(|line| line.split(". ").next()).unwrap_or_default();
             let mut note: String = clause.chars().take(MAX_NOTE_CHARS).collect();
             if let Some(end) = note.rfind(' ').filter(|_| note.len() < clause.len()) {
                 note.replace_range(end.., " …");
             }
-            events.push((step.event, format!("    Note over {actor}: {number}. {}", escape_mermaid_text(&note))));
+            events.push((
+                step.event,
+                format!("    Note over {actor}: {number}. {}", escape_mermaid_text(&note)),
+            ));
         }
         events.sort_by_key(|(event, _)| *event);
         lines.extend(events.into_iter().map(|(_, line)| line));
@@ -80,7 +96,7 @@ fn fenced(language: &str, text: &str) -> String {
     format!("{fence}{language}\n{}\n{fence}\n", text.trim_end())
 }
 
-/// Escapes a sentence, which may quote anything that a user typed. Only a plain name or setting in backticks stays code.
+/// Escapes a sentence, which may quote anything that a user typed. Text in backticks stays code, in which nothing is markup.
 fn escape(text: &str) -> String {
     let parts: Vec<&str> = text.split('`').collect();
     let mut safe = String::new();
@@ -92,7 +108,7 @@ fn escape(text: &str) -> String {
             }
             safe.push(if letter.is_control() { ' ' } else { letter });
         }
-        let is_name = |name: &&&str| !name.is_empty() && name.chars().all(|it| it.is_alphanumeric() || "_=-.%".contains(it));
+        let is_name = |name: &&&str| !name.is_empty() && !name.contains(char::is_control);
         match parts.get(index + 1).filter(is_name).filter(|_| index + 2 < parts.len()) {
             Some(name) => (safe, index) = (format!("{safe}`{name}`"), index + 1),
             None if index + 1 < parts.len() => safe.push_str("\\`"),
@@ -109,7 +125,10 @@ mod tests {
 
     #[test]
     fn a_users_text_stays_text() {
-        assert_eq!(escape("With `acks=all`, “<b>*x*</b>” is lost"), r"With `acks=all`, “\<b\>\*x\*\</b\>” is lost");
+        assert_eq!(
+            escape("With `acks=all`, “<b>*x*</b>” is lost"),
+            r"With `acks=all`, “\<b\>\*x\*\</b\>” is lost"
+        );
         assert_eq!(escape("a ` b\n# [c](d)"), r"a \` b \# \[c\](d)");
         assert_eq!(fenced("text", "```\nx"), "````text\n```\nx\n````\n");
     }

@@ -24,6 +24,8 @@ pub(super) const TOLERANCE: Span = Span::millis(1_000);
 pub(super) struct Misfire {
     /// The application of the rule that did the damage.
     pub firing: Option<RuleFiring>,
+    /// Another application of the buggy rule that is part of the same failure.
+    pub again: Option<RuleFiring>,
     /// What the fixed run does instead.
     pub instead: Option<RuleFiring>,
 }
@@ -75,14 +77,18 @@ pub(super) async fn find(
     // If the change can wait until then, the two runs have nothing else to differ in.
     let late = changed_from(run, change, failure.position_after_events(from.0));
     let can_wait = decisive_event.is_some()
-        || run.parameters.specs()[change.index].live && reruns.test(&late).await.is_some_and(|it| it.harm.is_none());
-    let mut replay = Replay::new(&reruns.quickened(if can_wait { &late } else { &remedy.run }), &reruns.meter);
+        || run.parameters.specs()[change.index].live
+            && reruns.test(&late).await.is_some_and(|it| it.harm.is_none());
+    let mut replay =
+        Replay::new(&reruns.quickened(if can_wait { &late } else { &remedy.run }), &reruns.meter);
     let start = if can_wait { from.0 } else { harm.event.0.saturating_sub(MAX_EXPLAINED_EVENTS) };
     replay.skip_to(EventId(start)).await;
     let fixed = replay.rules_up_to(EventId(start + MAX_EXPLAINED_EVENTS), harm.at + TOLERANCE).await;
 
     let is_buggy = |firing: &&RuleFiring| {
-        change.pothole.is_none_or(|it| card.rule(firing.rule_id).is_some_and(|rule| rule.is_changed_by_pothole(it.id)))
+        change
+            .pothole
+            .is_none_or(|it| card.rule(firing.rule_id).is_some_and(|rule| rule.is_changed_by_pothole(it.id)))
     };
     let until_harm = || firings.iter().filter(|firing| firing.event <= harm.event);
     let since = || until_harm().filter(|firing| firing.event >= from);
@@ -92,6 +98,7 @@ pub(super) async fn find(
         let own = |firing: &&RuleFiring| actor.is_none_or(|actor| actor == firing.actor);
         // Some bugs take effect silently, a little before or after the rule that they belong to.
         (then().find(|firing| !occurs_in(firing, &fixed)))
+            .or_else(|| since().filter(is_buggy).find(|it| it.event == harm.event && !occurs_in(it, &fixed)))
             .or_else(|| then().next())
             .or_else(|| since().filter(is_buggy).filter(own).find(|firing| !occurs_in(firing, &fixed)))
             .or_else(|| until_harm().filter(is_buggy).filter(own).rfind(|firing| firing.event < from))
@@ -102,20 +109,43 @@ pub(super) async fn find(
         let serves_victim = |firing: &&RuleFiring| is_about_witness(failure, firing);
         (until_harm().filter(is_buggy).filter(serves_victim).rfind(is_new))
             .or_else(|| since().filter(is_buggy).find(is_new))
-            .or_else(|| change.pothole.and(since().filter(is_buggy).find(|firing| !occurs_in(firing, &fixed))))
+            .or_else(|| {
+                change.pothole.and(since().filter(is_buggy).find(|firing| !occurs_in(firing, &fixed)))
+            })
             .or_else(|| change.pothole.and(until_harm().rfind(is_buggy)))
     };
 
-    let mut differences = fixed.iter().filter(|other| other.at >= from_time && !occurs_in(other, firings));
-    let instead = match firing {
-        Some(firing) if can_wait => {
-            let mut then = differences.filter(|other| (other.at, other.actor) == (firing.at, firing.actor));
-            then.clone().find(|other| other.rule_id == firing.rule_id).or(then.next())
-        }
-        Some(_) => None,
-        None => differences.next().filter(|_| can_wait),
+    let differences = fixed.iter().filter(|other| other.at >= from_time && !occurs_in(other, firings));
+    let mut then = differences
+        .clone()
+        .filter(|other| firing.is_some_and(|it| (other.at, other.actor) == (it.at, it.actor)));
+    let same_rule = then.clone().find(|other| firing.is_some_and(|it| it.rule_id == other.rule_id));
+    let instead = same_rule.or(then.next()).filter(|_| can_wait).or_else(|| {
+        // A setting may enable a rule that never fires without it.
+        let mut new = differences.filter(|_| firing.is_none());
+        let wordings: sim::ordered::SortedSet<String> = firings.iter().map(wording).collect();
+        new.find(|other| other.actor.is_node() && !wordings.contains(&wording(other)))
+    });
+
+    // The same bug often strikes twice: once to create the bad state, and once to act on it.
+    let buggy = || until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy);
+    let at_violation = failure.first_internal_violation(remedy).and_then(|violated| {
+        let event = violated.violation.event;
+        buggy().rfind(|it| it.event == event || it.event < event && event < from)
+    });
+    let before_crash = || {
+        let crashes =
+            trace.facts.iter().filter(|fact| fact.is_crash() && (from..harm.event).contains(&fact.event));
+        let crash = crashes.last()?;
+        buggy().rfind(|it| it.actor == crash.actor && (from..crash.event).contains(&it.event)).filter(|it| {
+            firing.is_some_and(|first| {
+                wording(first) == wording(it) && it.at.since(first.at).0 > TOLERANCE.0 / 2
+            })
+        })
     };
-    Misfire { firing: firing.cloned(), instead: instead.cloned() }
+    let again =
+        at_violation.or_else(before_crash).filter(|it| firing.is_some_and(|first| first.event != it.event));
+    Misfire { firing: firing.cloned(), again: again.cloned(), instead: instead.cloned() }
 }
 
 /// Whether one of `others`, which are in order of time, is the same decision by the same actor at the same time.
@@ -125,7 +155,7 @@ fn occurs_in(firing: &RuleFiring, others: &[RuleFiring]) -> bool {
         .any(|other| other.actor == firing.actor && other.explanation == firing.explanation)
 }
 
-/// The first words of a firing's explanation without its numbers, which identify the branch of the rule that was taken.
+/// The letters of a firing's explanation outside quotation marks, which identify the branch of the rule that was taken.
 fn wording(firing: &RuleFiring) -> String {
     let mut is_quoted = false;
     let is_kept = |letter: &char| {
@@ -136,7 +166,10 @@ fn wording(firing: &RuleFiring) -> String {
 }
 
 /// Whether a firing is by the node that answered one of the harm's witnesses, while it was working on that request.
-fn is_about_witness(Failure { trace, harm: Harm { witnesses, .. }, .. }: &Failure, firing: &RuleFiring) -> bool {
+fn is_about_witness(
+    Failure { trace, harm: Harm { witnesses, .. }, .. }: &Failure,
+    firing: &RuleFiring,
+) -> bool {
     witnesses.iter().filter_map(|id| find_operation(trace, *id)).any(|operation| {
         operation.answered_by == Some(firing.actor)
             && operation.invoked_by < firing.event

@@ -221,7 +221,9 @@ impl StoryBuilder {
 
     /// Like [`StoryBuilder::new`], with another limit on the events that the reruns may simulate.
     pub fn with_budget(run: &Run, harm: Harm, card: RuleCard, budget: u64) -> Self {
-        let task = Task::new(run, budget, |meter| investigation::investigate(run.clone(), harm.clone(), card, meter));
+        let task = Task::new(run, budget, |meter| {
+            investigation::investigate(run.clone(), harm.clone(), card, meter)
+        });
         Self { run: run.clone(), story: Story::opening(&harm), harm, task }
     }
 

@@ -22,11 +22,13 @@ const MAX_FOLLOWED_EVENTS: u64 = 6_000;
 const STATE_BYTES_PER_EVENT: u64 = 100;
 /// The maximum number of handlers that are told, apart from those that answer the witnesses.
 const MAX_HANDLERS: usize = 6;
-const MAX_CHANGES_PER_HANDLER: usize = 4;
+const MAX_CHANGES_PER_HANDLER: usize = 3;
 const MAX_QUOTED_LINES: usize = 10;
 const MAX_VALUE_CHARS: usize = 140;
-/// A message is late if it takes this many times as long as the median.
-const LATE_FACTOR: u64 = 4;
+/// Late messages that reach a node within this many nanoseconds are one burst.
+const BURST_NANOS: u64 = 100_000_000;
+/// A change of a list or a map is told only if it can be said in this many characters, or removes something.
+const MAX_BRIEF_CHARS: usize = 70;
 
 /// A field that a handler changed.
 struct FieldChange {
@@ -49,72 +51,117 @@ struct Call {
     holders: Vec<[Vec<String>; 2]>,
     /// The node's scalar fields before the call.
     scalars: Map<String, Json>,
+    /// How each of its lists of records, such as a log, ends after the call.
+    lists: Vec<String>,
 }
 
 /// Adds a beat for each handler that explains the harm.
 pub(super) async fn add_handlers(reruns: &Reruns, narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
     let Failure { run, trace, harm, .. } = narrator.failure;
-    let writes: Vec<&OperationRecord> = narrator.witnesses.iter().copied().filter(|it| !it.input.is_empty()).collect();
+    let writes: Vec<&OperationRecord> =
+        narrator.witnesses.iter().copied().filter(|it| !it.input.is_empty()).collect();
     let calls = record_calls(reruns, narrator.failure, &writes).await;
     let mut told: Vec<(EventId, Vec<String>)> = Vec::new();
     for operation in &narrator.witnesses {
-        let Some(event) = narrator.response_event(operation).filter(|event| *event <= harm.event) else { continue };
-        let send = narrator.rules_in(event).iter().find(|it| it.explanation.contains(&format!(" to {}", operation.client)));
-        let mut notes: Vec<String> = send.map(|send| format!("It {}", send.explanation)).into_iter().collect();
+        let Some(event) = narrator.response_event(operation).filter(|event| *event <= harm.event) else {
+            continue;
+        };
+        let send = narrator
+            .rules_in(event)
+            .iter()
+            .find(|it| it.explanation.contains(&format!(" to {}", operation.client)));
+        let mut notes: Vec<String> = send
+            .map(|send| format!("it {}", send.explanation.replace(" of the program", "")))
+            .into_iter()
+            .collect();
         for (index, write) in writes.iter().enumerate().filter(|(_, write)| write.invoked_by < event) {
             notes.extend(describe_holders(&calls, index, write, event));
         }
         told.push((event, notes));
     }
-    told.extend(rank(narrator, &calls, &writes).into_iter().filter(|it| !told.iter().any(|other| other.0 == it.0)).take(MAX_HANDLERS).collect::<Vec<_>>());
+    let source = run.parameters.code().map_or("", |code| code.text());
+    let mut ranked = rank(narrator, &calls, &writes, source);
+    ranked.retain(|(event, _)| told.iter().all(|(other, _)| other != event));
+    told.extend(ranked.into_iter().take(MAX_HANDLERS));
     told.sort_by_key(|(event, _)| *event);
 
-    let source = run.parameters.code().map_or("", |code| code.text());
     let mut replay = Replay::new(run, &reruns.meter);
     let mut quoted: Vec<u32> = Vec::new();
     for (event, notes) in told {
         let Some(record) = trace.event(event) else { continue };
         let call = calls.iter().find(|call| call.event == event);
-        let lines: Vec<u32> = narrator.rules_in(event).iter().flat_map(|it| it.executed_program_line_numbers.clone()).collect();
-        let code = || lines.iter().filter_map(|line| Some((*line, source.lines().nth(*line as usize - 1)?.trim())));
+        let lines: Vec<u32> =
+            narrator.rules_in(event).iter().flat_map(|it| it.executed_program_line_numbers.clone()).collect();
+        let code =
+            || lines.iter().filter_map(|line| Some((*line, source.lines().nth(*line as usize - 1)?.trim())));
         let node = record.actor.map_or_else(String::new, |node| node.to_string());
         let mut opening = match (record.kind, narrator.rules_in(event).first()) {
             (EventKind::Deliver(id), Some(rule)) => {
                 let message = replay.message(trace, id).await;
                 let Some(message) = message else { continue };
-                let body = serde_json::from_str(&message.detail).map_or(message.detail, |body| compact(&body));
-                format!("{node}'s {}() handles {body} from {}", rule.rule_id, message.from)
+                let body =
+                    serde_json::from_str(&message.detail).map_or(message.detail, |body| compact(&body));
+                format!("{node}'s {}() handles `{body}` from {}", rule.rule_id, message.from)
             }
-            (EventKind::ActorStarted, _) => format!("{node} restarts, and start() rebuilds its state from its disk"),
+            (EventKind::ActorStarted, _) => format!("{node}'s start() rebuilds its state"),
             (_, Some(rule)) => format!("{node} {}", rule.explanation),
             (_, None) => narrator.describe_event(event),
         };
-        let changes = || call.iter().flat_map(|call| &call.changes);
+        // A restart is meant to reset whatever the program does not store.
+        let is_news =
+            |it: &&FieldChange| record.kind != EventKind::ActorStarted || is_stored(source, &it.field);
+        let changes = || call.iter().flat_map(|call| &call.changes).filter(is_news);
         if let Some(call) = call.filter(|_| record.kind != EventKind::ActorStarted) {
             let is_tested = |field: &str| code().any(|(_, text)| is_test(text) && uses_field(text, field));
-            let known = call.scalars.iter().filter(|(field, _)| is_tested(field) && changes().all(|it| it.field != **field));
-            let known: Vec<String> = known.take(3).map(|(field, value)| format!("`{field}` is {}", compact(value))).collect();
+            let known = call
+                .scalars
+                .iter()
+                .filter(|(field, _)| is_tested(field) && changes().all(|it| it.field != **field));
+            let known: Vec<String> =
+                known.take(3).map(|(field, value)| format!("`{field}` is {}", compact(value))).collect();
             if !known.is_empty() {
                 opening = format!("{opening} while {}", join_as_prose_list(known));
             }
         }
         let mut beat = Beat::new(event, Purpose::Link, opening);
+        beat.sentences.splice(..0, narrator.describe_odd_arrival(event));
         let describe = |change: &FieldChange| {
             let line = code().rfind(|(_, text)| writes_field(text, &change.field));
-            format!("`{}` {}{}", change.field, change.how, line.map_or_else(String::new, |(line, _)| format!(" (line {line})")))
+            format!(
+                "`{}` {}{}",
+                change.field,
+                change.how,
+                line.map_or_else(String::new, |(line, _)| format!(" (line {line})"))
+            )
         };
-        let mut changed: Vec<&FieldChange> = changes().collect();
-        changed.sort_by_key(|change| (!change.shrinks, !change.names_self, !change.is_scalar));
-        changed.truncate(MAX_CHANGES_PER_HANDLER);
+        let mut changed: Vec<&FieldChange> =
+            changes().filter(|it| it.shrinks || it.how.len() <= MAX_BRIEF_CHARS).collect();
+        changed
+            .sort_by_key(|it| (!it.shrinks, !it.is_scalar || it.field.starts_with("last") || it.names_self));
+        // A new leader resets many fields, none of which is surprising.
+        changed.truncate(if call.is_some_and(takes_charge) && !changed.iter().any(|it| it.shrinks) {
+            1
+        } else {
+            MAX_CHANGES_PER_HANDLER
+        });
         if !changed.is_empty() {
-            beat.sentences.push(format!("Its {}", changed.iter().map(|it| describe(it)).collect::<Vec<_>>().join("; ")));
+            beat.sentences.push(format!(
+                "its {}",
+                changed.iter().map(|it| describe(it)).collect::<Vec<_>>().join("; ")
+            ));
         }
         beat.sentences.extend(notes);
         let decides = |text: &str| {
-            text.contains("flush()") || changes().any(|it| writes_field(text, &it.field)) || is_test(text) || text.starts_with("let ")
+            let marks = ["flush()", "write(", "let ", " >= ", " == "];
+            changed.iter().any(|it| writes_field(text, &it.field))
+                || is_test(text)
+                || marks.iter().any(|it| text.contains(it))
         };
         let mut new: Vec<_> = code().filter(|(line, text)| decides(text) && !quoted.contains(line)).collect();
-        new.sort_by_key(|(_, text)| !changes().any(|it| uses_field(text, &it.field)));
+        // Lines that use the incoming message or a changed field come first.
+        new.sort_by_key(|(_, text)| {
+            !text.contains("m.") && !changed.iter().any(|it| uses_field(text, &it.field))
+        });
         new.truncate(MAX_QUOTED_LINES);
         new.sort_unstable();
         quoted.extend(new.iter().map(|(line, _)| line));
@@ -130,7 +177,9 @@ async fn record_calls(reruns: &Reruns, failure: &Failure, writes: &[&OperationRe
     let mut replay = Replay::new(run, &reruns.meter);
     let (mut states, mut calls) = (SortedMap::<ActorId, (String, Map<String, Json>)>::new(), Vec::new());
     for event in (harm.event.0.saturating_sub(MAX_FOLLOWED_EVENTS)..=harm.event.0).map(EventId) {
-        let Some(node) = trace.event(event).and_then(|record| record.actor).filter(|it| it.is_node()) else { continue };
+        let Some(node) = trace.event(event).and_then(|record| record.actor).filter(|it| it.is_node()) else {
+            continue;
+        };
         replay.skip_to(EventId(event.0 + 1)).await;
         let Some(text) = replay.simulation.program_state(node) else { continue };
         reruns.meter.charge(text.len() as u64 / STATE_BYTES_PER_EVENT).await;
@@ -140,15 +189,22 @@ async fn record_calls(reruns: &Reruns, failure: &Failure, writes: &[&OperationRe
         let after: Map<String, Json> = serde_json::from_str(&text).unwrap_or_default();
         if let Some((_, before)) = states.get(&node) {
             let holders = |write: &&OperationRecord| {
-                [before, &after].map(|state| state.iter().filter(|(_, it)| holds(it, write)).map(|(field, _)| field.clone()).collect())
+                [before, &after].map(|state| {
+                    state.iter().filter(|(_, it)| holds(it, write)).map(|(field, _)| field.clone()).collect()
+                })
             };
             let change = |(field, now): (&String, &Json)| {
                 let was = before.get(field).unwrap_or(&Json::Null);
                 (was != now).then(|| describe_change(field, was, now, node))
             };
-            let scalars = before.iter().filter(|(_, value)| is_scalar(value)).map(|(field, value)| (field.clone(), value.clone()));
-            let (changes, holders) = (after.iter().filter_map(change).collect(), writes.iter().map(holders).collect());
-            calls.push(Call { event, node, changes, holders, scalars: scalars.collect() });
+            let scalars = before
+                .iter()
+                .filter(|(_, value)| is_scalar(value))
+                .map(|(field, value)| (field.clone(), value.clone()));
+            let (changes, holders) =
+                (after.iter().filter_map(change).collect(), writes.iter().map(holders).collect());
+            let lists = after.iter().filter_map(|(field, value)| describe_list(field, value)).collect();
+            calls.push(Call { event, node, changes, holders, scalars: scalars.collect(), lists });
         }
         states.insert(node, (text, after));
     }
@@ -156,56 +212,106 @@ async fn record_calls(reruns: &Reruns, failure: &Failure, writes: &[&OperationRe
 }
 
 /// Returns the calls that are worth telling, most telling first, each with any remarks on why.
-fn rank(narrator: &Narrator<'_>, calls: &[Call], writes: &[&OperationRecord]) -> Vec<(EventId, Vec<String>)> {
+fn rank(
+    narrator: &Narrator<'_>,
+    calls: &[Call],
+    writes: &[&OperationRecord],
+    source: &str,
+) -> Vec<(EventId, Vec<String>)> {
     let Failure { trace, harm, .. } = narrator.failure;
     let ends = narrator.witnesses.iter().filter_map(|it| it.completed_by).chain([harm.event]);
     let pasts: Vec<_> = ends.map(|event| compute_causal_past(trace, event)).collect();
-    let delivered = trace.story.arrows.iter().filter(|arrow| !arrow.end.is_lost() && arrow.ended <= harm.at);
-    let mut latencies: Vec<u64> = delivered.map(|arrow| arrow.ended.since(arrow.sent).0).collect();
-    latencies.sort_unstable();
-    let usual = latencies.get(latencies.len() / 2).copied().unwrap_or(0);
     let restarted = restarts(trace, harm.event);
-    let mut ranked = Vec::new();
-    for call in calls.iter().filter(|call| pasts.iter().any(|past| past.contains(call.event))) {
+    let first_write = writes.iter().map(|write| write.invoked_by).min().unwrap_or(EventId(0));
+    let responder = narrator.witnesses.last().and_then(|it| it.answered_by);
+    let last_before =
+        calls.iter().rfind(|call| call.event < first_write && takes_charge(call)).map(|call| call.event);
+    let (mut ranked, mut last_burst) = (Vec::new(), None);
+    for (index, call) in
+        calls.iter().enumerate().filter(|(_, it)| pasts.iter().any(|past| past.contains(it.event)))
+    {
         let (mut score, mut notes) = (0, Vec::new());
-        let has = |test: fn(&FieldChange) -> bool| call.changes.iter().any(test);
-        for (write, [before, after]) in writes.iter().zip(&call.holders) {
-            if !before.is_empty() && after.is_empty() {
-                score += 8;
-                notes.push(format!("{} no longer has “{}” anywhere", call.node, write.label));
-            } else if before.len() < after.len() {
-                score += 1;
-            }
-        }
-        if let Some(EventKind::Deliver(id)) = trace.event(call.event).map(|record| record.kind)
-            && let Some(arrow) = trace.story.arrow(id)
-        {
-            let range = trace.story.arrow_indices_between(arrow.sent, arrow.ended);
-            let mut others = trace.story.arrows.range(range).filter(|other| {
-                (other.from, other.to) == (arrow.from, arrow.to) && !other.end.is_lost() && other.end_event < arrow.end_event
-            });
-            if others.clone().any(|other| (other.sent_by, other.kind) == (arrow.sent_by, arrow.kind)) {
-                score += 6;
-                notes.push("This message is a duplicate".to_owned());
-            } else if arrow.ended.since(arrow.sent).0 > usual * LATE_FACTOR {
-                let is_overtaken = others.any(|other| other.sent_by > arrow.sent_by);
-                score += if is_overtaken { 6 } else { 3 };
-                let overtaken = if is_overtaken { ", and later ones have overtaken it" } else { "" };
-                notes.push(format!("This message is late: it was sent at {}{overtaken}", arrow.sent));
-            }
-        }
+        let (is_recent, is_responder) = (call.event > first_write, Some(call.node) == responder);
         let is_restart = restarted.iter().any(|(.., restart)| *restart == call.event);
-        let takes_charge = has(|it| it.names_self && it.field.to_lowercase().contains("leader"));
-        score += [(is_restart, 5), (takes_charge, 5), (has(|it| it.shrinks) && !is_restart, 1)]
-            .iter()
-            .filter_map(|(applies, points)| applies.then_some(points))
-            .sum::<i32>();
+        let mut lacks_value = false;
+        for (number, (write, [before, after])) in writes.iter().zip(&call.holders).enumerate() {
+            let earlier = || calls[..index].iter().rev().map(|it| (it.node, &it.holders[number][1]));
+            let gained = after.iter().find(|field| !before.contains(field) && !is_restart);
+            if !before.is_empty() && after.is_empty() {
+                score += 9;
+                notes.push(format!("{} no longer has “{}” anywhere", call.node, write.label));
+            } else if let Some(field) = gained {
+                let since_restart =
+                    earlier().filter(|(node, _)| *node == call.node).take_while(|(_, it)| !it.is_empty());
+                let is_back = since_restart.clone().any(|(_, it)| it.contains(field))
+                    && restarted.iter().all(|it| it.0 != call.node);
+                score += if is_back { 7 } else { i32::from(is_responder && !before.is_empty()) * 5 };
+                notes.push(format!(
+                    "“{}” is now in its `{field}`{}",
+                    write.label,
+                    if is_back { " again" } else { "" }
+                ));
+            }
+            lacks_value |= after.is_empty() && earlier().any(|(_, fields)| !fields.is_empty());
+        }
+        if takes_charge(call) && (is_recent || last_before == Some(call.event)) {
+            score += if lacks_value { 7 } else { 5 };
+            notes.extend(call.lists.iter().map(|list| format!("its {list}")));
+            // The decision was the voter's.
+            let vote = trace
+                .event(call.event)
+                .and_then(|record| calls[..index].iter().rfind(|it| it.event == record.trigger));
+            let lists = |vote: &Call| vote.lists.iter().map(|list| format!("its {list}")).collect();
+            ranked.extend(
+                vote.filter(|vote| vote.node != call.node).map(|vote| (score - 2, vote.event, lists(vote))),
+            );
+        }
+        let forgets = is_restart && call.changes.iter().any(|it| is_stored(source, &it.field));
+        let mut is_odd = narrator.describe_odd_arrival(call.event).is_some();
+        // Of a burst of late messages, the first and those that matter for another reason are enough.
+        let burst = (call.node, narrator.time_of(call.event).0 / BURST_NANOS);
+        if is_odd && score < 4 && !call.changes.iter().any(|it| it.shrinks) {
+            is_odd = last_burst.replace(burst) != Some(burst);
+        }
+        let shrinks = call.changes.iter().any(|it| it.shrinks);
+        let points = [
+            (forgets, 10),
+            (is_odd, 4),
+            (shrinks, 3),
+            (is_odd && is_recent, 1),
+            (shrinks && is_responder, 2),
+        ];
+        score += points.iter().filter_map(|(applies, points)| applies.then_some(points)).sum::<i32>();
         if score >= 4 {
             ranked.push((score, call.event, notes));
         }
     }
     ranked.sort_by_key(|(score, event, _)| std::cmp::Reverse((*score, *event)));
-    ranked.into_iter().map(|(_, event, notes)| (event, notes)).collect()
+    let mut told: Vec<(EventId, Vec<String>)> = Vec::new();
+    for (_, event, notes) in ranked {
+        if told.iter().all(|(other, _)| *other != event) {
+            told.push((event, notes));
+        }
+    }
+    told
+}
+
+/// Whether a node comes to see itself as the leader.
+fn takes_charge(call: &Call) -> bool {
+    call.changes.iter().any(|it| it.names_self && it.field.to_lowercase().contains("leader"))
+}
+
+/// Whether the program writes a field to disk anywhere.
+fn is_stored(source: &str, field: &str) -> bool {
+    source.lines().any(|line| line.contains("write(") && uses_field(line, field))
+}
+
+/// Says how a list of records ends, as in "`log` ends at index 3 with {term: 2}".
+fn describe_list(field: &str, value: &Json) -> Option<String> {
+    let items = value.as_array()?;
+    let mut last = items.last()?.as_object()?.clone();
+    last.retain(|_, value| is_scalar(value));
+    Some(format!("`{field}` ends at index {} with `{}`", items.len() - 1, compact(&Json::Object(last))))
 }
 
 /// Says which nodes hold a write's value just after `event`.
@@ -215,26 +321,40 @@ fn describe_holders(calls: &[Call], index: usize, write: &OperationRecord, event
         fields.insert(call.node, &call.holders[index][1]);
     }
     let held = fields.iter().filter(|(_, fields)| !fields.is_empty());
-    let held = held.map(|(node, fields)| format!("{node}'s {}", join_as_prose_list(fields.iter().map(|it| format!("`{it}`")))));
+    let held = held.map(|(node, fields)| {
+        format!("{node}'s {}", join_as_prose_list(fields.iter().map(|it| format!("`{it}`"))))
+    });
     let held: Vec<String> = held.collect();
-    let without: Vec<&ActorId> = fields.iter().filter(|(_, fields)| fields.is_empty()).map(|(node, _)| node).collect();
+    let without: Vec<&ActorId> =
+        fields.iter().filter(|(_, fields)| fields.is_empty()).map(|(node, _)| node).collect();
     let label = &write.label;
     match (&held[..], &without[..]) {
         _ if !calls.iter().any(|call| !call.holders[index][1].is_empty()) => None,
-        ([], _) => Some(format!("No node has “{label}” now")),
+        ([], _) => Some(format!("no node has “{label}” now")),
         (_, []) => Some(format!("“{label}” is now in {}", held.join(", "))),
-        _ => Some(format!("“{label}” is now in {}, but not on {}", held.join(", "), join_as_prose_list(without))),
+        _ => Some(format!(
+            "“{label}” is now in {}, but not on {}",
+            held.join(", "),
+            join_as_prose_list(without)
+        )),
     }
 }
 
 /// Adds a beat for the first message that carried each value and was lost.
-async fn add_lost_copies(reruns: &Reruns, narrator: &Narrator<'_>, writes: &[&OperationRecord], beats: &mut Vec<Beat>) {
+async fn add_lost_copies(
+    reruns: &Reruns,
+    narrator: &Narrator<'_>,
+    writes: &[&OperationRecord],
+    beats: &mut Vec<Beat>,
+) {
     const MAX_MESSAGES_READ: usize = 100;
     let Failure { run, trace, harm, .. } = narrator.failure;
     for write in writes {
         let range = trace.story.arrow_indices_between(write.invoked, harm.at);
         let arrows = range.clone().map(|index| MessageId(index as u64)).zip(trace.story.arrows.range(range));
-        let mut lost: Vec<_> = arrows.filter(|(_, it)| it.end.is_lost() && it.from.is_node() && it.end_event < harm.event).collect();
+        let mut lost: Vec<_> = arrows
+            .filter(|(_, it)| it.end.is_lost() && it.from.is_node() && it.end_event < harm.event)
+            .collect();
         lost.sort_by_key(|(_, arrow)| arrow.end_event);
         let mut replay = Replay::new(run, &reruns.meter);
         for (id, arrow) in lost.into_iter().take(MAX_MESSAGES_READ) {
@@ -242,7 +362,8 @@ async fn add_lost_copies(reruns: &Reruns, narrator: &Narrator<'_>, writes: &[&Op
             if serde_json::from_str(&message.detail).is_ok_and(|body| holds(&body, write)) {
                 let how = crate::explanation::TraceExplainer::new(trace).describe_lost_message(&arrow);
                 let sentence = format!("{how}, and it carried “{}”", write.label);
-                beats.push(Beat { messages: vec![id], ..Beat::new(arrow.end_event, Purpose::Link, sentence) });
+                beats
+                    .push(Beat { messages: vec![id], ..Beat::new(arrow.end_event, Purpose::Link, sentence) });
                 break;
             }
         }
@@ -252,7 +373,9 @@ async fn add_lost_copies(reruns: &Reruns, narrator: &Narrator<'_>, writes: &[&Op
 /// Whether a field or a message contains the value that `write` wrote. A bare number does not count, because it may be a term or
 /// an index. The value must be under the write's key, next to it in a copy of the request, or an element of a list.
 fn holds(json: &Json, write: &OperationRecord) -> bool {
-    let Some(value) = write.input.iter().rfind(|value| !matches!(value, Value::List(_))) else { return false };
+    let Some(value) = write.input.iter().rfind(|value| !matches!(value, Value::List(_))) else {
+        return false;
+    };
     let is = |json: &Json, text: &str| is_scalar(json) && json.to_string().trim_matches('"') == text;
     let is_value = |json: &Json| is(json, &value.to_string());
     let is_register = matches!(write.function, "write" | "cas");
@@ -273,7 +396,7 @@ fn describe_change(field: &str, was: &Json, now: &Json, node: ActorId) -> FieldC
     let (how, shrinks) = match (was, now) {
         (Json::Array(was), Json::Array(now)) if was.iter().chain(now).any(|item| !is_scalar(item)) => {
             let same = was.iter().zip(now).take_while(|(was, now)| was == now).count();
-            let list = |items: &[Json]| compact(&Json::Array(items[same..].to_vec()));
+            let list = |items: &[Json]| format!("`{}`", compact(&Json::Array(items[same..].to_vec())));
             let how = match (same < was.len(), same < now.len()) {
                 (true, true) => format!("has {} instead of {} from index {same}", list(now), list(was)),
                 (true, false) => format!("loses {} from index {same}", list(was)),
@@ -281,7 +404,7 @@ fn describe_change(field: &str, was: &Json, now: &Json, node: ActorId) -> FieldC
             };
             (how, same < was.len())
         }
-        _ => (format!("goes from {} to {}", compact(was), compact(now)), false),
+        _ => (format!("goes from `{}` to `{}`", compact(was), compact(now)), false),
     };
     let names_self = now.as_str() == Some(&node.to_string());
     FieldChange { field: field.to_owned(), how, is_scalar: is_scalar(now), names_self, shrinks }
@@ -297,10 +420,21 @@ fn compact(json: &Json) -> String {
         match json {
             Json::Null => "()".to_owned(),
             Json::String(text) => text.clone(),
-            Json::Array(items) => format!("[{}]", items.iter().take(MAX_VALUE_CHARS).map(write).collect::<Vec<_>>().join(", ")),
+            Json::Array(items) => {
+                format!("[{}]", items.iter().take(MAX_VALUE_CHARS).map(write).collect::<Vec<_>>().join(", "))
+            }
             Json::Object(map) => {
-                let fields = map.iter().filter(|(key, _)| !matches!(key.as_str(), "type" | "msg_id" | "in_reply_to"));
-                let fields: Vec<String> = fields.take(MAX_VALUE_CHARS).map(|(key, item)| format!("{key}: {}", write(item))).collect();
+                let fields =
+                    map.iter().filter(|(key, _)| !matches!(key.as_str(), "type" | "msg_id" | "in_reply_to"));
+                // Lists come last, because the end may be cut off.
+                let fields = fields
+                    .clone()
+                    .filter(|(_, it)| is_scalar(it))
+                    .chain(fields.filter(|(_, it)| !is_scalar(it)));
+                let fields: Vec<String> = fields
+                    .take(MAX_VALUE_CHARS)
+                    .map(|(key, item)| format!("{key}: {}", write(item)))
+                    .collect();
                 format!("{}{{{}}}", map.get("type").map_or_else(String::new, write), fields.join(", "))
             }
             _ => json.to_string(),
@@ -332,10 +466,23 @@ fn uses_field(line: &str, field: &str) -> bool {
 
 /// Whether a line of source looks as if it assigns to a field or changes it in place.
 fn writes_field(line: &str, field: &str) -> bool {
-    const CHANGES: [&str; 12] =
-        ["= ", "+= ", "-= ", ".push(", ".pop(", ".append(", ".insert(", ".remove(", ".truncate(", ".clear(", ".shift(", ".pad("];
+    const CHANGES: [&str; 12] = [
+        "= ",
+        "+= ",
+        "-= ",
+        ".push(",
+        ".pop(",
+        ".append(",
+        ".insert(",
+        ".remove(",
+        ".truncate(",
+        ".clear(",
+        ".shift(",
+        ".pad(",
+    ];
     after_field(line, field).into_iter().any(|rest| {
-        let rest = rest.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(rest, |(_, rest)| rest);
+        let rest =
+            rest.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(rest, |(_, rest)| rest);
         CHANGES.iter().any(|change| rest.trim_start().starts_with(change))
     })
 }

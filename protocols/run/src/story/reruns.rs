@@ -27,16 +27,23 @@ pub(crate) struct Task<T> {
 
 impl<T> Task<T> {
     /// Prepares an investigation of `run` whose reruns may simulate `budget` events.
-    pub fn new<F: Future<Output = T> + Send + 'static>(run: &Run, budget: u64, start: impl FnOnce(Arc<Meter>) -> F) -> Self {
+    pub fn new<F: Future<Output = T> + Send + 'static>(
+        run: &Run,
+        budget: u64,
+        start: impl FnOnce(Arc<Meter>) -> F,
+    ) -> Self {
         let event_cost = if run.has_external_program() { EXTERNAL_EVENT_COST } else { 1 };
-        let meter = Arc::new(Meter { budget, event_cost, used: AtomicU64::new(0), slice_end: AtomicU64::new(0) });
+        let meter =
+            Arc::new(Meter { budget, event_cost, used: AtomicU64::new(0), slice_end: AtomicU64::new(0) });
         Self { future: Some(Box::pin(start(meter.clone()))), meter }
     }
 
     /// Works for about `events` events. Returns the result once, when it is ready.
     pub fn advance(&mut self, events: u64) -> Option<T> {
         self.meter.slice_end.store(self.meter.used().saturating_add(events), Relaxed);
-        let Poll::Ready(result) = self.future.as_mut()?.as_mut().poll(&mut Context::from_waker(Waker::noop())) else {
+        let Poll::Ready(result) =
+            self.future.as_mut()?.as_mut().poll(&mut Context::from_waker(Waker::noop()))
+        else {
             return None;
         };
         self.future = None;
@@ -159,7 +166,11 @@ impl Reruns {
             let steps = EVENTS_PER_CHUNK * CHECKER_STEPS_PER_EVENT;
             for _ in 0..MAX_CHECKER_CHUNKS {
                 // Only a thorough rerun needs the smallest proof.
-                if if is_thorough { execution.poll_checkers_done(steps) } else { execution.poll_verdicts_done(steps) } {
+                if if is_thorough {
+                    execution.poll_checkers_done(steps)
+                } else {
+                    execution.poll_verdicts_done(steps)
+                } {
                     break;
                 }
                 self.meter.charge(self.meter.chunk()).await;
@@ -173,16 +184,20 @@ impl Reruns {
         let violations = Violated::all(run, trace, &statuses, execution.event_count());
         let now = self.until.min(run.end);
         let harm = match self.kind {
-            HarmKind::Violation(id) => {
-                violations.iter().find(|it| it.id == id).map(|it| Harm::of_violation(run, trace, it, &violations))
-            }
+            HarmKind::Violation(id) => violations
+                .iter()
+                .find(|it| it.id == id)
+                .map(|it| Harm::of_violation(run, trace, it, &violations)),
             HarmKind::Outage(_) => Harm::outage(trace, now),
             HarmKind::Churn => Harm::churn(run, trace, now),
         };
         let is_undecided = |status: &crate::guarantee_status::GuaranteeStatus| {
-            self.kind == HarmKind::Violation(status.guarantee) && status.holds.is_none() && status.is_offered()
+            self.kind == HarmKind::Violation(status.guarantee)
+                && status.holds.is_none()
+                && status.is_offered()
         };
-        let is_settled = harm.is_some() || execution.stop_reason().is_none() && !statuses.iter().any(is_undecided);
+        let is_settled =
+            harm.is_some() || execution.stop_reason().is_none() && !statuses.iter().any(is_undecided);
         is_settled.then(|| Rerun { trace: execution.into_trace(), harm, violations })
     }
 }

@@ -15,11 +15,16 @@ use sim::kit::capitalized;
 use sim::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::Time;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, FactRecord};
 
 /// The maximum number of the proof's operations that get a beat of their own.
 const MAX_WITNESSES: usize = 4;
+
+const MAX_PARAGRAPH_BYTES: usize = 240;
+const MILLISECOND: u64 = 1_000_000;
+/// Within a step, a beat that comes this long after the previous one says when it happens.
+const NOTABLE_GAP: u64 = 100 * MILLISECOND;
 
 /// Why a [`Beat`] is in the story. Of two beats at one event, the first in this order is told first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,7 +55,14 @@ pub(super) struct Beat {
 
 impl Beat {
     pub fn new(event: EventId, purpose: Purpose, sentence: String) -> Self {
-        Self { event, purpose, sentences: vec![sentence], fault: None, messages: Vec::new(), code: Vec::new() }
+        Self {
+            event,
+            purpose,
+            sentences: vec![sentence],
+            fault: None,
+            messages: Vec::new(),
+            code: Vec::new(),
+        }
     }
 }
 
@@ -77,14 +89,41 @@ pub(super) fn overlap(text: &str, other: &str) -> usize {
         all.filter(|word| word.len() > 3 || word.contains(|letter: char| letter.is_ascii_digit()))
     };
     let stem = |word: &str| word.chars().take(4).collect::<String>();
-    let is_shared = |word: &&str| if word.len() > 3 { other.contains(&stem(word)) } else { mentions(other, word) };
+    let is_shared =
+        |word: &&str| if word.len() > 3 { other.contains(&stem(word)) } else { mentions(other, word) };
     words().filter(is_shared).count() * 100 / words().count().max(1)
+}
+
+/// Whether `text` adds nothing to `other`: it has nearly the same words, and no other numbers.
+pub(super) fn restates(text: &str, other: &str) -> bool {
+    let mut numbers =
+        text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.contains(char::is_numeric));
+    overlap(text, other) >= 85 && numbers.all(|number| mentions(other, number))
+}
+
+/// Combines two sentences that differ only in the receiver of a message or the far end of a link.
+fn combine(first: &str, second: &str) -> Option<String> {
+    [" to ", " and "].into_iter().find_map(|before| {
+        let (start, rest) = second.split_once(before)?;
+        let (actor, end) = rest.split_once(' ').filter(|(actor, _)| actor.parse::<ActorId>().is_ok())?;
+        let known = first.strip_suffix(end)?.trim_end();
+        let is_alike = known.to_lowercase().contains(&format!("{start}{before}").to_lowercase());
+        let (sender, is_link) = (start.rsplit(' ').next()?, before == " and ");
+        let added = if is_link {
+            format!(", like that between {sender} and {actor},")
+        } else {
+            format!(" and to {actor}")
+        };
+        is_alike.then(|| format!("{known}{added} {end}").replace(",,", ","))
+    })
 }
 
 /// Turns a clause into a sentence that names each actor's kind and has no more than three decimals in a number.
 pub(super) fn polish(roster: &Roster, clause: &str) -> String {
     let shorten = |word: &str| match word.split_once('.') {
-        Some((whole, part)) if part.len() > 3 && word.parse::<f64>().is_ok() => format!("{whole}.{}", &part[..3]),
+        Some((whole, part)) if part.len() > 3 && word.parse::<f64>().is_ok() => {
+            format!("{whole}.{}", &part[..3])
+        }
         _ => word.to_owned(),
     };
     let words: Vec<String> = clause.trim_end_matches('.').split(' ').map(shorten).collect();
@@ -94,11 +133,13 @@ pub(super) fn polish(roster: &Roster, clause: &str) -> String {
 impl<'a> Narrator<'a> {
     pub fn new(failure: &'a Failure, firings: &'a [RuleFiring]) -> Self {
         let Failure { run, trace, harm, .. } = failure;
-        let mut witnesses: Vec<_> = harm.witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
+        let mut witnesses: Vec<_> =
+            harm.witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
         witnesses.sort_by_key(|operation| last_event(operation));
         witnesses.drain(..witnesses.len().saturating_sub(MAX_WITNESSES));
         let is_word = |value: &String| value.contains(char::is_alphabetic);
-        let values = witnesses.iter().filter_map(|operation| written_text(operation)).filter(is_word).collect();
+        let values =
+            witnesses.iter().filter_map(|operation| written_text(operation)).filter(is_word).collect();
         Self { failure, witnesses, values, firings, roster: run.lab().cast(&run.parameters) }
     }
 
@@ -119,14 +160,19 @@ impl<'a> Narrator<'a> {
     /// Describes an event by its most significant fact, or else by its kind.
     pub fn describe_event(&self, event: EventId) -> String {
         let trace = &self.failure.trace;
-        trace.event(event).map_or_else(String::new, |record| TraceExplainer::new(trace).describe_event(event, record))
+        trace
+            .event(event)
+            .map_or_else(String::new, |record| TraceExplainer::new(trace).describe_event(event, record))
     }
 
     /// Describes a fact. If a rule says the same with its reason, returns the rule's words instead.
     pub fn describe_fact(&self, fact: &FactRecord<'_>) -> String {
         let sentence = fact.sentence.to_string();
         let rules = self.rules_in(fact.event).iter().map(|it| format!("{} {}", it.actor, it.explanation));
-        let same = rules.filter(|rule| overlap(&sentence, rule) >= 60 && rule.len() > sentence.len());
+        let has_reason = |rule: &String| {
+            ["because", "although", "without", " votes"].iter().any(|word| rule.contains(word))
+        };
+        let same = rules.filter(|rule| overlap(&sentence, rule) >= 60 && has_reason(rule));
         same.max_by_key(|rule| overlap(&sentence, rule)).unwrap_or(sentence)
     }
 
@@ -135,7 +181,8 @@ impl<'a> Narrator<'a> {
         let trace = &self.failure.trace;
         let delivery = trace.event(operation.completed_by?)?;
         let sent = Some(delivery.trigger).filter(|_| matches!(delivery.kind, EventKind::Deliver(_)))?;
-        let sync = trace.event(sent).filter(|it| it.kind == EventKind::DiskSynced && self.rules_in(sent).is_empty());
+        let sync =
+            trace.event(sent).filter(|it| it.kind == EventKind::DiskSynced && self.rules_in(sent).is_empty());
         Some(sync.map_or(sent, |sync| sync.trigger))
     }
 
@@ -147,8 +194,10 @@ impl<'a> Narrator<'a> {
             let sentence = format!("{} sends the request “{}”", operation.client, operation.label);
             return Beat::new(operation.invoked_by, Purpose::Request, sentence);
         };
-        let own = trace.facts.iter_for_event(event).find(|fact| fact.matters && fact.actor == operation.client);
-        let sentence = own.map_or_else(|| describe_outcome(operation, trace.names()), |it| it.sentence.to_string());
+        let own =
+            trace.facts.iter_for_event(event).find(|fact| fact.matters && fact.actor == operation.client);
+        let sentence =
+            own.map_or_else(|| describe_outcome(operation, trace.names()), |it| it.sentence.to_string());
         Beat::new(event, Purpose::Request, sentence)
     }
 
@@ -156,8 +205,10 @@ impl<'a> Narrator<'a> {
     pub fn essential_beats(&self, minimal: &Run, misfire: &Misfire, remedy: Option<&Remedy>) -> Vec<Beat> {
         let Failure { run, trace, harm, violations, .. } = self.failure;
         let mut beats = Vec::new();
-        if let Some(firing) = &misfire.firing {
-            let mut beat = Beat::new(firing.event, Purpose::Misfire, format!("{} {}", firing.actor, firing.explanation));
+        for firing in misfire.firing.iter().chain(&misfire.again) {
+            let mut beat =
+                Beat::new(firing.event, Purpose::Misfire, format!("{} {}", firing.actor, firing.explanation));
+            beat.sentences.splice(..0, self.describe_odd_arrival(firing.event));
             beat.sentences.extend(self.significant_facts(firing.event).take(2));
             beats.push(beat);
         }
@@ -165,33 +216,51 @@ impl<'a> Narrator<'a> {
         for operation in &self.witnesses {
             let mut beat = self.request_beat(operation, harm.event);
             let decided = self.response_event(operation).filter(|event| *event < beat.event && !is_program);
-            let rule = decided.filter(|event| beats.iter().all(|it| it.event != *event)).and_then(|it| self.rules_in(it).last());
+            let rule = decided
+                .filter(|event| beats.iter().all(|it| it.event != *event))
+                .and_then(|it| self.rules_in(it).last());
+            let rule = rule.filter(|it| {
+                operation.input.is_empty()
+                    || ["because", "without"].iter().any(|word| it.explanation.contains(word))
+            });
             beat.sentences.splice(..0, rule.map(|rule| format!("{} {}", rule.actor, rule.explanation)));
             beats.push(beat);
         }
         for (_, timed, mark) in self.failure.commands().filter(|(_, it, _)| is_request(&it.command)) {
             let first = trace.story.operations.partition_point(|operation| operation.invoked_by < mark.event);
             let client = mark.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
-            let operation = trace.story.operations[first..].iter().find(|it| Some(it.client) == client && it.invoked == mark.at);
-            if minimal.commands.contains(timed) && operation.is_none_or(|it| !harm.witnesses.contains(&it.id)) {
-                let request = || Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command));
-                beats.push(operation.map_or_else(request, |operation| self.request_beat(operation, harm.event)));
+            let operation = trace.story.operations[first..]
+                .iter()
+                .find(|it| Some(it.client) == client && it.invoked == mark.at);
+            if minimal.commands.contains(timed) && operation.is_none_or(|it| !harm.witnesses.contains(&it.id))
+            {
+                let request = || {
+                    Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command))
+                };
+                beats.push(
+                    operation.map_or_else(request, |operation| self.request_beat(operation, harm.event)),
+                );
             }
         }
 
-        // Other violations belong to this story only if the same fix prevents them.
-        let is_related = |id| remedy.is_some_and(|it| it.rerun.violations.iter().all(|other| other.id != id));
-        let others = || violations.iter().filter(|it| Some(it.id) != harm.guarantee() && is_related(it.id));
-        let internal = others().filter(|it| it.violation.operations.is_empty() && it.violation.event < harm.event);
-        if let Some(first) = internal.min_by_key(|it| it.violation.event) {
-            let anomaly = crate::guarantees::describe_guarantee(run.lab(), first.id).title;
-            let sentence = format!("{}, which violates “{anomaly}”", first.violation.sentence);
-            beats.push(Beat::new(first.violation.event, Purpose::Evidence, sentence));
+        if let Some(first) = remedy.and_then(|remedy| self.failure.first_internal_violation(remedy)) {
+            let title = crate::guarantees::describe_guarantee(run.lab(), first.id).title;
+            let mut beat = Beat::new(
+                first.violation.event,
+                Purpose::Evidence,
+                format!("{}, which violates “{title}”", first.violation.sentence),
+            );
+            beat.sentences.splice(..0, self.significant_facts(beat.event).take(1));
+            beats.push(beat);
         }
-        let has_proof = violations.iter().any(|it| Some(it.id) == harm.guarantee() && !it.violation.operations.is_empty());
+        let has_proof = violations
+            .iter()
+            .any(|it| Some(it.id) == harm.guarantee() && !it.violation.operations.is_empty());
         if harm.guarantee().is_some() && !has_proof {
             beats.extend(self.detection_beat(harm));
-            let seen = others().filter(|it| !it.violation.operations.is_empty() && it.violation.event > harm.event);
+            let others = remedy.into_iter().flat_map(|remedy| self.failure.related_violations(remedy));
+            let seen =
+                others.filter(|it| !it.violation.operations.is_empty() && it.violation.event > harm.event);
             beats.extend(seen.min_by_key(|it| it.violation.event).map(|it| {
                 let last = it.violation.operations.iter().filter_map(|id| find_operation(trace, *id));
                 match last.max_by_key(|operation| last_event(operation)).filter(|_| it.id != "progress") {
@@ -208,15 +277,52 @@ impl<'a> Narrator<'a> {
 
     fn significant_facts(&self, event: EventId) -> impl Iterator<Item = String> {
         let facts = self.failure.trace.facts.iter_for_event(event);
-        facts.filter(|fact| fact.matters).map(|fact| self.describe_fact(&fact))
+        facts.filter(|fact| fact.matters && fact.name != "started").map(|fact| self.describe_fact(&fact))
+    }
+
+    /// Says so if the message that `event` delivers is a duplicate, or arrives long after it was sent.
+    pub fn describe_odd_arrival(&self, event: EventId) -> Option<String> {
+        /// A message is late if it takes this many times as long as the median of those sent before it.
+        const LATE_FACTOR: u64 = 4;
+        const SAMPLE: usize = 200;
+        let (trace, story) = (&self.failure.trace, &self.failure.trace.story);
+        let EventKind::Deliver(id) = trace.event(event)?.kind else { return None };
+        let arrow = story.arrow(id)?;
+        let what = format!("{}'s {}", arrow.from, TraceExplainer::new(trace).message_type_noun(&arrow));
+        let mut earlier =
+            story.arrows.range(story.arrow_indices_between(arrow.sent, arrow.ended)).filter(|other| {
+                (other.from, other.to) == (arrow.from, arrow.to)
+                    && other.end == MessageOutcome::Delivered
+                    && other.end_event < event
+            });
+        let duplicates = story.marks.iter().any(|mark| mark.event < event && mark.text.contains("duplicate"));
+        if duplicates
+            && earlier.clone().any(|other| (other.sent_by, other.kind) == (arrow.sent_by, arrow.kind))
+        {
+            return Some(format!("{} receives {what} a second time", arrow.to));
+        }
+        let sample = story
+            .arrows
+            .range(..id.0 as usize + 1)
+            .rev()
+            .take(SAMPLE)
+            .filter(|it| it.end == MessageOutcome::Delivered);
+        let mut latencies: Vec<u64> = sample.map(|it| it.ended.since(it.sent).0).collect();
+        latencies.sort_unstable();
+        let overtaken =
+            if earlier.any(|other| other.sent_by > arrow.sent_by) { ", after later ones" } else { "" };
+        (arrow.ended.since(arrow.sent).0 > latencies.get(latencies.len() / 2)? * LATE_FACTOR)
+            .then(|| format!("{what} from {} reaches {} only now{overtaken}", arrow.sent, arrow.to))
     }
 
     /// Tells the event at which an invariant failed, without repeating the headline.
     fn detection_beat(&self, harm: &Harm) -> Option<Beat> {
         let mut sentences: Vec<String> = self.significant_facts(harm.event).take(2).collect();
         if sentences.is_empty() {
-            let fact = self.failure.trace.facts.iter_for_event(harm.event).next();
-            let rule = self.rules_in(harm.event).last().map(|rule| format!("{} {}", rule.actor, rule.explanation));
+            let fact =
+                self.failure.trace.facts.iter_for_event(harm.event).find(|fact| fact.name != "started");
+            let rule =
+                self.rules_in(harm.event).last().map(|rule| format!("{} {}", rule.actor, rule.explanation));
             sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule));
         }
         if harm.lost_value.is_some() {
@@ -235,9 +341,13 @@ impl<'a> Narrator<'a> {
             let gap = self.time_of(right.event).since(self.time_of(left.event)).0;
             let is_alike = left.purpose == right.purpose;
             let length: usize = pair.iter().flatten().map(|beat| beat.sentences.len()).sum();
-            match left.event == right.event || gap == 0 && is_alike {
+            match left.event == right.event
+                || gap < MILLISECOND && (is_alike || left.purpose == Purpose::Fault)
+            {
                 true => 0,
-                false => (1 + gap.isqrt()).saturating_mul((length * length) as u64 * if is_alike { 1 } else { 2 }),
+                false => {
+                    (1 + gap.isqrt()).saturating_mul((length * length) as u64 * if is_alike { 1 } else { 2 })
+                }
             }
         };
         while let Some((cost, index)) = groups.windows(2).map(cost).zip(0..).min()
@@ -252,18 +362,38 @@ impl<'a> Narrator<'a> {
     /// Words a group of beats, which must not be empty.
     pub fn step(&self, group: &[Beat]) -> Step {
         let (first, last) = (group[0].event, group[group.len() - 1].event);
-        let mut sentences: Vec<String> = Vec::new();
+        let mut sentences: Vec<(EventId, String)> = Vec::new();
+        let mut told_time = self.time_of(first);
         for beat in group {
             for sentence in &beat.sentences {
-                let is_said = |earlier: &String| beat.fault.is_none() && overlap(sentence, earlier) >= 85;
-                if !sentences.iter().any(is_said) {
-                    sentences.push(capitalized(sentence.trim_end_matches('.')));
+                let (sentence, at) = (sentence.trim_end_matches('.'), self.time_of(beat.event));
+                let repeats = |(event, earlier): &(EventId, String)| {
+                    *event == beat.event && restates(sentence, earlier)
+                };
+                if beat.fault.is_none() && sentences.iter().any(repeats) {
+                    continue;
+                }
+                if at.since(told_time).0 >= NOTABLE_GAP {
+                    sentences.push((beat.event, format!("At {at}, {sentence}")));
+                    told_time = at;
+                } else if let Some((_, last)) = sentences.last_mut().filter(|_| beat.fault.is_some())
+                    && let Some(both) = combine(last, sentence)
+                {
+                    *last = both;
+                } else {
+                    sentences.push((beat.event, capitalized(sentence)));
                 }
             }
         }
-        let text = polish(&self.roster, &sentences.join(". "));
+        // A long step gets a line for each event.
+        let is_long = sentences.iter().map(|(_, text)| text.len()).sum::<usize>() > MAX_PARAGRAPH_BYTES;
+        let lines = sentences.chunk_by(|one, next| one.0 == next.0 || !is_long).map(|line| {
+            polish(&self.roster, &line.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>().join(". "))
+        });
+        let text = lines.collect::<Vec<_>>().join("\n");
         let mut actors: Vec<ActorId> = Vec::new();
-        for actor in text.split(|letter: char| !letter.is_alphanumeric()).filter_map(|word| word.parse().ok()) {
+        for actor in text.split(|letter: char| !letter.is_alphanumeric()).filter_map(|word| word.parse().ok())
+        {
             if !actors.contains(&actor) && self.failure.trace.story.lane(actor).is_some() {
                 actors.push(actor);
             }
@@ -289,9 +419,11 @@ impl<'a> Narrator<'a> {
         };
         let request_of = |operation: &OperationRecord| {
             let first = trace.story.arrows.partition_point(|arrow| arrow.sent < operation.invoked);
-            let sent = trace.story.arrows.range(first..).take_while(|arrow| arrow.sent_by <= last_event(operation));
+            let sent =
+                trace.story.arrows.range(first..).take_while(|arrow| arrow.sent_by <= last_event(operation));
             let answered = |to| operation.answered_by.is_none_or(|node| node == to);
-            let mut own = (first as u64..).zip(sent).filter(|(_, it)| it.from == operation.client && answered(it.to));
+            let mut own =
+                (first as u64..).zip(sent).filter(|(_, it)| it.from == operation.client && answered(it.to));
             own.next().map(|(id, _)| MessageId(id))
         };
         let mut ids: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();

@@ -93,7 +93,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::timer("patience", "lookup-timeout").with_alias("lookup-timeout"),
     Name::timer("expire", "lease-expiry"),
     Name::command("get", "Send a request", "{who} sends a request"),
-    Name::command("refresh", "Planned restart", "an operator requests a planned restart of {who}")
+    Name::command("refresh", "Planned restart", "an operator asks {who} for a planned restart")
         .with_alias("planned-restart"),
     Name::reworded("nobody", "none"),
 ];
