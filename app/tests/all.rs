@@ -32,5 +32,6 @@ mod saved;
 mod sentences;
 mod sizes;
 mod startup;
+mod stories;
 mod window;
 mod workloads;

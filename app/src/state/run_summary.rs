@@ -477,34 +477,25 @@ mod tests {
     fn a_lost_write_is_summarised_in_a_sentence_and_its_steps() {
         let mut state = opened(FORGOTTEN, "");
         let tale = state.visible_summary().unwrap();
-        assert_eq!(tale.headline(), "The write of “tea” was acknowledged and then lost");
-        assert_eq!(told(&state).len(), 3, "{:?}", told(&state));
+        assert_eq!(tale.headline(), "Client c1's “write tea” was acknowledged and then lost.");
+        let step_of = |words: &str| told(&state).iter().position(|step| step.contains(words)).unwrap();
         assert!(
-            told(&state)[0].contains("tea") && told(&state)[1].contains("n1 crashes"),
-            "{:?}",
-            told(&state)
+            step_of("without waiting for fsync") < step_of("n1 crashes")
+                && step_of("n1 crashes") < step_of("c2")
         );
-        assert!(told(&state)[2].contains("c2"), "{:?}", told(&state));
-        assert_eq!(tale.generated_summary().without.as_deref(), Some("ack_before_fsync=off"));
+        let summary = tale.generated_summary();
+        assert_eq!(summary.without.as_deref(), Some("ack_before_fsync=off"));
         assert!(tale.cause_sentences().next().is_some());
-        let commands: Vec<_> = tale
-            .generated_summary()
-            .chapters
-            .iter()
-            .map(|step| tale.generated_summary().command_for_step(step))
-            .collect();
-        assert!(
-            matches!(commands[..], [None, Some(crash), None] if crash.starts_with("crash n1")),
-            "{commands:?}"
+        assert_eq!(
+            summary.command_for_step(&summary.chapters[step_of("n1 crashes")]),
+            Some("crash n1 keep 0")
         );
-        // The steps are marked on the timeline, and trying an alternative rewinds to just before the second.
+        // The steps are marked on the timeline, and trying an alternative rewinds to just before the first fault.
         let marks: Vec<(Time, String)> = state.analysis_timeline_markers();
-        assert_eq!(marks.iter().map(|(_, word)| word.as_str()).collect::<Vec<_>>(), ["1", "2", "3"]);
+        assert!(marks.iter().map(|(at, _)| *at).eq(summary.chapters.iter().map(|step| step.moment.at)));
         state.apply_action(UiAction::Tale(action::RunSummaryAction::RewindBeforeFailureCause));
         state.run_frames_until_idle();
-        assert!(
-            state.playback.shown_moment().at < marks[1].0 && marks[0].0 < state.playback.shown_moment().at
-        );
+        assert_eq!(state.playback.shown_moment().at, Time(Time::millis(1_000).0 - 1));
         let up = |state: &State| {
             state
                 .playback
@@ -529,7 +520,7 @@ mod tests {
             assert_eq!(tale.headline(), failure.title);
             assert_eq!(tale.cause_sentences().next(), Some(failure.told));
             let steps = told(&state);
-            assert!((1..=MAX_STEPS_IN_SUMMARY).contains(&steps.len()), "{}: {steps:?}", failure.title);
+            assert!((1..=run::story::MAX_STEPS).contains(&steps.len()), "{}: {steps:?}", failure.title);
             println!("{}\n  {}\n  {}", failure.title, tale.generated_summary().sentence, steps.join("\n  "));
             let others = tale.what_if_alternatives();
             let helps = |other: &WhatIfAlternative| {
@@ -557,7 +548,7 @@ mod tests {
             .into_iter()
             .map(|other| other.words)
             .collect();
-        assert_eq!(words, ["Fix the bug", "Skip step 2"]);
+        assert_eq!(words[..2], ["Fix the bug", "Skip step 1"]);
         for (at, words) in words.iter().enumerate() {
             state.apply_action(UiAction::Tale(action::RunSummaryAction::Otherwise(at)));
             assert!(state.pace.is_playing() && *state.playback.run() != run);
@@ -613,7 +604,10 @@ mod tests {
         assert!(state.visible_summary().is_none(), "one's own run is not explained");
         state.apply_action(UiAction::Tale(action::RunSummaryAction::EditCaption));
         state.run_frames_until_idle();
-        assert!(state.visible_summary().unwrap().writes && told(&state).len() == 3);
+        assert!(
+            state.visible_summary().unwrap().writes
+                && told(&state).iter().any(|step| step.contains("n1 crashes"))
+        );
         state
             .apply_action(UiAction::Tale(action::RunSummaryAction::Say("We lost the tea & more".to_owned())));
         let friend = State::from_link(&state.share_link(), MAX_SUMMARIZED_EVENTS).unwrap();

@@ -82,3 +82,47 @@ impl State {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::action::{ComparisonAction, ComparisonVariation, UiAction};
+    use crate::state::saved_state::SavedState;
+
+    #[test]
+    fn a_learners_own_failure_gets_a_story_that_stays_while_they_step_through_it() {
+        let run = Run::parse(include_str!("../../gallery/redis-sentinel.txt"), catalog::LABS).unwrap();
+        let mut saved = SavedState::default();
+        saved.layout.reveal_all_panels();
+        let mut state = State::new(run::Playback::open(run), saved);
+        while state.story().is_none() {
+            assert!(state.tick(0.0));
+        }
+        let first = state.story().unwrap();
+        assert!(first.story().headline.contains("tea") && !first.is_done());
+        state.run_frames_until_idle();
+        let story = state.story().unwrap().story().clone();
+        let step = story.steps.iter().find(|step| step.text.contains("receives “ok”")).unwrap();
+        state.apply_action(UiAction::Seek(step.moment));
+        state.run_frames_until_idle();
+        assert_eq!((state.playback.shown_moment(), state.playback.harm()), (step.moment, None));
+        assert_eq!(
+            (state.selection.actors(), state.story_values()),
+            (&step.actors[..], &["tea".to_owned()][..])
+        );
+        assert_eq!(state.story().map(StoryBuilder::story), Some(&story));
+
+        let fix = story.fix.unwrap();
+        state
+            .apply_action(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set))));
+        state.apply_action(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
+        state.run_frames_until_idle();
+        assert_eq!(
+            state.beside.as_ref().unwrap().first_trace_difference().map(|it| it.at),
+            Some(fix.diverges_at)
+        );
+
+        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        assert!(state.story().is_none(), "it is the story of another run");
+    }
+}

@@ -34,7 +34,8 @@ fn a_shrunken_failure_has_a_sentence_beside_each_command() {
     let text = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &file]).out;
     let run = run::Run::parse(&std::fs::read_to_string(&file).unwrap(), catalog::LABS).unwrap().run;
     let names = run.lab().names();
-    assert!(text.starts_with("Violation at ") && !run.commands.is_empty(), "{text}");
+    let gives_verdict = |text: &str| text.lines().nth(1).unwrap().starts_with("Violation at ");
+    assert!(gives_verdict(&text) && !run.commands.is_empty(), "{text}");
     for timed in &run.commands {
         let sentence = sim::kit::capitalized(&names.describe_command(&timed.command));
         assert!(
@@ -42,7 +43,7 @@ fn a_shrunken_failure_has_a_sentence_beside_each_command() {
             "{text}"
         );
     }
-    assert!(say(&["replay", &file]).out.starts_with("Violation at "));
+    assert!(gives_verdict(&say(&["replay", &file]).out));
 }
 
 #[test]
@@ -58,5 +59,5 @@ fn a_check_starts_with_its_verdict_and_gives_titles_in_json() {
 fn a_read_of_a_value_that_nobody_wrote_is_not_called_stale() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/somebody-elses-answer.txt");
     let text = say(&["run", file]).out;
-    assert!(text.lines().next().unwrap().ends_with(": Read of unwritten value"), "{text}");
+    assert!(text.lines().nth(1).unwrap().ends_with(": Read of unwritten value"), "{text}");
 }

@@ -19,6 +19,7 @@ mod playback;
 mod program_bugs;
 mod released;
 mod siblings;
+mod stories;
 mod text_format;
 mod verdicts;
 mod whole;

@@ -154,6 +154,8 @@ pub struct Keyring {
     accepts_ed25519: bool,
     /// Whether a signature is accepted whichever scheme it names. The `scheme_from_message` pothole sets this.
     accepts_any_scheme: bool,
+    /// Whether ML-DSA-44 signatures are made with a keyed hash, like those of the other post-quantum schemes.
+    pub(super) simulates_ml_dsa: bool,
     cache: Arc<Mutex<SignatureCache>>,
     /// The smaller sets of signers that sufficed earlier in the run.
     pub(super) former_quorums: Vec<super::former_quorums::FormerQuorum>,
@@ -191,6 +193,9 @@ impl Keyring {
         if self.scheme == SignatureScheme::SimulatedEd25519 {
             return Signature::Tag(keyed_hash(signer, statement));
         }
+        if self.scheme == SignatureScheme::MlDsa44 && self.simulates_ml_dsa {
+            return KeyPair::Simulated(signer, self.scheme).sign(statement, 0);
+        }
         self.with_cache(|cache| {
             if let Some(signature) = cache.created_signatures.get(&(signer, *statement)) {
                 return signature.clone();
@@ -220,6 +225,10 @@ impl Keyring {
         statement: &SignedStatement,
         signature: &Signature,
     ) -> bool {
+        if let Signature::Played(SignatureScheme::MlDsa44, _) = signature {
+            return self.simulates_ml_dsa
+                && KeyPair::Simulated(signer, signature.scheme()).verify(statement, signature);
+        }
         if let Signature::Tag(_) | Signature::Played(..) = signature {
             return KeyPair::derive(signer, signature.scheme()).verify(statement, signature);
         }

@@ -104,7 +104,7 @@ pub enum Timer {
     plots = figures::PLOTS,
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["primary"],
-    quick = ["signatures=tags"],
+    quick = ["signatures=tags", "real_ml_dsa=off"],
     lies_drawn = byzantine::behaviours_for_random_faults,
     lies_beyond = byzantine::untolerated_behaviours,
     by_hand = crate::requests::to_user_command,

@@ -13,6 +13,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("checkpoint_every", "Checkpoint interval"),
     Name::setting("window", "Watermark window").with_real_world_equivalent("PBFT paper: k in H = h + k"),
     Name::setting("signatures", "Signature scheme"),
+    Name::switch("real_ml_dsa", "Real ML-DSA signatures", "With simulated ML-DSA", "With real ML-DSA"),
     Name::choice("signatures=ed25519", "Ed25519"),
     Name::choice("signatures=tags", "Fast simulated signatures"),
     Name::choice("signatures=ml-dsa-44", "ML-DSA-44"),

@@ -86,7 +86,7 @@ impl ExportFormat {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "cannot tell the export format from the name “{0}”. Use the extension .svg, .png, .shiviz, .perfetto.json or \
-     .mmd (Mermaid)"
+     .mmd (Mermaid). A simulated run's story can be exported as .md"
 )]
 pub struct UnknownFormatError(pub String);
 

@@ -8,6 +8,7 @@ use super::harm::Harm;
 use super::reruns::Reruns;
 use crate::run::Run;
 use sim::command::{ActorSelector, Command, TimedCommand};
+use sim::parameter::{Parameter, ParameterKind};
 use sim::time::{Span, Time};
 
 /// A run from which nothing more could be removed.
@@ -31,12 +32,15 @@ pub(super) fn is_definition(command: &Command) -> bool {
     matches!(command, Command::Site { .. })
 }
 
-/// The indices of the settings that differ from their defaults, other than those that only stop the background load or speed up
-/// the simulation.
+/// The indices of the settings that differ from their defaults, other than those that only stop the background load, speed up
+/// the simulation or choose a program's task.
 pub(super) fn changed_settings(run: &Run) -> Vec<usize> {
     let neutral = || run.lab().quiet().iter().chain(run.lab().quick());
     let specs = run.parameters.specs().iter().enumerate();
-    let changed = specs.filter(|(index, spec)| run.parameters.value_at(*index) != Some(spec.default));
+    let is_task =
+        |spec: &Parameter| run.parameters.code().is_some() && matches!(spec.kind, ParameterKind::Choice(_));
+    let changed =
+        specs.filter(|(index, spec)| run.parameters.value_at(*index) != Some(spec.default) && !is_task(spec));
     changed
         .map(|(index, _)| index)
         .filter(|index| !neutral().any(|set| **set == assignment(run, *index)))

@@ -21,7 +21,7 @@ const MIN_STEPS: usize = 5;
 /// How far back the chain of triggers of a key event is followed.
 const MAX_CHAIN_EVENTS: usize = 12;
 /// This many facts are told even if that means merging steps.
-const MIN_LINKS: usize = 3;
+const MIN_LINKS: usize = 4;
 
 struct Candidate<'a> {
     fact: FactRecord<'a>,
@@ -30,7 +30,12 @@ struct Candidate<'a> {
 }
 
 /// Adds the facts that best explain how the other beats led to the harm.
-pub(super) fn add_links(narrator: &Narrator<'_>, counterfactuals: &Counterfactuals, beats: &mut Vec<Beat>) {
+pub(super) fn add_links(
+    narrator: &Narrator<'_>,
+    counterfactuals: &Counterfactuals,
+    first_difference: Option<EventId>,
+    beats: &mut Vec<Beat>,
+) {
     let Failure { trace, harm, .. } = narrator.failure;
     let key_events: Vec<EventId> = beats
         .iter()
@@ -53,7 +58,7 @@ pub(super) fn add_links(narrator: &Narrator<'_>, counterfactuals: &Counterfactua
 
     let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(EventId(harm.event.0 + 1)));
     let facts = facts.rev().take(MAX_FACTS_COMPARED).filter(|fact| fact.at.0 > 0);
-    let mut candidates: Vec<Candidate<'_>> = Vec::new();
+    let (mut candidates, mut leaders) = (Vec::new(), Vec::new());
     for fact in facts {
         let is_own_outcome = narrator.failure.trace.story.operations.iter().rev().take(200).any(|it| {
             it.client == fact.actor && (it.completed_by == Some(fact.event) || it.invoked_by == fact.event)
@@ -74,17 +79,29 @@ pub(super) fn add_links(narrator: &Narrator<'_>, counterfactuals: &Counterfactua
                     && matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader)
             })
         });
+        let is_named = mentions(&harm.evidence, &fact.actor.to_string());
+        // Facts come newest first, and only a node's latest election explains what it does next.
+        let is_current = leads && fact.matters && !leaders.contains(&fact.actor);
+        leaders.extend(is_current.then_some(fact.actor));
         let score = [
+            (is_current && is_named, 3),
+            (first_difference == Some(fact.event), 4),
             (is_cause, 1),
             (fact.event < start, -3),
             (fact.matters, 2),
-            (leads && fact.matters, 3),
+            (fact.actor.is_client(), -1),
+            (is_current, 3),
             (narrator.mentions_value(&text), 2),
             (counterfactuals.without_fault.iter().any(is_effect), 2),
             (counterfactuals.with_fix.as_ref().is_some_and(|facts| !facts.contains(&text)), 1),
             (chains.contains(&fact.event), 1),
-            (is_cause && key_facts.iter().any(|(name, event)| *name == fact.name && fact.event < *event), 3),
-            (mentions(&harm.evidence, &fact.actor.to_string()), 1),
+            (
+                is_cause
+                    && fact.event >= start
+                    && key_facts.iter().any(|(name, event)| *name == fact.name && fact.event < *event),
+                3,
+            ),
+            (is_named, 1),
             (overlap(&text, &harm.evidence) >= 50, 1),
         ];
         let score = score.iter().filter(|(applies, _)| *applies).map(|(_, points)| points).sum();
@@ -101,10 +118,17 @@ pub(super) fn add_links(narrator: &Narrator<'_>, counterfactuals: &Counterfactua
         // Candidates are newest first, so a tie goes to the earliest.
         let best =
             candidates.iter().filter(|it| it.score >= needed && !is_told(it)).max_by_key(|it| it.score);
-        let Some(Candidate { fact, .. }) = best else { break };
-        let (event, name) = (fact.event, fact.name);
+        let Some(Candidate { fact, text, .. }) = best else { break };
+        let (event, name, actor, has_value) =
+            (fact.event, fact.name, fact.actor, narrator.mentions_value(text));
         beats.push(Beat::new(event, Purpose::Link, narrator.describe_fact(fact)));
-        candidates.iter_mut().filter(|it| it.fact.name == name).for_each(|it| it.score -= 2);
+        for other in candidates.iter_mut().filter(|it| it.fact.name == name) {
+            let is_twin = has_value
+                && other.fact.actor == actor
+                && actor.is_node()
+                && narrator.mentions_value(&other.text);
+            other.score += if is_twin { 4 } else { -2 };
+        }
     }
 }
 
@@ -117,6 +141,11 @@ pub(super) fn add_surges(narrator: &Narrator<'_>, remedy: Option<&Remedy>, beats
     const MAX_SURGES: usize = 2;
     let (Failure { trace, harm, .. }, Some(remedy)) = (narrator.failure, remedy) else { return };
     let from = Time(harm.at.0.saturating_sub(PERIOD.0));
+    let is_lasting =
+        beats.iter().any(|beat| beat.purpose == Purpose::Misfire && narrator.time_of(beat.event) < from);
+    if !harm.is_gradual() && !(is_lasting && harm.witnesses.is_empty()) {
+        return;
+    }
     let recent = |trace: &Trace| {
         let mut counts = SortedMap::<&str, (usize, usize)>::new();
         let facts = trace.facts.iter().enumerate().rev().skip_while(|(_, fact)| fact.at > harm.at);
@@ -136,7 +165,7 @@ pub(super) fn add_surges(narrator: &Narrator<'_>, remedy: Option<&Remedy>, beats
         let Some(fact) = trace.facts.get(last) else { continue };
         let mut beat = Beat::new(fact.event, Purpose::Link, narrator.describe_fact(&fact));
         beat.sentences.push(format!(
-            "there were {count} such events in the last {PERIOD}, against {usual} with the fix"
+            "there were {count} such events in the last {PERIOD}, against {usual} in a rerun without the failure"
         ));
         beats.push(beat);
     }

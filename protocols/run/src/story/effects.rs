@@ -98,7 +98,17 @@ pub(super) async fn add_faults(
 
 /// Describes a command, and says so if it hits a leader.
 fn describe_fault(trace: &Trace, timed: &TimedCommand, mark: &ExecutedCommand) -> String {
-    let text = trace.names().describe_command(&timed.command);
+    let mut text = trace.names().describe_command(&timed.command);
+    let sites = trace.story.marks.iter().filter(|it| it.event < mark.event && &*it.word == "site");
+    for site in sites.filter_map(|it| sim::command::parse_command(&it.text).ok()) {
+        if let Command::Site { name, who } = site {
+            text = text.replacen(
+                &format!("site {name}"),
+                &format!("site {name} ({})", join_as_prose_list(who)),
+                1,
+            );
+        }
+    }
     let before = Time(mark.at.0.saturating_sub(1));
     let leader = |actor: ActorId| match trace.story.state_period_at(actor, before)?.state {
         TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => {
@@ -165,7 +175,7 @@ fn add_lost_messages(
         // The description of a drop already names its message.
         Command::Drop(_) | Command::DropNext { .. } => None,
         _ if carrier.is_some() => {
-            Some(format!("as a result, {from}'s {noun} of {} never reaches {to}", first.sent))
+            Some(format!("as a result, the {noun} that {from} sends at {} never reaches {to}", first.sent))
         }
         Command::Crash { .. } => None,
         _ if is_brief => None,
@@ -176,7 +186,7 @@ fn add_lost_messages(
 }
 
 /// The crashes before `until` after which a node came back, as the node and the events of its crash and its restart.
-pub(super) fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, EventId)> {
+fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, EventId)> {
     let mut all = Vec::new();
     for lane in &trace.story.lanes {
         let pairs = lane.bands.windows(2).skip(1).filter(|pair| pair[0].state == TimelineActorState::Down);
@@ -209,7 +219,13 @@ pub(super) async fn add_crashes(
         .filter(|it| has_disk_fault(it.actor));
     let aborts: Vec<Beat> = aborts
         .take(MAX_FAULTS_IN_DETAIL)
-        .map(|it| Beat::new(it.event, Purpose::Fault, it.sentence.to_string()))
+        .map(|it| {
+            Beat::new(
+                it.event,
+                Purpose::Fault,
+                it.sentence.to_string().replacen(" aborts: ", " crashes, because ", 1),
+            )
+        })
         .collect();
     beats.extend(aborts);
     let mut all = restarts(&failure.trace, failure.harm.event);

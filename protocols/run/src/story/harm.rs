@@ -94,7 +94,8 @@ impl Violated {
 
     /// Returns the violation to lead with. One that was promised beats one that was not, lost data beats any other anomaly, and
     /// what clients saw beats an internal invariant. Otherwise the lab's own order decides.
-    pub fn worst<'a>(lab: &dyn Lab, all: &'a [Self]) -> Option<&'a Self> {
+    pub fn worst<'a>(run: &Run, all: &'a [Self]) -> Option<&'a Self> {
+        let (lab, has_program) = (run.lab(), run.parameters.code().is_some());
         let rank = |(index, it): &(usize, &Self)| {
             let (promised, is_allowed) = match it.promised {
                 GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => (0, false),
@@ -103,7 +104,8 @@ impl Violated {
             };
             // Labs list the strictest isolation level first. Of those not promised, the weakest is the most informative.
             let order = if is_allowed && is_isolation_level(it.id) { all.len() - index } else { *index };
-            let is_internal = it.violation.operations.is_empty();
+            // An error in a learner's program says more than the silence that follows it.
+            let is_internal = it.violation.operations.is_empty() || has_program && it.id == "progress";
             (promised, !is_lost_write_guarantee(lab, it.id), is_internal, it.id == "progress", order)
         };
         all.iter().enumerate().min_by_key(rank).map(|(_, worst)| worst)
@@ -113,8 +115,7 @@ impl Violated {
 impl Harm {
     /// Finds the harm in a run that has reached `now`, given its violations so far.
     pub(crate) fn find(run: &Run, trace: &Trace, all: &[Violated], now: Time) -> Option<Self> {
-        let violation =
-            Violated::worst(run.lab(), all).map(|worst| Self::of_violation(run, trace, worst, all));
+        let violation = Violated::worst(run, all).map(|worst| Self::of_violation(run, trace, worst, all));
         violation.or_else(|| Self::outage(trace, now)).or_else(|| Self::churn(run, trace, now))
     }
 

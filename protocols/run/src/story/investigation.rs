@@ -26,7 +26,7 @@ use std::sync::Arc;
 /// A run with more faults than this is told through a smaller rerun.
 const MAX_FAULTS_TOLD: usize = 12;
 /// The conditions name at most this many faults, and as many requests. Longer lists are only counted.
-const MAX_COMMANDS_LISTED: usize = 5;
+const MAX_COMMANDS_LISTED: usize = 6;
 /// How long reruns go on after the harm. Reruns of a run with few events can afford to look further.
 const MARGIN: Span = Span::secs(2);
 const LONG_MARGIN: Span = Span::secs(45);
@@ -171,7 +171,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let firings = rules_of(&reruns, &failure).await;
     let misfire = match &remedy {
         Some(remedy) => mechanism::find(&reruns.share(70), &failure, &firings, remedy, &card).await,
-        None => Misfire::default(),
+        None => mechanism::last_of_pothole(&failure, &firings, &card),
     };
     let narrator = Narrator::new(&failure, &firings);
     let mut beats = narrator.essential_beats(&minimal.run, &misfire, remedy.as_ref());
@@ -179,10 +179,10 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         effects::add_faults(&reruns, &narrator, &minimal.run, remedy.as_ref(), &mut beats).await;
     effects::add_crashes(&reruns, &failure, remedy.as_ref(), &mut beats).await;
     if failure.run.parameters.code().is_some_and(|code| !code.is_external()) {
-        program::add_handlers(&reruns, &narrator, &mut beats).await;
+        program::add_handlers(&reruns.meter, &narrator, &mut beats).await;
     } else {
         context::add_surges(&narrator, remedy.as_ref(), &mut beats);
-        context::add_links(&narrator, &counterfactuals, &mut beats);
+        context::add_links(&narrator, &counterfactuals, misfire.first_difference, &mut beats);
     }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
@@ -265,7 +265,21 @@ fn conclude(
     let set = lab.names().format_setting_with_aliases(&fix.set);
     fix.sentence = format!("In a rerun with `{set}`, this failure does not happen.");
     if !has_pothole {
-        fix.sentence = format!("{} About this setting: {doc}", fix.sentence);
+        // Of a setting's choices, only the two that are being compared matter.
+        let was = remedy
+            .map(|it| lab.names().format_setting_with_aliases(&assignment(run, it.change.index)))
+            .unwrap_or_default();
+        let is_compared = |text: &&str| {
+            [&was, &set]
+                .iter()
+                .any(|it| it.split('=').nth(1).is_some_and(|it| text.contains(&format!("“{it}”"))))
+        };
+        let about = doc
+            .split_inclusive(". ")
+            .enumerate()
+            .filter(|(index, text)| *index == 0 || !doc.contains('“') || is_compared(text));
+        let about: String = about.map(|(_, text)| text).collect();
+        fix.sentence = format!("{} About this setting: {}", fix.sentence, about.trim_end());
     }
     if let Some(instead) =
         misfire.instead.as_ref().filter(|_| remedy.is_some_and(|it| it.change.assignment(run) == fix.set))
@@ -288,7 +302,12 @@ fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>
     let settings: Vec<String> =
         changed_settings(run).into_iter().map(|index| assignment(run, index)).collect();
     let (requests, faults): (Vec<_>, Vec<_>) = commands().partition(|timed| is_request(&timed.command));
-    let typed = |timed: &&TimedCommand| format!("`{}`", names.format_with_aliases(&timed.command));
+    let typed = |timed: &&TimedCommand| {
+        let is_repeated =
+            failure.run.commands.iter().filter(|other| other.command == timed.command).count() > 1;
+        let when = if is_repeated { format!(" at {}", timed.at.at) } else { String::new() };
+        format!("`{}`{when}", names.format_with_aliases(&timed.command))
+    };
     let mut parts: Vec<String> = Vec::new();
     if faults.len() <= MAX_COMMANDS_LISTED {
         parts.extend(faults.iter().map(typed));

@@ -9,12 +9,14 @@ use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
+use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
 use sim::command::{Command, TimedCommand};
 use sim::ids::EventId;
 use sim::rules::{Rule, RuleCard, RuleFiring};
 use sim::time::{RunPosition, Span, Time};
+use sim::trace::{FactRecord, Trace};
 
 /// A violation this soon after the original one counts as the same, merely delayed.
 pub(super) const TOLERANCE: Span = Span::millis(1_000);
@@ -24,8 +26,10 @@ pub(super) const TOLERANCE: Span = Span::millis(1_000);
 pub(super) struct Misfire {
     /// The application of the rule that did the damage.
     pub firing: Option<RuleFiring>,
-    /// Another application of the buggy rule that is part of the same failure.
-    pub again: Option<RuleFiring>,
+    /// Other applications of the buggy rule that are part of the same failure.
+    pub again: Vec<RuleFiring>,
+    /// The first event after the misfire in which a node reports something that it does not report in the fixed run.
+    pub first_difference: Option<EventId>,
     /// What the fixed run does instead.
     pub instead: Option<RuleFiring>,
 }
@@ -76,9 +80,12 @@ pub(super) async fn find(
     let from_time = trace.event(from).map_or(Time::ZERO, |record| record.at);
     // If the change can wait until then, the two runs have nothing else to differ in.
     let late = changed_from(run, change, failure.position_after_events(from.0));
-    let can_wait = decisive_event.is_some()
-        || run.parameters.specs()[change.index].live
-            && reruns.test(&late).await.is_some_and(|it| it.harm.is_none());
+    let late_rerun = match run.parameters.specs()[change.index].live {
+        true => Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() }.test(&late).await,
+        false => None,
+    };
+    let late_rerun = late_rerun.filter(|it| it.harm.is_none());
+    let can_wait = late_rerun.is_some();
     let mut replay =
         Replay::new(&reruns.quickened(if can_wait { &late } else { &remedy.run }), &reruns.meter);
     let start = if can_wait { from.0 } else { harm.event.0.saturating_sub(MAX_EXPLAINED_EVENTS) };
@@ -98,7 +105,6 @@ pub(super) async fn find(
         let own = |firing: &&RuleFiring| actor.is_none_or(|actor| actor == firing.actor);
         // Some bugs take effect silently, a little before or after the rule that they belong to.
         (then().find(|firing| !occurs_in(firing, &fixed)))
-            .or_else(|| since().filter(is_buggy).find(|it| it.event == harm.event && !occurs_in(it, &fixed)))
             .or_else(|| then().next())
             .or_else(|| since().filter(is_buggy).filter(own).find(|firing| !occurs_in(firing, &fixed)))
             .or_else(|| until_harm().filter(is_buggy).filter(own).rfind(|firing| firing.event < from))
@@ -127,25 +133,82 @@ pub(super) async fn find(
         new.find(|other| other.actor.is_node() && !wordings.contains(&wording(other)))
     });
 
-    // The same bug often strikes twice: once to create the bad state, and once to act on it.
-    let buggy = || until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy);
+    let buggy: Vec<&RuleFiring> =
+        until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy).collect();
+    let again = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
+    let first_difference = late_rerun
+        .zip(firing)
+        .and_then(|(fixed, firing)| first_new_fact(failure, &fixed.trace, firing.event));
+    Misfire { firing: firing.cloned(), again, first_difference, instead: instead.cloned() }
+}
+
+/// Without a fix to compare with, takes the last application of a pothole's rule before the harm.
+pub(super) fn last_of_pothole(failure: &Failure, firings: &[RuleFiring], card: &RuleCard) -> Misfire {
+    let Failure { run, trace, harm, .. } = failure;
+    let blame = harm.guarantee().map(|id| attribute_violation(run, trace, id, harm.event));
+    let Some(ViolationCause::Pothole { id, .. }) = blame else { return Misfire::default() };
+    let is_buggy = |it: &&RuleFiring| {
+        it.event <= harm.event && card.rule(it.rule_id).is_some_and(|rule| rule.is_changed_by_pothole(id))
+    };
+    Misfire { firing: firings.iter().rfind(is_buggy).cloned(), ..Misfire::default() }
+}
+
+/// The same bug often strikes twice: once to create the bad state, and once to act on it. Given the `first` strike that was
+/// found, picks the others from all applications of the buggy rule.
+fn other_strikes(
+    failure: &Failure,
+    remedy: &Remedy,
+    first: &RuleFiring,
+    buggy: &[&RuleFiring],
+    fixed: &[RuleFiring],
+) -> Vec<RuleFiring> {
+    let Failure { trace, harm, .. } = failure;
+    let all = || buggy.iter().copied();
     let at_violation = failure.first_internal_violation(remedy).and_then(|violated| {
         let event = violated.violation.event;
-        buggy().rfind(|it| it.event == event || it.event < event && event < from)
+        all().rfind(|it| it.event == event || it.event < event && event < first.event)
     });
-    let before_crash = || {
-        let crashes =
-            trace.facts.iter().filter(|fact| fact.is_crash() && (from..harm.event).contains(&fact.event));
-        let crash = crashes.last()?;
-        buggy().rfind(|it| it.actor == crash.actor && (from..crash.event).contains(&it.event)).filter(|it| {
-            firing.is_some_and(|first| {
-                wording(first) == wording(it) && it.at.since(first.at).0 > TOLERANCE.0 / 2
-            })
-        })
-    };
-    let again =
-        at_violation.or_else(before_crash).filter(|it| firing.is_some_and(|first| first.event != it.event));
-    Misfire { firing: firing.cloned(), again: again.cloned(), instead: instead.cloned() }
+    let crash =
+        trace.facts.iter().rfind(|fact| fact.is_crash() && (first.event..harm.event).contains(&fact.event));
+    let before_crash =
+        crash.and_then(|crash| all().rfind(|it| it.actor == crash.actor && it.event < crash.event));
+    let before_crash =
+        before_crash.filter(|it| wording(it) == wording(first) && it.at.since(first.at).0 > TOLERANCE.0 / 2);
+    // If the fixed run describes this decision in the same words, the damage was prepared earlier or shows only later.
+    let is_silent = occurs_in(first, fixed);
+    let prepared = all().rfind(|it| {
+        is_silent && it.actor == first.actor && it.event < first.event && wording(it) != wording(first)
+    });
+    let trigger = |event: &EventId| Some(trace.event(*event)?.trigger).filter(|it| it < event);
+    let chain: Vec<EventId> = std::iter::successors(Some(harm.event), trigger).take(4).collect();
+    let is_exposed = is_silent || before_crash.is_some();
+    let exposed = all().rfind(|it| is_exposed && it.event > first.event && chain.contains(&it.event));
+    let mut strikes: Vec<RuleFiring> = Vec::new();
+    for strike in [at_violation, before_crash, prepared, exposed].into_iter().flatten() {
+        if strikes.len() < 2
+            && strike.event != first.event
+            && strikes.iter().all(|it| it.event != strike.event)
+        {
+            strikes.push(strike.clone());
+        }
+    }
+    strikes
+}
+
+/// The first event after `misfire`, on the way to the harm, that reports something which `fixed` does not report at that time.
+fn first_new_fact(Failure { trace, harm, .. }: &Failure, fixed: &Trace, misfire: EventId) -> Option<EventId> {
+    const MAX_FACTS: usize = 500;
+    let after = |trace: &Trace| trace.facts.first_fact_index_from_event(EventId(misfire.0 + 1));
+    let key = |fact: FactRecord<'_>| (fact.at, fact.sentence.to_string());
+    let theirs: sim::ordered::SortedSet<_> =
+        fixed.facts.range(after(fixed)..).take(2 * MAX_FACTS).map(key).collect();
+    let past = crate::causal_cone::compute_causal_past(trace, harm.event);
+    let mut ours = trace
+        .facts
+        .range(after(trace)..)
+        .take(MAX_FACTS)
+        .filter(|it| it.actor.is_node() && past.contains(it.event));
+    ours.find(|fact| !theirs.contains(&(fact.at, fact.sentence.to_string()))).map(|fact| fact.event)
 }
 
 /// Whether one of `others`, which are in order of time, is the same decision by the same actor at the same time.

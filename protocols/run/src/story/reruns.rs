@@ -122,10 +122,17 @@ impl Reruns {
         self.meter.used() >= self.limit
     }
 
-    /// Returns `run` with the speedups applied.
+    /// Returns `run` with the speedups applied, except for settings that it has chosen itself.
     pub fn quickened(&self, run: &Run) -> Run {
         let mut run = run.clone();
-        self.speedups.iter().for_each(|set| drop(run.parameters.assign(set)));
+        let chosen = run.parameters.non_default_assignments();
+        for set in self
+            .speedups
+            .iter()
+            .filter(|set| chosen.iter().all(|it| it.split('=').next() != set.split('=').next()))
+        {
+            run.parameters.assign(set).ok();
+        }
         run
     }
 

@@ -7,6 +7,7 @@ use super::investigation::Failure;
 use super::mechanism::Misfire;
 use super::{MAX_STEPS, Message, Step};
 use crate::explanation::{TraceExplainer, describe_outcome};
+use crate::guarantee_status::GuaranteeOfferStatus;
 use crate::history::find_operation;
 use crate::run::Run;
 use sim::command::TimedCommand;
@@ -21,6 +22,8 @@ use sim::trace::{EventKind, FactRecord};
 /// The maximum number of the proof's operations that get a beat of their own.
 const MAX_WITNESSES: usize = 4;
 
+/// How many operations after a request's command are searched for that request.
+const MAX_QUEUED_REQUESTS: usize = 100;
 const MAX_PARAGRAPH_BYTES: usize = 240;
 const MILLISECOND: u64 = 1_000_000;
 /// Within a step, a beat that comes this long after the previous one says when it happens.
@@ -172,7 +175,10 @@ impl<'a> Narrator<'a> {
         let has_reason = |rule: &String| {
             ["because", "although", "without", " votes"].iter().any(|word| rule.contains(word))
         };
-        let same = rules.filter(|rule| overlap(&sentence, rule) >= 60 && has_reason(rule));
+        let same = rules.filter(|rule| {
+            overlap(&sentence, rule) >= 60
+                && (has_reason(rule) || !fact.matters && rule.len() > sentence.len())
+        });
         same.max_by_key(|rule| overlap(&sentence, rule)).unwrap_or(sentence)
     }
 
@@ -209,37 +215,47 @@ impl<'a> Narrator<'a> {
             let mut beat =
                 Beat::new(firing.event, Purpose::Misfire, format!("{} {}", firing.actor, firing.explanation));
             beat.sentences.splice(..0, self.describe_odd_arrival(firing.event));
-            beat.sentences.extend(self.significant_facts(firing.event).take(2));
+            let mut facts: Vec<String> = self.significant_facts(firing.event).collect();
+            facts.sort_by_key(|fact| std::cmp::Reverse(overlap(fact, &harm.evidence)));
+            beat.sentences.extend(facts.into_iter().take(3));
             beats.push(beat);
         }
         let is_program = run.parameters.code().is_some();
         for operation in &self.witnesses {
-            let mut beat = self.request_beat(operation, harm.event);
+            let beat = self.request_beat(operation, harm.event);
             let decided = self.response_event(operation).filter(|event| *event < beat.event && !is_program);
-            let rule = decided
-                .filter(|event| beats.iter().all(|it| it.event != *event))
-                .and_then(|it| self.rules_in(it).last());
-            let rule = rule.filter(|it| {
-                operation.input.is_empty()
-                    || ["because", "without"].iter().any(|word| it.explanation.contains(word))
-            });
-            beat.sentences.splice(..0, rule.map(|rule| format!("{} {}", rule.actor, rule.explanation)));
+            let rule = decided.filter(|event| beats.iter().all(|it| it.event != *event));
+            let has_reason =
+                |it: &&RuleFiring| ["because", "without"].iter().any(|word| it.explanation.contains(word));
+            let rule = rule
+                .and_then(|it| self.rules_in(it).last())
+                .filter(|it| operation.input.is_empty() || has_reason(it));
+            beats.extend(
+                rule.map(|it| {
+                    Beat::new(it.event, Purpose::Request, format!("{} {}", it.actor, it.explanation))
+                }),
+            );
             beats.push(beat);
         }
+        let mut matched = Vec::new();
         for (_, timed, mark) in self.failure.commands().filter(|(_, it, _)| is_request(&it.command)) {
             let first = trace.story.operations.partition_point(|operation| operation.invoked_by < mark.event);
             let client = mark.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
-            let operation = trace.story.operations[first..]
-                .iter()
-                .find(|it| Some(it.client) == client && it.invoked == mark.at);
+            // A busy client sends the request later.
+            let is_it = |it: &&OperationRecord| {
+                let is_same =
+                    || run.lab().by_hand(it).is_some_and(|text| text.split(' ').next() == Some(&mark.word));
+                Some(it.client) == client && !matched.contains(&it.id) && (it.invoked == mark.at || is_same())
+            };
+            let operation = trace.story.operations[first..].iter().take(MAX_QUEUED_REQUESTS).find(is_it);
+            matched.extend(operation.map(|it| it.id));
             if minimal.commands.contains(timed) && operation.is_none_or(|it| !harm.witnesses.contains(&it.id))
             {
                 let request = || {
                     Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command))
                 };
-                beats.push(
-                    operation.map_or_else(request, |operation| self.request_beat(operation, harm.event)),
-                );
+                let sent = operation.filter(|it| it.invoked_by <= harm.event);
+                beats.push(sent.map_or_else(request, |operation| self.request_beat(operation, harm.event)));
             }
         }
 
@@ -248,7 +264,10 @@ impl<'a> Narrator<'a> {
             let mut beat = Beat::new(
                 first.violation.event,
                 Purpose::Evidence,
-                format!("{}, which violates “{title}”", first.violation.sentence),
+                match first.promised {
+                    GuaranteeOfferStatus::No(_) => first.violation.sentence.clone(),
+                    _ => format!("{}, which violates “{title}”", first.violation.sentence),
+                },
             );
             beat.sentences.splice(..0, self.significant_facts(beat.event).take(1));
             beats.push(beat);
@@ -295,11 +314,20 @@ impl<'a> Narrator<'a> {
                     && other.end == MessageOutcome::Delivered
                     && other.end_event < event
             });
-        let duplicates = story.marks.iter().any(|mark| mark.event < event && mark.text.contains("duplicate"));
+        let was_ordered = |words: &[&str]| {
+            story
+                .marks
+                .iter()
+                .any(|mark| mark.event <= event && words.iter().any(|word| mark.text.contains(word)))
+        };
+        let duplicates = was_ordered(&["duplicate"]);
         if duplicates
             && earlier.clone().any(|other| (other.sent_by, other.kind) == (arrow.sent_by, arrow.kind))
         {
             return Some(format!("{} receives {what} a second time", arrow.to));
+        }
+        if !was_ordered(&["delay", "hold", "reorder", "pause"]) {
+            return None;
         }
         let sample = story
             .arrows

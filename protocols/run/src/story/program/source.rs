@@ -1,0 +1,72 @@
+//! Reads a learner's source text for hints on how its fields are used. A wrong hint costs a less telling story, never a false
+//! claim about the run.
+
+/// A list whose entries the program executes in order, and the counter that says how far it has got.
+pub(super) struct Cursor {
+    pub list: String,
+    pub counter: String,
+    /// 1 if the counter is the index of the last executed entry, and 0 if it is that of the next one.
+    pub offset: u64,
+}
+
+pub(super) struct Source<'a> {
+    lines: Vec<&'a str>,
+}
+
+impl<'a> Source<'a> {
+    pub fn new(text: &'a str) -> Self {
+        Self { lines: text.lines().map(str::trim).collect() }
+    }
+
+    /// The line with this number, counted from 1.
+    pub fn line(&self, number: u32) -> &'a str {
+        self.lines.get((number as usize).wrapping_sub(1)).copied().unwrap_or_default()
+    }
+
+    /// The number of the line that starts the function around line `number`.
+    pub fn function_of(&self, number: u32) -> Option<u32> {
+        (1..=number).rev().find(|number| self.line(*number).starts_with("fn "))
+    }
+
+    /// Whether the program writes a field to disk anywhere.
+    pub fn stores(&self, field: &str) -> bool {
+        self.lines.iter().any(|line| line.contains("write(") && uses_field(line, field))
+    }
+
+    /// Finds a line such as `this.log[this.lastApplied]` next to one that increments the counter.
+    pub fn cursor(&self) -> Option<Cursor> {
+        const NEARBY_LINES: usize = 3;
+        self.lines.iter().enumerate().find_map(|(index, line)| {
+            let (before, after) = line.split_once("[this.")?;
+            let (list, counter) = (before.rsplit_once("this.")?.1, after.split_once(']')?.0);
+            let increments = |line: &&str| line.starts_with(&format!("this.{counter} += 1"));
+            let (earlier, later) = self.lines.split_at(index);
+            let offset = match earlier.iter().rev().take(NEARBY_LINES).any(increments) {
+                true => 1,
+                false => later.iter().take(NEARBY_LINES).any(increments).then_some(0)?,
+            };
+            Some(Cursor { list: list.to_owned(), counter: counter.to_owned(), offset })
+        })
+    }
+}
+
+/// The rest of `line` after each use of a field of the node's state.
+fn after_field<'a>(line: &'a str, field: &str) -> Vec<&'a str> {
+    let rests = line.split("this.").skip(1).filter_map(|rest| rest.strip_prefix(field));
+    rests.filter(|rest| !rest.starts_with(|letter: char| letter.is_alphanumeric() || letter == '_')).collect()
+}
+
+pub(super) fn uses_field(line: &str, field: &str) -> bool {
+    !after_field(line, field).is_empty()
+}
+
+/// Whether a line looks as if it assigns to a field or changes it in place.
+pub(super) fn writes_field(line: &str, field: &str) -> bool {
+    const CHANGES: &str =
+        "= |+= |-= |.push(|.pop(|.append(|.insert(|.remove(|.truncate(|.clear(|.shift(|.pad(";
+    after_field(line, field).into_iter().any(|rest| {
+        let rest =
+            rest.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(rest, |(_, rest)| rest);
+        CHANGES.split('|').any(|change| rest.trim_start().starts_with(change))
+    })
+}

@@ -1,0 +1,425 @@
+//! Ranks the calls of a program's handlers by how much they explain.
+//!
+//! A program has no correct version to compare with, so this looks for the signs of trouble that replicated programs share: two
+//! nodes that execute different entries at one index, two leaders with one number, a stored field that is forgotten, a client's
+//! value that disappears, and a late message that is acted on. Each remark states something that the recorded states show.
+
+use super::super::steps::Narrator;
+use super::calls::{Call, State, holders, is_scalar, list_change, show, states_at};
+use super::source::{Cursor, Source};
+use crate::causal_cone::compute_causal_past;
+use serde_json::Value as Json;
+use sim::ids::EventId;
+use sim::kit::join_as_prose_list;
+use sim::ordered::SortedMap;
+use sim::timeline_data::OperationRecord;
+use sim::trace::EventKind;
+
+/// A call needs this score to be told.
+const MIN_SCORE: u32 = 4;
+/// A field with one of these words in its name numbers the leaders.
+const EPOCH_WORDS: [&str; 4] = ["term", "ballot", "epoch", "view"];
+/// The maximum length of a map that is shown as part of a node's state.
+const MAX_BRIEF_CHARS: usize = 40;
+
+/// A call that is worth telling, with the remarks that say why.
+#[derive(Default)]
+pub(super) struct Suspect {
+    pub event: EventId,
+    pub score: u32,
+    pub remarks: Vec<String>,
+}
+
+struct Inquiry<'a> {
+    narrator: &'a Narrator<'a>,
+    calls: &'a [Call],
+    source: &'a Source<'a>,
+    suspects: SortedMap<EventId, Suspect>,
+}
+
+/// Returns the suspects, most telling first.
+pub(super) fn rank(
+    narrator: &Narrator<'_>,
+    calls: &[Call],
+    source: &Source<'_>,
+    writes: &[&OperationRecord],
+) -> Vec<Suspect> {
+    let mut inquiry = Inquiry { narrator, calls, source, suspects: SortedMap::new() };
+    let has_conflict =
+        source.cursor().is_some_and(|cursor| inquiry.find_conflicting_entries(&cursor).is_some());
+    let has_rivals = inquiry.find_rival_leaders().is_some();
+    let is_explained = has_conflict || has_rivals;
+    inquiry.follow_responses(writes, is_explained);
+    inquiry.follow_values(writes, is_explained);
+    inquiry.find_forgetting();
+    inquiry.find_late_messages();
+    let error = narrator.failure.trace.facts.iter().take_while(|it| it.event <= narrator.failure.harm.event);
+    let mut error =
+        error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
+    if let Some(fact) = error.next() {
+        inquiry.accuse(fact.event, 20, None);
+    } else if writes.is_empty() && !is_explained {
+        inquiry.describe_standstill();
+    }
+    let mut suspects: Vec<Suspect> =
+        inquiry.suspects.into_iter().map(|(_, it)| it).filter(|it| it.score >= MIN_SCORE).collect();
+    suspects.sort_by_key(|it| (std::cmp::Reverse(it.score), it.event));
+    suspects
+}
+
+/// The field that numbers the leaders, and its value.
+fn epoch(state: &State) -> Option<(&str, &Json)> {
+    let is_epoch = |field: &str| EPOCH_WORDS.iter().any(|word| field.to_lowercase().ends_with(word));
+    state
+        .iter()
+        .map(|(field, value)| (field.as_str(), value))
+        .find(|(field, value)| value.is_number() && is_epoch(field))
+}
+
+/// A list's entry without its own numbers, such as its ballot, which may differ between copies of the same command.
+fn command_of(entry: &Json) -> Json {
+    let mut command = entry.clone();
+    if let Json::Object(fields) = &mut command {
+        fields.retain(|_, value| !value.is_number());
+    }
+    command
+}
+
+fn entry_at<'a>(state: &'a State, list: &str, index: u64) -> Option<&'a Json> {
+    state.get(list)?.get(usize::try_from(index).ok()?)
+}
+
+/// Says how each list of records ends, as in "its `log` ends at index 3 with `{term: 2}`".
+fn describe_lists(state: &State) -> Vec<String> {
+    let describe = |(field, value): (&String, &Json)| {
+        let mut last = value.as_array()?.last()?.as_object()?.clone();
+        last.retain(|_, value| is_scalar(value));
+        Some(format!(
+            "its `{field}` ends at index {} with {}",
+            value.as_array()?.len() - 1,
+            show(&Json::Object(last))
+        ))
+    };
+    state.iter().filter_map(describe).collect()
+}
+
+impl<'a> Inquiry<'a> {
+    fn accuse(&mut self, event: EventId, points: u32, remarks: impl IntoIterator<Item = String>) {
+        let suspect = self.suspects.entry(event).or_default();
+        // A call that is suspect for several reasons gains only a little from each further one.
+        (suspect.event, suspect.score) = (event, suspect.score.max(points) + u32::from(suspect.score > 0));
+        for remark in remarks {
+            if !suspect.remarks.contains(&remark) {
+                suspect.remarks.push(remark);
+            }
+        }
+    }
+
+    fn before(&self, event: EventId) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
+        self.calls[..self.calls.partition_point(|call| call.event < event)].iter()
+    }
+
+    fn fired(&self, call: &Call, rule: &str) -> bool {
+        self.narrator.rules_in(call.event).iter().any(|firing| firing.rule_id == rule)
+    }
+
+    /// Finds the first index at which two calls execute different commands, and the calls that led to each.
+    fn find_conflicting_entries(&mut self, cursor: &Cursor) -> Option<()> {
+        let mut executed = SortedMap::<u64, (&Call, &Json)>::new();
+        let (index, first, second) = self.calls.iter().find_map(|call| {
+            let count = |state: &State| state.get(&cursor.counter).and_then(Json::as_u64);
+            let from = if call.is_restart { 0 } else { count(&call.before)? };
+            let entries = (from..count(&call.after)?).map(|it| it + cursor.offset);
+            entries.map_while(|index| Some((index, entry_at(&call.after, &cursor.list, index)?))).find_map(
+                |(index, entry)| {
+                    let first = *executed.entry(index).or_insert((call, entry));
+                    (command_of(first.1) != command_of(entry)).then_some((index, first, (call, entry)))
+                },
+            )
+        })?;
+        let place = format!("`{}[{index}]`", cursor.list);
+        let has = |state: &State, entry: &Json| {
+            entry_at(state, &cursor.list, index).is_some_and(|it| command_of(it) == command_of(entry))
+        };
+        for (call, entry) in [first, second] {
+            let others = states_at(self.calls, call.event).into_iter().filter(|(node, _)| *node != call.node);
+            let others = others.map(|(node, state)| {
+                match entry_at(state, &cursor.list, index).filter(|it| !it.is_null()) {
+                    Some(other) if other == entry => format!("{node} has this entry too"),
+                    Some(other) => format!("{node} has {}", show(other)),
+                    None => format!("{node} has nothing"),
+                }
+            });
+            let others = Some(join_as_prose_list(others)).filter(|text| !text.is_empty());
+            let remarks = [format!("it executes {place}, which is {}", show(entry))];
+            self.accuse(
+                call.event,
+                14,
+                remarks.into_iter().chain(others.map(|text| format!("at that index, {text}"))),
+            );
+        }
+        let when = self.narrator.time_of(first.0.event);
+        self.accuse(
+            second.0.event,
+            0,
+            [format!(
+                "this is where the nodes diverge: {} executed another command there at {when}",
+                first.0.node
+            )],
+        );
+
+        let gains = |call: &&Call, entry| !has(&call.before, entry) && has(&call.after, entry);
+        let origin = self.calls.iter().find(|call| gains(call, second.1))?;
+        // The last leader to take charge with the second command is the one that spreads it.
+        let leaders = self
+            .before(second.0.event)
+            .filter(|call| call.takes_charge() && call.event > first.0.event.min(origin.event));
+        let proposer = self
+            .before(EventId(origin.event.0 + 1))
+            .rfind(|call| call.node == origin.node && call.takes_charge());
+        let winner = leaders.into_iter().rfind(|call| has(&call.after, second.1));
+        self.accuse(origin.event, 5, None);
+        for (leader, points) in [(winner, 11), (proposer, if winner.is_some() { 7 } else { 11 })] {
+            self.accuse_election(leader, points);
+        }
+        let loses = |call: &&Call| has(&call.before, first.1) && !has(&call.after, first.1);
+        let Some(loss) = self.before(EventId(second.0.event.0 + 1)).find(loses) else { return Some(()) };
+        let is_executed = loss.event > first.0.event;
+        self.accuse(
+            loss.event,
+            if is_executed { 9 } else { 6 },
+            is_executed.then(|| format!("{} had already executed that entry", first.0.node)),
+        );
+        Some(())
+    }
+
+    /// Accuses the call in which a node takes charge, and the one on another node that sent the deciding message.
+    fn accuse_election(&mut self, leader: Option<&Call>, points: u32) {
+        let Some(leader) = leader else { return };
+        self.accuse(leader.event, points, describe_lists(&leader.after));
+        let sent = self.narrator.failure.trace.event(leader.event).map(|record| record.trigger);
+        if let Some(vote) =
+            self.before(leader.event).rfind(|call| Some(call.event) == sent && call.node != leader.node)
+        {
+            self.accuse(vote.event, points - 1, describe_lists(&vote.after));
+        }
+    }
+
+    /// Finds two nodes that take charge with the same number, and whatever let a node back both.
+    fn find_rival_leaders(&mut self) -> Option<()> {
+        let leaders = || self.calls.iter().filter(|call| call.takes_charge());
+        let (first, second) = leaders().find_map(|second| {
+            let is_rival = |it: &&Call| {
+                it.event < second.event && it.node != second.node && epoch(&it.after) == epoch(&second.after)
+            };
+            Some((leaders().find(is_rival)?, second))
+        })?;
+        let (field, number) = epoch(&second.after)?;
+        self.accuse(first.event, 15, None);
+        self.accuse(
+            second.event,
+            16,
+            [format!("{} took charge with the same `{field}`, {number}", first.node)],
+        );
+        let names = |call: &Call, leader: &Call| {
+            let name = leader.node.to_string();
+            let is_vote = |(field, _, now): &(&str, &Json, &Json)| {
+                **now == *name && !field.to_lowercase().contains("leader")
+            };
+            call.changes()
+                .find(is_vote)
+                .map(|(field, ..)| field.to_owned())
+                .filter(|_| epoch(&call.after) == epoch(&second.after))
+        };
+        let double_vote = self.before(second.event).find_map(|later| {
+            let field = names(later, second)?;
+            let earlier =
+                self.before(later.event).rfind(|it| it.node == later.node && names(it, first).is_some())?;
+            Some((earlier, later, field))
+        });
+        let Some((earlier, later, field)) = double_vote else {
+            let choice = self
+                .before(second.event)
+                .rfind(|it| it.node == second.node && epoch(&it.before) != epoch(&it.after))?;
+            self.accuse(choice.event, 13, None);
+            return Some(());
+        };
+        let between = self.before(later.event).filter(|it| it.node == later.node && it.event > earlier.event);
+        for call in between.filter(|call| call.changes().any(|(changed, ..)| changed == field)) {
+            self.accuse(call.event, 18, None);
+        }
+        self.accuse(earlier.event, 15, None);
+        self.accuse(
+            later.event,
+            15,
+            [format!("it has now backed both {} and {} with that number", first.node, second.node)],
+        );
+        Some(())
+    }
+
+    /// Accuses the calls that answer the witnesses, and says where the written values are at those moments.
+    fn follow_responses(&mut self, writes: &[&OperationRecord], is_explained: bool) {
+        let narrator = self.narrator;
+        for (index, operation) in narrator.witnesses.iter().enumerate() {
+            let Some(event) =
+                narrator.response_event(operation).filter(|it| *it <= narrator.failure.harm.event)
+            else {
+                continue;
+            };
+            let to = format!(" to {}", operation.client);
+            let send = narrator
+                .rules_in(event)
+                .iter()
+                .find(|it| it.rule_id == "send" && it.explanation.contains(&to));
+            let mut remarks: Vec<String> = send
+                .map(|it| format!("it {}", it.explanation.replace(" of the program", "")))
+                .into_iter()
+                .collect();
+            let states = states_at(self.calls, event);
+            let mut is_unfounded = false;
+            for write in writes.iter().filter(|write| write.invoked_by < event) {
+                if self.calls.iter().all(|call| holders(&call.after, write).is_empty()) {
+                    continue;
+                }
+                let (held, without): (Vec<_>, Vec<_>) = states
+                    .iter()
+                    .map(|(node, it)| (node, holders(it, write)))
+                    .partition(|it| !it.1.is_empty());
+                is_unfounded |= write.id == operation.id
+                    && without.iter().any(|(node, _)| Some(**node) == operation.answered_by);
+                let place = |(node, fields): &(_, Vec<&str>)| {
+                    format!("{node}'s {}", join_as_prose_list(fields.iter().map(|it| format!("`{it}`"))))
+                };
+                let (label, places) = (&write.label, held.iter().map(place).collect::<Vec<_>>().join(", "));
+                remarks.push(match (held.is_empty(), without.is_empty()) {
+                    (true, _) => format!("no node has “{label}” now"),
+                    (_, true) => format!("“{label}” is now in {places}"),
+                    _ => format!(
+                        "“{label}” is now in {places}, but not on {}",
+                        join_as_prose_list(without.iter().map(|it| it.0))
+                    ),
+                });
+            }
+            let is_last = index + 1 == narrator.witnesses.len();
+            let points = match (is_unfounded, is_explained, is_last) {
+                (true, ..) => 17,
+                (_, true, _) => 0,
+                (_, false, true) => 12,
+                (_, false, false) => 6,
+            };
+            self.accuse(event, points, remarks);
+        }
+    }
+
+    /// Accuses the calls in which a node loses a written value, applies it again, or takes charge without it.
+    fn follow_values(&mut self, writes: &[&OperationRecord], is_explained: bool) {
+        let past = compute_causal_past(&self.narrator.failure.trace, self.narrator.failure.harm.event);
+        for write in writes {
+            // For each node, the fields that have held the value since the node started.
+            let mut seen = SortedMap::<_, Vec<&str>>::new();
+            for call in self.calls.iter().filter(|call| call.event > write.invoked_by) {
+                let (before, after, label) =
+                    (holders(&call.before, write), holders(&call.after, write), &write.label);
+                let is_known = seen.iter().any(|(_, fields)| !fields.is_empty());
+                let own = seen.entry(call.node).or_default();
+                own.retain(|_| !call.is_restart);
+                let again =
+                    after.iter().find(|field| !before.contains(field) && own.contains(field)).copied();
+                own.extend(after.iter().filter(|field| !before.contains(field) || call.is_restart));
+                if !past.contains(call.event) {
+                    continue;
+                }
+                if !before.is_empty() && after.is_empty() {
+                    self.accuse(
+                        call.event,
+                        if is_explained { 3 } else { 9 },
+                        [format!("{} no longer has “{label}” anywhere", call.node)],
+                    );
+                } else if let Some(field) = again.filter(|_| !is_explained) {
+                    self.accuse(
+                        call.event,
+                        13,
+                        [format!("“{label}” is back in its `{field}`, after it had been overwritten")],
+                    );
+                } else if call.takes_charge() && after.is_empty() && is_known && !is_explained {
+                    self.accuse(call.event, 0, [format!("it does not have “{label}”")]);
+                    self.accuse_election(Some(call), 8);
+                }
+            }
+        }
+    }
+
+    /// Accuses each restart that changes a field which the program stores, and the last call to have set that field.
+    fn find_forgetting(&mut self) {
+        for restart in self.calls.iter().filter(|call| call.is_restart) {
+            for (field, was, now) in restart.changes().filter(|(field, ..)| self.source.stores(field)) {
+                let sets = |call: &&Call| {
+                    call.node == restart.node && call.changes().any(|(changed, ..)| changed == field)
+                };
+                let Some(last) = self.before(restart.event).rfind(sets) else { continue };
+                let is_flushed = self.fired(last, "flush");
+                // A counter that is stored only now and then is meant to fall back.
+                if !is_flushed && list_change(was, now).is_none() {
+                    continue;
+                }
+                self.accuse(restart.event, 17, None);
+                self.accuse(
+                    last.event,
+                    if is_flushed { 4 } else { 17 },
+                    (!is_flushed).then(|| "it does not call flush()".to_owned()),
+                );
+            }
+        }
+    }
+
+    /// Accuses the late and duplicated messages that are already suspect, and the last of the others that changed a list.
+    fn find_late_messages(&mut self) {
+        let is_odd = |call: &&Call| self.narrator.describe_odd_arrival(call.event).is_some();
+        let odd: Vec<&Call> = self.calls.iter().filter(is_odd).collect();
+        let is_telling = |call: &&Call| {
+            call.takes_charge()
+                || call
+                    .changes()
+                    .any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
+        };
+        for call in odd.into_iter().filter(is_telling) {
+            let points = self.suspects.get(&call.event).map_or(4, |it| it.score + 2);
+            self.accuse(call.event, points, None);
+        }
+    }
+
+    /// For requests that get no response, tells the last exchange between the nodes, and the state that they are stuck in.
+    fn describe_standstill(&mut self) {
+        let (trace, end) = (&self.narrator.failure.trace, self.narrator.failure.harm.event);
+        let is_exchange = |event: &EventId| match trace.event(*event).map(|record| record.kind) {
+            Some(EventKind::Deliver(id)) => {
+                trace.story.arrow(id).is_some_and(|it| it.from.is_node() && it.to.is_node())
+            }
+            _ => false,
+        };
+        let answers = |event: &EventId| {
+            trace.event(*event).map(|record| record.trigger).filter(is_exchange).map(|it| [it, *event])
+        };
+        let exchange = (0..=end.0).rev().map(EventId).filter(is_exchange).find_map(|event| answers(&event));
+        let describe = |(node, state): (_, &State)| {
+            let brief = state.iter().filter(|(_, it)| {
+                !it.is_array() && show(it).len() <= MAX_BRIEF_CHARS && *it != &Json::Object(State::new())
+            });
+            let fields = brief
+                .map(|(field, value)| format!("{field}: {}", show(value).trim_matches('`')))
+                .collect::<Vec<_>>();
+            let lists =
+                describe_lists(state).into_iter().map(|list| format!(", and {list}")).collect::<String>();
+            format!("{node} is left with `{}`{lists}", fields.join(", "))
+        };
+        let Some([request, response]) = exchange else { return };
+        self.accuse(request, 10, None);
+        self.accuse(response, 10, states_at(self.calls, end).into_iter().map(describe));
+        let shrinks = |call: &&Call| {
+            call.changes().any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
+        };
+        if let Some(call) = self.calls.iter().rfind(shrinks) {
+            self.accuse(call.event, 11, None);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! Checks what stories claim, by rerunning with code that shares nothing with the investigation.
+
+use run::report::RunExecution;
+use run::story::{Harm, MAX_STEPS, Story, StoryBuilder};
+use run::{Run, RunReport, execute_run};
+use sim::chaos::ChaosLevel;
+use sim::rules::RuleCard;
+use sim::{ProgramSource, Time};
+use std::path::Path;
+use testkit::every_nth_unless_deep;
+
+fn read(path: &str) -> String {
+    std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)).unwrap()
+}
+
+fn parse(text: &str) -> Run {
+    Run::parse(&text[text.find("potholes 1").unwrap()..], catalog::LABS).unwrap().run
+}
+
+fn gallery(name: &str) -> Run {
+    parse(&read(&format!("app/gallery/{name}.txt")))
+}
+
+fn harm_of(run: &Run) -> Option<Harm> {
+    let mut execution = RunExecution::new(run);
+    execution.poll_run_ended(u64::MAX);
+    while !execution.poll_checkers_done(1_000_000) {}
+    execution.harm()
+}
+
+fn tell(run: &Run) -> Story {
+    Story::tell(run, harm_of(run).expect("the run fails"))
+}
+
+/// Whether the report has a violation of `id` that breaks a promise, and whether it has one at all.
+fn violates(report: &RunReport, id: &str) -> (bool, bool) {
+    let claims = report.claims.iter().filter(|it| it.guarantee == id).map(|it| (it.holds, it.promised));
+    let invariants = report.invariants.iter().filter(|it| it.name == id).map(|it| (it.holds, it.promised));
+    let found = claims.chain(invariants).find(|(holds, _)| *holds == Some(false));
+    (found.is_some_and(|(_, promised)| promised), found.is_some())
+}
+
+/// Returns what a rerun contradicts in the story's conditions.
+fn check_conditions(story: &Story) -> Result<(), String> {
+    let conditions =
+        story.conditions.as_ref().ok_or_else(|| format!("no conditions: {:?}", story.unknown))?;
+    let Some(id) = story.guarantee else { return Ok(()) };
+    let mut minimal = parse(&conditions.run);
+    minimal.end = conditions.until;
+    let fails = |run: &Run| {
+        let (is_promised, is_violated) = violates(&execute_run(run), id);
+        if story.promised { is_promised } else { is_violated }
+    };
+    if !fails(&minimal) {
+        return Err("its conditions do not reproduce the failure".to_owned());
+    }
+    for command in &conditions.commands {
+        let mut without = minimal.clone();
+        without.commands.remove(minimal.commands.iter().position(|it| it.to_string() == *command).unwrap());
+        if fails(&without) {
+            return Err(format!("“{command}” is not necessary"));
+        }
+    }
+    for set in &conditions.settings {
+        let mut without = minimal.clone();
+        let (index, spec) = minimal.parameters.find(set.split('=').next().unwrap()).unwrap();
+        without.parameters.set_value(index, spec.default);
+        let is_valid = |timed: &sim::TimedCommand| {
+            without.lab().check_in(&timed.command, &without.parameters, &without.commands).is_ok()
+        };
+        if without.commands.iter().all(is_valid) && fails(&without) {
+            return Err(format!("{set} is not necessary"));
+        }
+    }
+    Ok(())
+}
+
+fn check_form(story: &Story) -> Result<(), String> {
+    let repeats = |step: &run::story::Step| step.text.contains(story.headline.trim_end_matches('.'));
+    match story.steps.len() {
+        _ if story.steps.iter().any(repeats) => Err("a step repeats the headline".to_owned()),
+        1..=MAX_STEPS if story.steps.is_sorted_by_key(|step| step.at) => Ok(()),
+        count => Err(format!("{count} steps, or not in order")),
+    }
+}
+
+#[test]
+fn reruns_confirm_the_story_of_every_pothole() {
+    let mut wrong = Vec::new();
+    for line in every_nth_unless_deep(read("tests/potholes.txt").lines(), 160) {
+        let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
+        let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
+        run.chaos = ChaosLevel::High;
+        run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
+        // SWIM replies from memory by default, so fixing this pothole changes a run only if replies should wait for the disk.
+        if set == "ack_without_work=on" {
+            run.parameters.assign("check_disk=on").unwrap();
+        }
+        let (story, pothole) = (tell(&run), set.split('=').next().unwrap());
+        let card = RuleCard::parse(run.lab().card()).unwrap();
+        let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
+        let is_right = rule.is_some_and(|rule| rule.is_changed_by_pothole(pothole));
+        let rule = if is_right { Ok(()) } else { Err(format!("it names {:?}", story.mechanism)) };
+        wrong.extend(
+            check_conditions(&story)
+                .and(check_form(&story))
+                .and(rule)
+                .err()
+                .map(|it| format!("{line}: {it}")),
+        );
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn reruns_confirm_every_gallery_story_and_its_fix() {
+    let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../app/gallery")).unwrap();
+    let names: std::collections::BTreeSet<_> = files.map(|file| file.unwrap().path()).collect();
+    let mut wrong = Vec::new();
+    for path in every_nth_unless_deep(names, 8) {
+        let mut run = gallery(path.file_stem().unwrap().to_str().unwrap());
+        let story = tell(&run);
+        let fix = story.fix.as_ref().ok_or("no fix".to_owned()).and_then(|fix| {
+            run.parameters.assign(&fix.set).unwrap();
+            let still = harm_of(&run).filter(|harm| harm.guarantee() == story.guarantee);
+            still.map_or(Ok(()), |harm| Err(format!("with {}: {}", fix.set, harm.sentence)))
+        });
+        let result = check_conditions(&story).and(check_form(&story)).and(fix);
+        wrong.extend(result.err().map(|it| format!("{}: {it}", path.display())));
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_false_story_is_caught() {
+    let story = tell(&gallery("redis-sentinel"));
+    let with_run = |edit: &dyn Fn(&str) -> String, command: &str| {
+        let mut story = story.clone();
+        let conditions = story.conditions.as_mut().unwrap();
+        conditions.run = edit(&conditions.run);
+        conditions.commands = parse(&conditions.run)
+            .commands
+            .iter()
+            .map(ToString::to_string)
+            .filter(|it| it.contains(command))
+            .collect();
+        check_conditions(&story).unwrap_err()
+    };
+    assert!(with_run(&|run| run.replace("at 1.5s cut", "at 1.9s cut"), "").contains("do not reproduce"));
+    assert!(
+        with_run(&|run| run.replace("at 1.5s cut", "at 1s get c2 list\nat 1.5s cut"), "get")
+            .contains("not necessary")
+    );
+}
+
+#[test]
+fn one_of_two_redundant_faults_is_necessary() {
+    let mut run = gallery("kafka-sent-twice");
+    let drop = run.commands[0].clone();
+    let cut = sim::command::parse_timed_command("990ms cut n1→c1 for 200ms").unwrap();
+    run.commands.insert(1, cut.clone());
+    let commands = tell(&run).conditions.unwrap().commands;
+    assert_eq!([drop, cut].iter().filter(|it| commands.contains(&it.to_string())).count(), 1, "{commands:?}");
+}
+
+#[test]
+fn a_loss_that_the_settings_allow_names_the_value_and_the_setting() {
+    let story = tell(&gallery("kafka-acks-one"));
+    assert_eq!(story.headline, "Producer c1's “send tea” was acknowledged and then lost.");
+    assert_eq!((story.promised, story.fix.unwrap().set.as_str()), (false, "acks=all"));
+    assert!(story.steps.iter().any(|step| step.values == ["tea"] && step.text.contains("acks=1")));
+}
+
+#[test]
+fn slices_do_not_change_a_story_and_none_is_long() {
+    let run = gallery("forgotten-write");
+    let card = RuleCard::parse(run.lab().card()).unwrap();
+    let mut builder = StoryBuilder::new(&run, harm_of(&run).unwrap(), card);
+    assert!(!builder.story().headline.is_empty() && builder.events_used() == 0);
+    let mut used = 0;
+    while !builder.advance(500) {
+        assert!(builder.events_used() - used <= 1_500);
+        used = builder.events_used();
+    }
+    assert!(used > 5_000 && *builder.story() == tell(&run));
+}
+
+#[test]
+fn nothing_is_claimed_once_the_budget_has_run_out() {
+    let run = gallery("old-term-counted");
+    for budget in [0, 3_000] {
+        let mut builder =
+            StoryBuilder::with_budget(&run, harm_of(&run).unwrap(), RuleCard::default(), budget);
+        while !builder.advance(u64::MAX) {}
+        let story = builder.story();
+        assert!(story.conditions.is_none() && story.unknown.len() == 1, "{story:#?}");
+    }
+}
+
+#[test]
+fn a_program_is_explained_by_its_own_lines() {
+    let buggy = "if r.type == \"read\" { respond(r, this.execute(r)); } else { this.submit(r); }";
+    let source = read("protocols/yours/tests/bugs/raft.rhai").replace("this.submit(r);", buggy);
+    let line = source.lines().position(|line| line.contains(buggy)).unwrap() as u32 + 1;
+    let script = "at 10ms fire n1 own\nat 300ms cut n1 | n2 n3\nat 1.5s write c2 0 7\nat 2s read c1 0";
+    let mut run =
+        parse(&format!("potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n{script}\n"));
+    run.parameters.set_code(Some(ProgramSource::new(&source)));
+    let story = tell(&run);
+    assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
+    let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
+    assert!(
+        answer.code.contains(&(line, buggy.to_owned())) && answer.text.contains("but not on n1"),
+        "{answer:#?}"
+    );
+    assert!(story.steps.iter().any(|step| step.text.contains("it carried “write 0 7”")), "{story:#?}");
+}
+
+#[test]
+fn markdown_has_only_the_messages_that_matter_and_a_run_that_replays() {
+    let run = gallery("redis-sentinel");
+    let story = tell(&run);
+    let page = story.to_markdown(&run);
+    let block =
+        |language: &str| page.split(&format!("```{language}\n")).nth(1).unwrap().split("```").next().unwrap();
+    assert!(page.starts_with(&format!("# {}\n", story.headline)));
+    let arrows: Vec<&str> =
+        block("mermaid").lines().filter(|line| line.contains(">>") || line.contains("-x")).collect();
+    assert!(arrows.len() <= 10 && arrows.contains(&"    c1->>n1: write tea"), "{arrows:#?}");
+    assert!(arrows.iter().any(|arrow| arrow.starts_with("    n1-xn2")), "{arrows:#?}");
+    assert_eq!(parse(block("text")), run);
+}
