@@ -143,7 +143,7 @@ pub(super) fn add_surges(narrator: &Narrator<'_>, remedy: Option<&Remedy>, beats
     let from = Time(harm.at.0.saturating_sub(PERIOD.0));
     let is_lasting =
         beats.iter().any(|beat| beat.purpose == Purpose::Misfire && narrator.time_of(beat.event) < from);
-    if !harm.is_gradual() && !(is_lasting && harm.witnesses.is_empty()) {
+    if !(harm.is_gradual() || is_lasting && harm.witnesses.is_empty()) {
         return;
     }
     let recent = |trace: &Trace| {
