@@ -109,7 +109,10 @@ Guarantees:
   Kafka logs         no-lost-write, no-poll-skip, no-G1a and so on, named after Jepsen's anomalies
 
 Two more guarantees for single objects, weak-causal and causal-convergence, are checked only if you
-select them with --guarantee.";
+select them with --guarantee.
+
+To record a history from your own program, use `potholes node --history FILE`. With --virtual-time,
+the same seed records the same history.";
 
 /// The help text that summarises the Maelstrom protocol, which programs run by `potholes node` must speak.
 const NODE_PROTOCOL_HELP: &str = "\
@@ -165,6 +168,7 @@ pub enum CliCommand {
     #[command(after_help = FAULT_COMMANDS_HELP)]
     Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
+    #[command(after_help = "To replay one node of your own program under a debugger, use `potholes debug --exec`.")]
     Replay {
         /// The saved run or link to replay. If you pass a lesson or an assignment, its starting scenario is replayed.
         #[arg(value_name = "FILE|LINK")]

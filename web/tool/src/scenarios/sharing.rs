@@ -107,7 +107,7 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
     let link = link.as_str().unwrap_or_default();
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
         let friend = env.open_app(screen, link)?;
-        friend.find_element("The write of “tea” was acknowledged and then lost")?;
+        friend.find_element("Client c1's “write tea” was acknowledged and then lost")?;
         if screen.has_touch_screen {
             friend.click_on("Story")?;
         }
@@ -115,7 +115,8 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
         let chapter = friend.wait_until(crash, UI_RESPONSE_TIMEOUT, "the step that decided")?;
         env.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
-        friend.wait_until_app_state_satisfies("s.moment.text.startsWith('2.3')")?;
+        // The step may also cover the restart and the partition that follow the crash.
+        friend.wait_until_app_state_satisfies("s.moment.time_ns >= 2.3e9 && s.moment.time_ns <= 2.6e9")?;
         if screen.has_touch_screen {
             // On a phone the button is off screen.
             continue;
