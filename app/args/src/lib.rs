@@ -168,7 +168,9 @@ pub enum CliCommand {
     #[command(after_help = FAULT_COMMANDS_HELP)]
     Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
-    #[command(after_help = "To replay one node of your own program under a debugger, use `potholes debug --exec`.")]
+    #[command(
+        after_help = "To replay one node of your own program under a debugger, use `potholes debug --exec`."
+    )]
     Replay {
         /// The saved run or link to replay. If you pass a lesson or an assignment, its starting scenario is replayed.
         #[arg(value_name = "FILE|LINK")]
