@@ -77,6 +77,17 @@ impl sim::Monitor<PaxosStore> for Monitor {
     }
 }
 
+/// Labels two different values. If they look alike, as two reads do, each label says whose request it is.
+fn distinct_labels(first: &SlotValue, second: &SlotValue) -> (String, String) {
+    let label = |value: &SlotValue| match value {
+        SlotValue::Command(command) if first.quoted_label() == second.quoted_label() => {
+            format!("{}'s request {} ({})", command.client, command.sequence, value.quoted_label())
+        }
+        _ => value.quoted_label(),
+    };
+    (label(first), label(second))
+}
+
 impl Monitor {
     /// Reports a violation if `node` has just acted in `ballot` although a proposer has received its promise for a higher one.
     /// `action` is the verb phrase for the report, such as “promised”.
@@ -94,7 +105,7 @@ impl Monitor {
         let accepted = || self.vote_tally.chosen_values(slot, self.node_count);
         let Some(first) = learned.or_else(|| Some(accepted().next()?.1)) else { return };
         if let Some((ballot, other)) = accepted().find(|(_, other)| *other != first) {
-            let (first, other) = (first.quoted_label(), other.quoted_label());
+            let (first, other) = distinct_labels(first, other);
             let sentence = format!(
                 "{first} was chosen for slot {slot}, but a majority accepted {other} in ballot {ballot}"
             );
@@ -115,7 +126,7 @@ impl Monitor {
             return;
         };
         report.violation_if(known != payload, OneValueChosenPerSlot, || {
-            let (chosen, learned) = (known.quoted_label(), payload.quoted_label());
+            let (chosen, learned) = distinct_labels(known, payload);
             format!("{chosen} was chosen for slot {slot}, but {node} learned {learned}")
         });
     }

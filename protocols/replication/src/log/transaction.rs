@@ -200,7 +200,14 @@ impl Broker {
                 return;
             }
             let end = RecordContent::End { producer, epoch: next, committed };
-            self.append_record(partition, (self.id, records.end_offset()), None, end, context);
+            let (offset, kind) = (records.end_offset(), if committed { "commit" } else { "abort" });
+            context.rule("transaction", || {
+                format!(
+                    "appends {from}'s {kind} marker for producer epoch {epoch} at offset {offset} of partition p{partition}, \
+                     which ends {producer}'s open transaction there"
+                )
+            });
+            self.append_record(partition, (self.id, offset), None, end, context);
         }
         let upto = self.log_end_offset(partition);
         if let Some(leader) = self.leader_state_mut(partition) {
