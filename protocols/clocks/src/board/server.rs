@@ -307,10 +307,15 @@ impl Server {
             interval,
             commit: interval.latest.max(self.last_commit_timestamp + Span(1)),
         };
+        let sort_key =
+            if context.settings().potholes.order_by_wall { ", and sorts it by the wall clock" } else { "" };
         context.rule("stamp", || {
-let Timestamps { lamport, vector, hybrid, commit, .. } = &stamps;
-format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {vector}, hybrid {hybrid} and commit {commit}")
-});
+            let Timestamps { lamport, vector, hybrid, commit, .. } = &stamps;
+            format!(
+                "timestamps the post with wall clock {wall}, Lamport {lamport}, vector {vector}, hybrid {hybrid} and commit \
+                 {commit}{sort_key}"
+            )
+        });
         self.last_commit_timestamp = stamps.commit;
         let id =
             PostId { origin: context.me(), number: self.vector_clock.counter_at_index(self.server_index) };

@@ -127,6 +127,9 @@ impl Replica {
             if let Some(vote) = forged.first() {
                 Self::report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
             }
+            for vote in valid.iter().filter(|_| !unsigned) {
+                Self::report_other_algorithm(from, vote, context);
+            }
             if !valid.is_empty() {
                 context.rule("relay", || {
                     let how = if unsigned { "without checking" } else { "after checking" };

@@ -77,6 +77,15 @@ impl Replica {
     pub(super) fn adopt_stable_checkpoint(&mut self, proof: Arc<[Vote]>, context: &mut Context<'_>) {
         let number = proof.first().map(|vote| vote.number);
         let Some(number) = number.filter(|number| *number > self.stable_checkpoint()) else { return };
+        if context.settings().potholes.count_signatures {
+            let signers: SortedSet<ActorId> = proof.iter().map(|vote| vote.by).collect();
+            if signers.len() < proof.len() {
+                context.rule("verify", || {
+                    let (count, signers) = (proof.len(), sim::kit::join_as_prose_list(signers));
+                    format!("accepts a certificate for checkpoint {number} with {count} signatures, although only {signers} signed it")
+                });
+            }
+        }
         self.persist(DiskRecord::Stable(proof), context);
         self.votes_by_slot.retain(|other, _| *other > number);
         self.checkpoint_votes.retain(|(other, _), _| *other > number);

@@ -2,6 +2,7 @@
 //! durable.
 
 use super::message::ReplicaStatus;
+use super::signature_schemes::SignatureScheme;
 use super::signed_messages::ViewChange;
 use super::{
     Context, Digest, DiskRecord, Durable, Event, Fact, Message, RejectionReason, Request, SequenceNumber,
@@ -240,8 +241,28 @@ impl Replica {
         let genuine = context.settings().is_signed_by_member(vote);
         if !genuine {
             Self::report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
+        } else {
+            Self::report_other_algorithm(from, vote, context);
         }
         genuine
+    }
+
+    /// Says so if a vote that was accepted is not signed with the configured algorithm.
+    pub(super) fn report_other_algorithm(from: ActorId, vote: &Vote, context: &mut Context<'_>) {
+        if vote.signature.scheme() != context.settings().signers.scheme() {
+            context.rule("verify", || {
+                let algorithm = match vote.signature.scheme() {
+                    SignatureScheme::ForgeableKeyedHash => "a keyed hash, which anyone can compute",
+                    SignatureScheme::Ed25519 | SignatureScheme::SimulatedEd25519 => "Ed25519",
+                    _ => "another algorithm",
+                };
+                format!(
+                    "accepts a message from {from} as {}'s, although it is signed with {algorithm}, not with the configured \
+                     algorithm",
+                    vote.by
+                )
+            });
+        }
     }
 
     /// Reports that `from` has sent an invalid message in the name of `claimed_signer`.

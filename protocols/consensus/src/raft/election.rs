@@ -162,11 +162,16 @@ impl RaftNode {
             });
             return self.deny_vote(from, term, context);
         }
+        let lapse = if context.settings().potholes.vote_not_persisted {
+            ", but does not persist the vote"
+        } else {
+            ""
+        };
         context.rule("vote", || {
             let log = explain_up_to_date(from, last, own_last);
             format!(
                 "grants its vote to {from}, because it has voted for no other candidate \
-                 in term {term} and {log}"
+                 in term {term} and {log}{lapse}"
             )
         });
         if self.durable_state.vote.is_none() {

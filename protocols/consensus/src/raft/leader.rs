@@ -340,7 +340,12 @@ impl RaftNode {
             context.rule("commit", || {
                 let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
                 let entry = describe_entry(id);
-                format!("commits {entry}, because a majority has it, {of_term} the current term, {term}")
+                let own = if index > self.durable_index && mine == last {
+                    " (counting its own unsynced copy)"
+                } else {
+                    ""
+                };
+                format!("commits {entry}, because a majority has it{own}, {of_term} the current term, {term}")
             });
             return self.commit_to(index, true, context);
         }

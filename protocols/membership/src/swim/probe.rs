@@ -46,7 +46,7 @@ impl Member {
             return self.defer_until_synced(DeferredAction::SendHeartbeats, context);
         }
         let next = interrupted_target.or_else(|| self.next_probe_target(context));
-        if self.probe_order.is_empty() && !context.settings().potholes.never_call_the_dead {
+        if self.probe_order.is_empty() {
             self.contact_next_dead_member(context);
         }
         self.current_probe = None;
@@ -71,6 +71,10 @@ impl Member {
         let dead = self.membership.keys().copied().filter(|target| self.considers_dead(*target));
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
         let Some(next) = after.or_else(|| dead.clone().next()) else { return };
+        if context.settings().potholes.never_call_the_dead {
+            return context
+                .rule("reconnect", || format!("does not contact {next}, because it considers it dead"));
+        }
         self.last_reconnect_target = Some(next);
         context.rule("reconnect", || format!("sends its membership list to {next}, which it considers dead"));
         context.send(next, Message::Call { news: self.membership_list(context.me()) });

@@ -9,7 +9,7 @@ use super::message::{KeyOperation, KeyRequest, StoreReason, format_read_values};
 use super::node::DeferredAction;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
-use super::settings::{CoordinatorSelection, ReadRepair};
+use super::settings::{CoordinatorSelection, QuorumMode, ReadRepair};
 use super::version::TOMBSTONE_TEXT;
 use super::{ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet};
 use sim::prelude::*;
@@ -43,6 +43,20 @@ impl ReplicaRequest {
 }
 
 impl CoordinatedRequest {
+    /// Lists the nodes in a quorum, and points out those that are not replicas of the key.
+    fn describe_responders(&self, counted: &[ActorId], is_strict: bool) -> String {
+        let is_fallback = |node: &&ActorId| self.replica_requests.iter().all(|leg| leg.owner != **node);
+        let (all, fallbacks) =
+            (join_as_prose_list(counted), join_as_prose_list(counted.iter().filter(is_fallback)));
+        match (fallbacks.is_empty(), is_strict) {
+            (true, _) => all,
+            (false, false) => format!("{all}, counting {fallbacks} as a fallback"),
+            (false, true) => {
+                format!("{all}, counting {fallbacks} as a fallback although the quorum is strict")
+            }
+        }
+    }
+
     fn new(
         client: ActorId,
         ask: &KeyRequest,
@@ -258,10 +272,11 @@ impl Node {
             (Self::quorum_responders(pending, context), Self::quorum_size(pending, context));
         if !pending.has_replied_to_client && counted.len() >= usize::from(needed) {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
+            let is_strict = context.settings().quorum == QuorumMode::Strict;
             context.rule("quorum", || {
                 format!(
                     "has a write quorum, because W = {needed} and the write is on {}",
-                    join_as_prose_list(&counted)
+                    pending.describe_responders(&counted, is_strict)
                 )
             });
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
@@ -337,8 +352,9 @@ impl Node {
                     return self.send_read_repairs(id, context);
                 }
             }
+            let is_strict = context.settings().quorum == QuorumMode::Strict;
             context.rule("quorum", || {
-                let responders = join_as_prose_list(&counted);
+                let responders = pending.describe_responders(&counted, is_strict);
                 format!("has a read quorum, because R = {needed} and it has the response of {responders}")
             });
             self.reply_to_get(id, counted, context);
@@ -382,11 +398,18 @@ impl Node {
 
     /// Read repair: sends the merged result to the owners whose responses lacked part of it.
     fn send_read_repairs(&mut self, id: u64, context: &mut Context<'_>) {
-        if context.settings().read_repair == ReadRepair::Disabled {
-            return;
-        }
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, .. } = &pending.operation else { return };
+        if context.settings().read_repair == ReadRepair::Disabled {
+            let mut legs = pending.replica_requests.iter();
+            if let Some(leg) = legs.find(|leg| leg.owner_responded && leg.is_stale(found, context)) {
+                let (node, key) = (leg.owner, &pending.key);
+                context.rule("read-repair", || {
+                    format!("finds that {node}'s copy of key “{key}” is stale, but does not repair it")
+                });
+            }
+            return;
+        }
         let (key, entry) = (Arc::clone(&pending.key), Arc::new(found.clone()));
         let mut behind: SmallVec<[ActorId; 3]> = SmallVec::new();
         for leg in &mut pending.replica_requests {
