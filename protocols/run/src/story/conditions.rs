@@ -20,6 +20,8 @@ pub(super) struct Minimal {
     pub until: Time,
     /// Whether reruns showed that every remaining command and setting is necessary.
     pub is_proved: bool,
+    /// The settings that the failure does not need, but that are kept because the fix does.
+    pub needed_by_fix: Vec<usize>,
 }
 
 /// Whether `command` makes a client send a request.
@@ -76,7 +78,13 @@ pub(super) async fn minimize(
     margin: Span,
     fix: Option<Change>,
 ) -> Minimal {
-    let smallest = Minimal { run: run.clone(), harm: harm.clone(), until: reruns.until, is_proved: false };
+    let smallest = Minimal {
+        run: run.clone(),
+        harm: harm.clone(),
+        until: reruns.until,
+        is_proved: false,
+        needed_by_fix: Vec::new(),
+    };
     let mut search = Minimizer { reruns, margin, fix, smallest };
     search.remove(|_, timed| timed.at.at > harm.at).await;
     let mut size = search.smallest.run.commands.len() / 2;
@@ -118,11 +126,18 @@ impl Minimizer {
 
     async fn reset_settings(&mut self) -> bool {
         let mut has_shrunk = false;
+        self.smallest.needed_by_fix.clear();
         for index in changed_settings(&self.smallest.run) {
             let mut run = self.smallest.run.clone();
             run.parameters.set_value(index, run.parameters.specs()[index].default);
-            has_shrunk |=
-                is_valid(&run) && self.is_still_fixable(&run).await && self.adopt_if_failing(run).await;
+            if !is_valid(&run) {
+                continue;
+            }
+            if self.is_still_fixable(&run).await {
+                has_shrunk |= self.adopt_if_failing(run).await;
+            } else if self.same_harm_in(&run).await.is_some() {
+                self.smallest.needed_by_fix.push(index);
+            }
         }
         has_shrunk
     }
@@ -135,22 +150,25 @@ impl Minimizer {
         self.reruns.test(&fixed).await.is_none_or(|rerun| rerun.harm.is_none())
     }
 
+    async fn same_harm_in(&mut self, run: &Run) -> Option<Harm> {
+        let rerun = self.reruns.test(run).await;
+        self.smallest.is_proved &= rerun.is_some();
+        // A broken promise must not turn into an anomaly that the settings or the fault model allow.
+        let is_promised = |harm: &Harm| (harm.is_failure(), harm.promised.not_offered_reason().is_none());
+        rerun?.harm.filter(|harm| is_promised(harm) >= is_promised(&self.smallest.harm))
+    }
+
     async fn adopt_if_failing(&mut self, run: Run) -> bool {
         if run == self.smallest.run {
             return false;
         }
-        let Some(rerun) = self.reruns.test(&run).await else {
-            self.smallest.is_proved = false;
-            return false;
-        };
-        // A broken promise must not turn into an anomaly that the settings or the fault model allow.
-        let is_promised = |harm: &Harm| (harm.is_failure(), harm.promised.not_offered_reason().is_none());
-        let Some(harm) = rerun.harm.filter(|harm| is_promised(harm) >= is_promised(&self.smallest.harm))
-        else {
-            return false;
-        };
-        self.reruns.until = self.reruns.until.min(harm.at + self.margin);
-        self.smallest = Minimal { run, harm, until: self.reruns.until, is_proved: self.smallest.is_proved };
+        let Some(harm) = self.same_harm_in(&run).await else { return false };
+        // A checker may need much later operations to prove an early harm.
+        let shorter = Reruns { until: harm.at + self.margin, ..self.reruns.clone() };
+        if shorter.until < self.reruns.until && shorter.test(&run).await.is_some_and(|it| it.harm.is_some()) {
+            self.reruns = shorter;
+        }
+        (self.smallest.run, self.smallest.harm, self.smallest.until) = (run, harm, self.reruns.until);
         true
     }
 }

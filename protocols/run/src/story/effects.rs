@@ -2,11 +2,11 @@
 
 use super::conditions::is_request;
 use super::fix::Remedy;
-use super::harm::mentions;
 use super::investigation::Failure;
 use super::replay::Replay;
 use super::reruns::Reruns;
 use super::steps::{Beat, Narrator, Purpose};
+use super::terms::mentions;
 use crate::explanation::TraceExplainer;
 use crate::loss_cause::MessageLossCauseFinder;
 use crate::run::Run;
@@ -16,8 +16,8 @@ use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
-use sim::timeline_data::{ExecutedCommand, MessageArrow, RoleCategory, TimelineActorState};
-use sim::trace::Trace;
+use sim::timeline_data::{ExecutedCommand, MessageArrow, OperationRecord, RoleCategory, TimelineActorState};
+use sim::trace::{EventKind, FactRecord, Trace};
 
 /// The maximum number of faults that are each left out of a rerun.
 const MAX_FAULTS_RERUN: usize = 16;
@@ -25,6 +25,8 @@ const MAX_FAULTS_RERUN: usize = 16;
 const MAX_FAULTS_IN_DETAIL: usize = 6;
 /// The maximum number of facts of one run that are compared with another's.
 pub(super) const MAX_FACTS_COMPARED: usize = 4_000;
+/// A message serves a request if that request is among this many of its latest triggers.
+const MAX_HOPS_FROM_REQUEST: usize = 4;
 /// How long after the harm a rerun's facts still count as having happened.
 const SLACK: Span = Span::millis(300);
 
@@ -75,7 +77,9 @@ pub(super) async fn add_faults(
         let victims = add_lost_messages(narrator, &timed.command, mark, is_brief, &mut beat);
         if let Some(rerun) = rerun.filter(|it| it.harm.is_none()) {
             let facts = rerun.trace.facts.range(rerun.trace.facts.first_fact_index_from_event(mark.event)..);
-            let facts = facts.take_while(|fact| fact.at <= harm.at && !is_brief).take(MAX_FACTS_COMPARED);
+            // Otherwise the lost messages are the effect, or there is no one value to follow.
+            let is_wanted = !is_brief && beat.messages.is_empty() && !harm.is_gradual();
+            let facts = facts.take_while(|fact| fact.at <= harm.at && is_wanted).take(MAX_FACTS_COMPARED);
             let is_hit = |actor: ActorId| {
                 victims.contains(&actor) || victims.is_empty() && mentions(&mark.text, &actor.to_string())
             };
@@ -156,16 +160,31 @@ fn add_lost_messages(
         .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|cause| cause.event == mark.event))
         .collect();
     let carries_value = |(_, arrow): &&(MessageId, MessageArrow)| {
-        let sender = trace.event(arrow.sent_by).map_or(arrow.sent_by, |record| record.trigger);
-        let mut facts =
-            [arrow.sent_by, sender].into_iter().flat_map(|event| trace.facts.iter_for_event(event));
-        arrow.from.is_node()
-            && facts
-                .any(|fact| fact.actor == arrow.from && narrator.mentions_value(&fact.sentence.to_string()))
+        let chain = || narrator.failure.triggers(arrow.sent_by);
+        let mut facts = chain().take(2).flat_map(|event| trace.facts.iter_for_event(event));
+        let is_sent_for = |write: &&OperationRecord| {
+            let is_request = |event: EventId| match trace.event(event).map(|record| record.kind) {
+                Some(EventKind::Deliver(id)) => story.arrow(id).is_some_and(|it| it.from == write.client),
+                _ => false,
+            };
+            let is_pending = |event: &EventId| {
+                *event > write.invoked_by && write.completed_by.is_none_or(|end| *event < end)
+            };
+            !write.input.is_empty() && chain().take(MAX_HOPS_FROM_REQUEST).filter(is_pending).any(is_request)
+        };
+        facts.any(|fact| fact.actor == arrow.from && narrator.mentions_value(&fact.sentence.to_string()))
+            || narrator.witnesses.iter().any(is_sent_for)
     };
     let notable = || lost.iter().filter(|(_, arrow)| !arrow.routine && arrow.from.is_node());
-    let carrier = notable().find(carries_value);
-    let Some((_, first)) = carrier.or(notable().next()).or(lost.first()) else { return Vec::new() };
+    let carrier = notable()
+        .filter(|(_, arrow)| arrow.rank == RoleCategory::Leader)
+        .find(carries_value)
+        .or(notable().find(carries_value));
+    // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
+    let from_leader = lost.iter().find(|(_, arrow)| arrow.rank == RoleCategory::Leader && arrow.to.is_node());
+    let Some((_, first)) = carrier.or(from_leader).or(notable().next()).or(lost.first()) else {
+        return Vec::new();
+    };
     let copies =
         || lost.iter().filter(|(_, arrow)| (arrow.sent_by, arrow.kind) == (first.sent_by, first.kind));
     beat.messages = copies().map(|(id, _)| *id).collect();
@@ -183,6 +202,11 @@ fn add_lost_messages(
         _ => Some(format!("as a result, {} messages are lost, such as {from}'s {noun} to {to}", lost.len())),
     });
     lost.iter().map(|(_, arrow)| arrow.to).collect()
+}
+
+/// Whether a node reports that it has stopped itself, as opposed to aborting a transaction.
+pub(super) fn is_abort(fact: &FactRecord<'_>) -> bool {
+    fact.name == "aborted" && fact.sentence.to_string().contains(" aborts: ")
 }
 
 /// The crashes before `until` after which a node came back, as the node and the events of its crash and its restart.
@@ -216,7 +240,7 @@ pub(super) async fn add_crashes(
     let aborts = failure
         .trace
         .facts_by_name_up_to(failure.harm.event, "aborted")
-        .filter(|it| has_disk_fault(it.actor));
+        .filter(|it| is_abort(it) && has_disk_fault(it.actor));
     let aborts: Vec<Beat> = aborts
         .take(MAX_FAULTS_IN_DETAIL)
         .map(|it| {
@@ -263,9 +287,12 @@ pub(super) async fn add_crashes(
         replay.skip_to(EventId(fixed_restart.0 + 1)).await;
         let fixed = fields(&replay);
         let forgotten = after.iter().filter_map(|now| {
+            let name = now.name;
             let was =
                 before.iter().find(|it| it.id == now.id && it.value != now.value && fixed.contains(it))?;
-            Some(format!("“{}” is {} (it was {})", now.name, now.value, was.value))
+            let [now, was] =
+                [now, was].map(|field| if field.value.is_empty() { "empty" } else { &field.value });
+            Some(format!("“{name}” is {now} (it was {was})"))
         });
         let forgotten: Vec<String> = forgotten.take(3).collect();
         if !forgotten.is_empty() {

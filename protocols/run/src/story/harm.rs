@@ -2,6 +2,7 @@
 //! story all use this choice, so they cannot disagree.
 
 use super::anomaly;
+use super::terms::mentions;
 use crate::breach::GuaranteeViolation;
 use crate::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, ViolationCause, attribute_violation};
 use crate::guarantees;
@@ -134,6 +135,11 @@ impl Harm {
 
     /// Whether it builds up over a period, so that no single event decides it.
     pub(super) fn is_gradual(&self) -> bool {
+        self.is_about_progress() || self.evidence.contains(" of the last ")
+    }
+
+    /// Whether the harm is that nothing happens.
+    pub(super) fn is_about_progress(&self) -> bool {
         self.guarantee().is_none_or(|id| id == "progress")
     }
 
@@ -274,6 +280,11 @@ fn operations_named_by(trace: &Trace, violation: &GuaranteeViolation) -> Vec<Ope
             found.insert(0, operation.id);
         }
     }
+    // The response that reveals a violation is part of it.
+    let mut recent = before.iter().rev().take(MAX_WITNESS_CANDIDATES);
+    let revealing =
+        recent.find(|it| it.completed_by == Some(violation.event) && mentions(text, &it.client.to_string()));
+    found.extend(revealing.map(|it| it.id).filter(|id| !found.contains(id)));
     found
 }
 
@@ -282,14 +293,6 @@ fn operations_named_by(trace: &Trace, violation: &GuaranteeViolation) -> Vec<Ope
 pub(super) fn written_text(operation: &OperationRecord) -> Option<String> {
     let value = operation.input.iter().rfind(|value| !matches!(value, Value::List(_) | Value::Nil))?;
     Some(value.to_string().trim_start().to_owned()).filter(|text| !text.is_empty())
-}
-
-/// Whether `text` contains `word`, and not just as a part of a longer word or number.
-pub(super) fn mentions(text: &str, word: &str) -> bool {
-    text.match_indices(word).any(|(at, _)| {
-        !text[..at].ends_with(char::is_alphanumeric)
-            && !text[at + word.len()..].starts_with(char::is_alphanumeric)
-    })
 }
 
 fn is_isolation_level(id: &str) -> bool {

@@ -77,6 +77,20 @@ impl Failure {
         earlier.filter(|it| it.violation.operations.is_empty()).min_by_key(|it| it.violation.event)
     }
 
+    /// Whether the clients' operations prove the harm. Otherwise only the lab's own description of it does.
+    pub fn has_proof(&self) -> bool {
+        self.violations
+            .iter()
+            .any(|it| Some(it.id) == self.harm.guarantee() && !it.violation.operations.is_empty())
+    }
+
+    /// `event`, the event that sent its message or set its timer, and so on backwards.
+    pub fn triggers(&self, event: EventId) -> impl Iterator<Item = EventId> {
+        std::iter::successors(Some(event), |event| {
+            Some(self.trace.event(*event)?.trigger).filter(|it| it < event)
+        })
+    }
+
     fn fault_count(&self) -> usize {
         self.commands().filter(|(_, timed, _)| !is_request(&timed.command)).count()
     }
@@ -99,9 +113,14 @@ async fn reproduce(reruns: &mut Reruns, run: &Run, harm: &Harm) -> Option<Failur
     explicit.chaos = ChaosLevel::None;
     explicit.sort_commands();
     let (until, quick) = (reruns.until, run.lab().quick());
-    // A write that was missing for a while may be back by the end of the margin.
-    let forms =
-        [(&explicit, quick, until), (&explicit, &[], until), (&plain, &[], until), (&plain, &[], harm.at)];
+    // A write that was missing for a while may be back by the end of the margin, and a proof may need later operations.
+    let forms = [
+        (&explicit, quick, until),
+        (&explicit, &[], until),
+        (&plain, &[], until),
+        (&plain, &[], harm.at),
+        (&explicit, quick, run.end),
+    ];
     for (run, speedups, until) in forms {
         (reruns.speedups, reruns.until) = (speedups, until);
         let failure = Failure::new(run.clone(), reruns.examine(run).await?);
@@ -173,7 +192,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         Some(remedy) => mechanism::find(&reruns.share(70), &failure, &firings, remedy, &card).await,
         None => mechanism::last_of_pothole(&failure, &firings, &card),
     };
-    let narrator = Narrator::new(&failure, &firings);
+    let narrator = Narrator::new(&failure, &firings).about(&minimal.run, &misfire, remedy.as_ref());
     let mut beats = narrator.essential_beats(&minimal.run, &misfire, remedy.as_ref());
     let counterfactuals =
         effects::add_faults(&reruns, &narrator, &minimal.run, remedy.as_ref(), &mut beats).await;
@@ -181,8 +200,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     if failure.run.parameters.code().is_some_and(|code| !code.is_external()) {
         program::add_handlers(&reruns.meter, &narrator, &mut beats).await;
     } else {
-        context::add_surges(&narrator, remedy.as_ref(), &mut beats);
-        context::add_links(&narrator, &counterfactuals, misfire.first_difference, &mut beats);
+        let findings = (&misfire, remedy.as_ref());
+        context::add_links(&narrator, &reruns.meter, findings, &counterfactuals, &mut beats).await;
     }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
@@ -299,8 +318,11 @@ fn name_steps(numbers: &[usize]) -> String {
 fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>]) -> Conditions {
     let (run, names) = (&minimal.run, minimal.run.lab().names());
     let commands = || run.commands.iter().filter(|timed| !is_definition(&timed.command));
-    let settings: Vec<String> =
-        changed_settings(run).into_iter().map(|index| assignment(run, index)).collect();
+    let settings: Vec<String> = changed_settings(run)
+        .into_iter()
+        .filter(|index| !minimal.needed_by_fix.contains(index))
+        .map(|index| assignment(run, index))
+        .collect();
     let (requests, faults): (Vec<_>, Vec<_>) = commands().partition(|timed| is_request(&timed.command));
     let typed = |timed: &&TimedCommand| {
         let is_repeated =

@@ -9,11 +9,13 @@ use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
+use super::terms::mentions;
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
 use sim::command::{Command, TimedCommand};
 use sim::ids::EventId;
+use sim::ordered::SortedSet;
 use sim::rules::{Rule, RuleCard, RuleFiring};
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::{FactRecord, Trace};
@@ -28,10 +30,16 @@ pub(super) struct Misfire {
     pub firing: Option<RuleFiring>,
     /// Other applications of the buggy rule that are part of the same failure.
     pub again: Vec<RuleFiring>,
+    /// Applications of that rule that belong to the failure, but that the fixed run makes too.
+    pub related: Vec<RuleFiring>,
     /// The first event after the misfire in which a node reports something that it does not report in the fixed run.
     pub first_difference: Option<EventId>,
     /// What the fixed run does instead.
     pub instead: Option<RuleFiring>,
+    /// For a harm that builds up, how often the rule fires from then on in the failing run and in the fixed one.
+    pub repeats: Option<(usize, usize)>,
+    /// The rules that the pothole changes, of those that fired.
+    pub buggy_rules: Vec<&'static str>,
 }
 
 /// Returns `run` with `change` made at the moment `at`.
@@ -51,7 +59,11 @@ pub(super) async fn bisect(reruns: &Reruns, failure: &Failure, change: Change) -
     let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
     let (mut in_time, mut too_late) = (0, harm.event.0 + 1);
     let mut probes = [too_late, in_time].into_iter();
-    if harm.is_gradual() || !run.parameters.specs()[change.index].live {
+    // If the change withdraws the guarantee, it "helps" at any moment.
+    let claims =
+        |run: &Run| run.lab().claims(&run.parameters).iter().any(|it| Some(it.guarantee) == harm.guarantee());
+    let withdraws = claims(run) && !claims(&change.applied_to(run));
+    if harm.is_about_progress() || withdraws || !run.parameters.specs()[change.index].live {
         return None;
     }
     loop {
@@ -74,7 +86,7 @@ pub(super) async fn find(
     card: &RuleCard,
 ) -> Misfire {
     let (Failure { run, trace, harm, .. }, change) = (failure, remedy.change);
-    let decisive_event = bisect(reruns, failure, change).await;
+    let decisive_event = if harm.is_gradual() { None } else { bisect(reruns, failure, change).await };
     let first_fault = trace.story.marks.iter().find(|mark| mark.at > Time::ZERO && !mark.is_client_request());
     let from = decisive_event.or(first_fault.map(|mark| mark.event)).unwrap_or(EventId(0));
     let from_time = trace.event(from).map_or(Time::ZERO, |record| record.at);
@@ -99,47 +111,119 @@ pub(super) async fn find(
     };
     let until_harm = || firings.iter().filter(|firing| firing.event <= harm.event);
     let since = || until_harm().filter(|firing| firing.event >= from);
-    let firing = if decisive_event.is_some() {
+    let wordings: SortedSet<String> = fixed.iter().map(wording).collect();
+    let is_new = |firing: &&RuleFiring| !wordings.contains(&wording(firing));
+    let by_bisection = decisive_event.and_then(|_| {
         let then = || since().take_while(|firing| firing.at == from_time).filter(is_buggy);
         let actor = trace.event(from).and_then(|record| record.actor);
         let own = |firing: &&RuleFiring| actor.is_none_or(|actor| actor == firing.actor);
         // Some bugs take effect silently, a little before or after the rule that they belong to.
         (then().find(|firing| !occurs_in(firing, &fixed)))
-            .or_else(|| then().next())
+            .or_else(|| {
+                then().next().map(|silent| {
+                    since().filter(is_buggy).find(|it| is_new(it) && is_lapse(it)).unwrap_or(silent)
+                })
+            })
             .or_else(|| since().filter(is_buggy).filter(own).find(|firing| !occurs_in(firing, &fixed)))
             .or_else(|| until_harm().filter(is_buggy).filter(own).rfind(|firing| firing.event < from))
             .or_else(|| since().find(is_buggy))
-    } else {
-        let wordings: sim::ordered::SortedSet<String> = fixed.iter().map(wording).collect();
-        let is_new = |firing: &&RuleFiring| !wordings.contains(&wording(firing));
-        let serves_victim = |firing: &&RuleFiring| is_about_witness(failure, firing);
-        (until_harm().filter(is_buggy).filter(serves_victim).rfind(is_new))
+    });
+    let firing = by_bisection.or_else(|| {
+        // Every handler of a program counts as the same few rules.
+        let is_program = run.lab().code(&run.parameters).is_some();
+        let serves_victim = |firing: &&RuleFiring| !is_program && is_about_witness(failure, firing);
+        let for_victim = until_harm().filter(is_buggy).filter(serves_victim).rfind(is_new);
+        (for_victim.filter(|it| is_lapse(it)))
+            .or_else(|| change.pothole.and(since().filter(is_buggy).filter(is_new).find(|it| is_lapse(it))))
+            .or(for_victim)
             .or_else(|| since().filter(is_buggy).find(is_new))
             .or_else(|| {
                 change.pothole.and(since().filter(is_buggy).find(|firing| !occurs_in(firing, &fixed)))
             })
             .or_else(|| change.pothole.and(until_harm().rfind(is_buggy)))
-    };
+    });
 
     let differences = fixed.iter().filter(|other| other.at >= from_time && !occurs_in(other, firings));
     let mut then = differences
         .clone()
         .filter(|other| firing.is_some_and(|it| (other.at, other.actor) == (it.at, it.actor)));
     let same_rule = then.clone().find(|other| firing.is_some_and(|it| it.rule_id == other.rule_id));
-    let instead = same_rule.or(then.next()).filter(|_| can_wait).or_else(|| {
-        // A setting may enable a rule that never fires without it.
-        let mut new = differences.filter(|_| firing.is_none());
-        let wordings: sim::ordered::SortedSet<String> = firings.iter().map(wording).collect();
-        new.find(|other| other.actor.is_node() && !wordings.contains(&wording(other)))
-    });
+    // If the fixed run applies the buggy rule in the same words or not at all, another decision at that moment is a coincidence.
+    let instead = same_rule
+        .or(then.find(|other| change.pothole.is_none() || is_buggy(other) || is_refusal(other)))
+        .filter(|_| can_wait)
+        .or_else(|| {
+            // A setting may enable a rule that never fires without it.
+            let mut new = differences.filter(|_| firing.is_none());
+            let wordings: SortedSet<String> = firings.iter().map(wording).collect();
+            new.find(|other| other.actor.is_node() && !wordings.contains(&wording(other)))
+        });
 
     let buggy: Vec<&RuleFiring> =
         until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy).collect();
-    let again = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
+    let earlier = firing.and_then(|first| strike_before_crash(failure, first, &buggy));
+    let (firing, instead) = if earlier.is_some() { (earlier, None) } else { (firing, instead) };
+    let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
+    let (again, related): (Vec<_>, Vec<_>) = others.into_iter().partition(|it| {
+        firing.is_some_and(|first| wording(first) == wording(it)) || is_new(&it) && is_lapse(it)
+    });
     let first_difference = late_rerun
         .zip(firing)
         .and_then(|(fixed, firing)| first_new_fact(failure, &fixed.trace, firing.event));
-    Misfire { firing: firing.cloned(), again, first_difference, instead: instead.cloned() }
+    let repeats = firing.filter(|_| harm.is_gradual() && start <= from.0).map(|first| {
+        let is_same = |it: &&RuleFiring| it.rule_id == first.rule_id && (first.at..=harm.at).contains(&it.at);
+        (firings.iter().filter(is_same).count(), fixed.iter().filter(is_same).count())
+    });
+    let mut buggy_rules: Vec<&'static str> = buggy.iter().map(|it| it.rule_id).collect();
+    buggy_rules.sort_unstable();
+    buggy_rules.dedup();
+    Misfire {
+        firing: firing.cloned(),
+        again,
+        related,
+        first_difference,
+        instead: instead.cloned(),
+        repeats: repeats.filter(|(count, fixed)| *count > 2 * (fixed + 1)),
+        buggy_rules,
+    }
+}
+
+/// Whether a firing admits that a node skipped a check or went against one.
+fn is_lapse(firing: &RuleFiring) -> bool {
+    ["although", "without", "ignoring", "instead of", "but "]
+        .iter()
+        .any(|word| firing.explanation.contains(word))
+}
+
+/// Whether a node declines or puts off what it would otherwise have done.
+pub(super) fn is_refusal(firing: &RuleFiring) -> bool {
+    const VERBS: [&str; 9] =
+        ["cannot", "refuses", "rejects", "ignores", "discards", "delays", "waits", "holds", "does not"];
+    VERBS.iter().any(|verb| firing.explanation.starts_with(verb))
+}
+
+/// A bug that leaves something unsynced does its damage the last time before a crash. If fixing it shifts the timing, the
+/// search stops at another time, `first`.
+fn strike_before_crash<'a>(
+    failure: &Failure,
+    first: &RuleFiring,
+    buggy: &[&'a RuleFiring],
+) -> Option<&'a RuleFiring> {
+    let Failure { trace, harm, .. } = failure;
+    let crash = trace.facts.iter().rfind(|it| it.is_crash() && it.event < harm.event)?;
+    let is_about_disk = first.explanation.contains("fsync");
+    let mut before = buggy.iter().copied().filter(|it| it.actor == crash.actor && it.event < crash.event);
+    let last = before.clone().next_back()?;
+    let has_fact = |it: &&RuleFiring| {
+        it.explanation == last.explanation && trace.facts.iter_for_event(it.event).next().is_some()
+    };
+    let last = before.rfind(has_fact).unwrap_or(last);
+    let is_far = if crash.event < first.event {
+        is_about_disk && crash.actor == first.actor
+    } else {
+        last.at.since(first.at).0 > TOLERANCE.0 / 2
+    };
+    (is_lapse(last) == is_lapse(first) && last.rule_id == first.rule_id && is_far).then_some(last)
 }
 
 /// Without a fix to compare with, takes the last application of a pothole's rule before the harm.
@@ -162,29 +246,44 @@ fn other_strikes(
     buggy: &[&RuleFiring],
     fixed: &[RuleFiring],
 ) -> Vec<RuleFiring> {
-    let Failure { trace, harm, .. } = failure;
+    let Failure { run, trace, harm, .. } = failure;
     let all = || buggy.iter().copied();
     let at_violation = failure.first_internal_violation(remedy).and_then(|violated| {
         let event = violated.violation.event;
         all().rfind(|it| it.event == event || it.event < event && event < first.event)
     });
-    let crash =
-        trace.facts.iter().rfind(|fact| fact.is_crash() && (first.event..harm.event).contains(&fact.event));
-    let before_crash =
-        crash.and_then(|crash| all().rfind(|it| it.actor == crash.actor && it.event < crash.event));
-    let before_crash =
-        before_crash.filter(|it| wording(it) == wording(first) && it.at.since(first.at).0 > TOLERANCE.0 / 2);
+    let has_crashed = trace
+        .facts
+        .iter()
+        .any(|it| it.is_crash() && it.actor == first.actor && (first.event..harm.event).contains(&it.event));
     // If the fixed run describes this decision in the same words, the damage was prepared earlier or shows only later.
     let is_silent = occurs_in(first, fixed);
     let prepared = all().rfind(|it| {
         is_silent && it.actor == first.actor && it.event < first.event && wording(it) != wording(first)
     });
-    let trigger = |event: &EventId| Some(trace.event(*event)?.trigger).filter(|it| it < event);
-    let chain: Vec<EventId> = std::iter::successors(Some(harm.event), trigger).take(4).collect();
-    let is_exposed = is_silent || before_crash.is_some();
-    let exposed = all().rfind(|it| is_exposed && it.event > first.event && chain.contains(&it.event));
+    let chain: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
+    // Every handler of a program counts as the same few rules.
+    let is_exposed = |it: &RuleFiring| is_silent || has_crashed && wording(it) == wording(first);
+    let exposed = all().rfind(|it| it.event > first.event && chain.contains(&it.event) && is_exposed(it));
+    let exposed = exposed.filter(|_| run.lab().code(&run.parameters).is_none());
+    // Several nodes may have the bug, of which the violation names one.
+    let is_named = |it: &RuleFiring| mentions(&harm.evidence, &it.actor.to_string());
+    let by_victim = all().find(|it| !is_named(first) && is_named(it) && it.explanation == first.explanation);
+    // A harm that builds up needs the bug to strike again, in another way or while the starved request is waiting.
+    let waiting_since =
+        harm.witnesses.iter().find_map(|id| find_operation(trace, *id)).map(|it| it.invoked_by);
+    let wordings: SortedSet<String> =
+        fixed.iter().filter(|it| it.rule_id == first.rule_id).map(wording).collect();
+    let later =
+        || all().filter(|it| harm.is_gradual() && it.event > first.event && it.rule_id == first.rule_id);
+    let other_way = later().find(|it| {
+        it.actor == first.actor && wording(it) != wording(first) && !wordings.contains(&wording(it))
+    });
+    let starving = later()
+        .filter(|it| wording(it) == wording(first))
+        .find(|it| waiting_since.is_some_and(|event| first.event < event && event < it.event));
     let mut strikes: Vec<RuleFiring> = Vec::new();
-    for strike in [at_violation, before_crash, prepared, exposed].into_iter().flatten() {
+    for strike in [at_violation, by_victim, prepared, exposed, other_way.or(starving)].into_iter().flatten() {
         if strikes.len() < 2
             && strike.event != first.event
             && strikes.iter().all(|it| it.event != strike.event)
@@ -200,8 +299,7 @@ fn first_new_fact(Failure { trace, harm, .. }: &Failure, fixed: &Trace, misfire:
     const MAX_FACTS: usize = 500;
     let after = |trace: &Trace| trace.facts.first_fact_index_from_event(EventId(misfire.0 + 1));
     let key = |fact: FactRecord<'_>| (fact.at, fact.sentence.to_string());
-    let theirs: sim::ordered::SortedSet<_> =
-        fixed.facts.range(after(fixed)..).take(2 * MAX_FACTS).map(key).collect();
+    let theirs: SortedSet<_> = fixed.facts.range(after(fixed)..).take(2 * MAX_FACTS).map(key).collect();
     let past = crate::causal_cone::compute_causal_past(trace, harm.event);
     let mut ours = trace
         .facts
@@ -218,14 +316,9 @@ fn occurs_in(firing: &RuleFiring, others: &[RuleFiring]) -> bool {
         .any(|other| other.actor == firing.actor && other.explanation == firing.explanation)
 }
 
-/// The letters of a firing's explanation outside quotation marks, which identify the branch of the rule that was taken.
+/// Identifies the branch of its rule that a firing took.
 fn wording(firing: &RuleFiring) -> String {
-    let mut is_quoted = false;
-    let is_kept = |letter: &char| {
-        is_quoted ^= matches!(letter, '“' | '”');
-        !is_quoted && letter.is_alphabetic()
-    };
-    firing.explanation.chars().filter(is_kept).collect()
+    super::terms::wording(&firing.explanation)
 }
 
 /// Whether a firing is by the node that answered one of the harm's witnesses, while it was working on that request.

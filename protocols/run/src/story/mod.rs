@@ -13,6 +13,7 @@
 //! | `mechanism` | Which rule did the damage, and when? |
 //! | `replay` | What did the nodes compare, hold and send at that moment? |
 //! | `effects`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
+//! | `terms` | Are two sentences about the same thing? |
 //! | `steps`, `markdown` | How is it told? |
 
 pub mod anomaly;
@@ -28,6 +29,7 @@ mod program;
 mod replay;
 mod reruns;
 mod steps;
+mod terms;
 
 pub(crate) use harm::Violated;
 pub use harm::{Harm, HarmKind};

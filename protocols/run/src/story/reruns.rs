@@ -79,7 +79,12 @@ impl Meter {
 
     /// Accounts for `events` of the run's own events, and waits for the next slice if this one is over.
     pub async fn charge(&self, events: u64) {
-        self.used.fetch_add(events.max(1) * self.event_cost, Relaxed);
+        self.charge_for_reading(events.max(1) * self.event_cost).await;
+    }
+
+    /// Like [`Meter::charge`], for work on a finished trace that takes as long as `events` ordinary events.
+    pub async fn charge_for_reading(&self, events: u64) {
+        self.used.fetch_add(events, Relaxed);
         let is_paused = || self.used() >= self.slice_end.load(Relaxed);
         std::future::poll_fn(|_| if is_paused() { Poll::Pending } else { Poll::Ready(()) }).await;
     }

@@ -2,25 +2,28 @@
 
 use super::conditions::is_request;
 use super::fix::Remedy;
-use super::harm::{Harm, mentions, written_text};
+use super::harm::{Harm, written_text};
 use super::investigation::Failure;
 use super::mechanism::Misfire;
+use super::terms::{Terms, is_gauge, mentions, overlap, restates};
 use super::{MAX_STEPS, Message, Step};
 use crate::explanation::{TraceExplainer, describe_outcome};
 use crate::guarantee_status::GuaranteeOfferStatus;
 use crate::history::find_operation;
 use crate::run::Run;
-use sim::command::TimedCommand;
+use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::kit::capitalized;
+use sim::kit::{capitalized, join_as_prose_list, with_indefinite_article};
 use sim::roster::Roster;
 use sim::rules::RuleFiring;
-use sim::time::Time;
-use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord};
+use sim::time::{Span, Time};
+use sim::timeline_data::{ExecutedCommand, MessageOutcome, OperationOutcome, OperationRecord, Value};
 use sim::trace::{EventKind, FactRecord};
 
 /// The maximum number of the proof's operations that get a beat of their own.
 const MAX_WITNESSES: usize = 4;
+/// If a failure needs more requests than this besides those, they are only counted.
+const MAX_REQUESTS_TOLD: usize = 6;
 
 /// How many operations after a request's command are searched for that request.
 const MAX_QUEUED_REQUESTS: usize = 100;
@@ -76,7 +79,11 @@ pub(super) struct Narrator<'a> {
     pub witnesses: Vec<&'a OperationRecord>,
     /// The words that those operations wrote or read.
     pub values: Vec<String>,
-    firings: &'a [RuleFiring],
+    /// What the violations and the misfire are about.
+    pub topic: Terms,
+    pub firings: &'a [RuleFiring],
+    /// The rules that the responsible pothole changes.
+    buggy_rules: Vec<&'static str>,
     roster: Roster,
 }
 
@@ -85,40 +92,54 @@ fn last_event(operation: &OperationRecord) -> EventId {
     operation.completed_by.unwrap_or(operation.invoked_by)
 }
 
-/// The share of the words of `text` that `other` also has, in percent. Short words do not count, unless they have a digit.
-pub(super) fn overlap(text: &str, other: &str) -> usize {
-    let words = || {
-        let all = text.split(|letter: char| !letter.is_alphanumeric());
-        all.filter(|word| word.len() > 3 || word.contains(|letter: char| letter.is_ascii_digit()))
-    };
-    let stem = |word: &str| word.chars().take(4).collect::<String>();
-    let is_shared =
-        |word: &&str| if word.len() > 3 { other.contains(&stem(word)) } else { mentions(other, word) };
-    words().filter(is_shared).count() * 100 / words().count().max(1)
+/// The words that `operations` wrote or read. Numbers are left out, because they match too much.
+fn written_words<'a>(operations: impl Iterator<Item = &'a OperationRecord>) -> Vec<String> {
+    operations.filter_map(written_text).filter(|value| value.contains(char::is_alphabetic)).collect()
 }
 
-/// Whether `text` adds nothing to `other`: it has nearly the same words, and no other numbers.
-pub(super) fn restates(text: &str, other: &str) -> bool {
-    let mut numbers =
-        text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.contains(char::is_numeric));
-    overlap(text, other) >= 85 && numbers.all(|number| mentions(other, number))
+/// A rule's application as a clause.
+pub(super) fn describe_rule(firing: &RuleFiring) -> String {
+    format!("{} {}", firing.actor, firing.explanation)
+}
+
+/// Says what a committed transaction read and wrote, in the terms of the checker's proof.
+fn describe_transaction(operation: &OperationRecord) -> Option<String> {
+    let (mut reads, mut writes) = (Vec::new(), Vec::new());
+    for step in operation.output.iter().filter(|_| operation.function == "txn") {
+        let Value::List(parts) = step else { continue };
+        match &parts[..] {
+            [verb, key, value] if *verb != "r".into() => writes.push(format!("“{value}” to “{key}”")),
+            [_, key, Value::List(items)] => reads.push(match items.last() {
+                Some(last) => format!("“{key}” as of the write “{last}”"),
+                None => format!("the initial version of “{key}”"),
+            }),
+            [_, key, value] => reads.push(format!("“{key}” as {value}")),
+            _ => {}
+        }
+    }
+    let parts = [("read", reads), ("wrote", writes)].into_iter().filter(|(_, list)| !list.is_empty());
+    let parts: Vec<String> =
+        parts.map(|(verb, list)| format!("{verb} {}", join_as_prose_list(list))).collect();
+    (!parts.is_empty()).then(|| format!("this transaction {}", parts.join(", and ")))
 }
 
 /// Combines two sentences that differ only in the receiver of a message or the far end of a link.
 fn combine(first: &str, second: &str) -> Option<String> {
-    [" to ", " and "].into_iter().find_map(|before| {
-        let (start, rest) = second.split_once(before)?;
-        let (actor, end) = rest.split_once(' ').filter(|(actor, _)| actor.parse::<ActorId>().is_ok())?;
-        let known = first.strip_suffix(end)?.trim_end();
-        let is_alike = known.to_lowercase().contains(&format!("{start}{before}").to_lowercase());
-        let (sender, is_link) = (start.rsplit(' ').next()?, before == " and ");
-        let added = if is_link {
-            format!(", like that between {sender} and {actor},")
-        } else {
-            format!(" and to {actor}")
+    if let Some((sender, rest)) =
+        second.strip_prefix("the link between ").and_then(|it| it.split_once(" and "))
+    {
+        let (actor, end) = rest.split_once(' ')?;
+        let link = format!("between {sender} and {actor}");
+        return match first.split_once(", as does that ") {
+            Some((start, _)) => start.ends_with(end).then(|| format!("{first}, and that {link}")),
+            None => first.ends_with(end).then(|| format!("{first}, as does that {link}")),
         };
-        is_alike.then(|| format!("{known}{added} {end}").replace(",,", ","))
-    })
+    }
+    let (start, rest) = second.split_once(" to ")?;
+    let (actor, end) = rest.split_once(' ').filter(|(actor, _)| actor.parse::<ActorId>().is_ok())?;
+    let known = first.strip_suffix(end)?.trim_end();
+    let is_alike = known.to_lowercase().contains(&format!("{start} to ").to_lowercase());
+    is_alike.then(|| format!("{known} and to {actor} {end}"))
 }
 
 /// Turns a clause into a sentence that names each actor's kind and has no more than three decimals in a number.
@@ -140,10 +161,31 @@ impl<'a> Narrator<'a> {
             harm.witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
         witnesses.sort_by_key(|operation| last_event(operation));
         witnesses.drain(..witnesses.len().saturating_sub(MAX_WITNESSES));
-        let is_word = |value: &String| value.contains(char::is_alphabetic);
-        let values =
-            witnesses.iter().filter_map(|operation| written_text(operation)).filter(is_word).collect();
-        Self { failure, witnesses, values, firings, roster: run.lab().cast(&run.parameters) }
+        let values = written_words(witnesses.iter().copied());
+        let (topic, roster) = (Terms::default(), run.lab().cast(&run.parameters));
+        Self { failure, witnesses, values, topic, firings, buggy_rules: Vec::new(), roster }
+    }
+
+    /// Narrows the story to what the reruns found.
+    pub fn about(mut self, minimal: &Run, misfire: &Misfire, remedy: Option<&Remedy>) -> Self {
+        let requests = self.necessary_requests(minimal);
+        if self.values.is_empty() && requests.len() <= MAX_WITNESSES {
+            self.values = written_words(requests.iter().filter_map(|(.., operation)| *operation));
+        }
+        let internal = remedy.and_then(|remedy| self.failure.first_internal_violation(remedy));
+        let mut text = vec![self.failure.harm.evidence.clone()];
+        text.extend(internal.map(|it| it.violation.sentence.clone()));
+        let violations = Terms::of(&text.join(". "));
+        text.extend(
+            misfire.firing.iter().map(describe_rule).filter(|it| !Terms::of(it).strays_from(&violations)),
+        );
+        self.topic = Terms::of(&text.join(". "));
+        self.buggy_rules.clone_from(&misfire.buggy_rules);
+        self
+    }
+
+    fn is_on_topic(&self, text: &str) -> bool {
+        !Terms::of(text).strays_from(&self.topic)
     }
 
     pub fn time_of(&self, event: EventId) -> Time {
@@ -171,15 +213,16 @@ impl<'a> Narrator<'a> {
     /// Describes a fact. If a rule says the same with its reason, returns the rule's words instead.
     pub fn describe_fact(&self, fact: &FactRecord<'_>) -> String {
         let sentence = fact.sentence.to_string();
-        let rules = self.rules_in(fact.event).iter().map(|it| format!("{} {}", it.actor, it.explanation));
-        let has_reason = |rule: &String| {
-            ["because", "although", "without", " votes"].iter().any(|word| rule.contains(word))
+        let is_fuller = |(firing, rule): &(&RuleFiring, String)| {
+            let has_reason =
+                ["because", "although", "without", " votes"].iter().any(|word| rule.contains(word));
+            let is_buggy = self.buggy_rules.contains(&firing.rule_id);
+            overlap(&sentence, rule) >= 55
+                && (has_reason || (is_buggy || !fact.matters) && rule.len() > sentence.len())
         };
-        let same = rules.filter(|rule| {
-            overlap(&sentence, rule) >= 60
-                && (has_reason(rule) || !fact.matters && rule.len() > sentence.len())
-        });
-        same.max_by_key(|rule| overlap(&sentence, rule)).unwrap_or(sentence)
+        let rules = self.rules_in(fact.event).iter().map(|it| (it, describe_rule(it)));
+        let same = rules.filter(is_fuller).map(|(_, rule)| rule).max_by_key(|rule| overlap(&sentence, rule));
+        same.unwrap_or(sentence)
     }
 
     /// The event in which the response to `operation` was decided, which may be before a disk sync held it back.
@@ -204,40 +247,54 @@ impl<'a> Narrator<'a> {
             trace.facts.iter_for_event(event).find(|fact| fact.matters && fact.actor == operation.client);
         let sentence =
             own.map_or_else(|| describe_outcome(operation, trace.names()), |it| it.sentence.to_string());
-        Beat::new(event, Purpose::Request, sentence)
+        let mut beat = Beat::new(event, Purpose::Request, sentence);
+        beat.sentences.extend(describe_transaction(operation));
+        beat
     }
 
-    /// The beats that every story has, apart from its faults: the misfire, the requests, and the violations.
-    pub fn essential_beats(&self, minimal: &Run, misfire: &Misfire, remedy: Option<&Remedy>) -> Vec<Beat> {
-        let Failure { run, trace, harm, violations, .. } = self.failure;
-        let mut beats = Vec::new();
-        for firing in misfire.firing.iter().chain(&misfire.again) {
-            let mut beat =
-                Beat::new(firing.event, Purpose::Misfire, format!("{} {}", firing.actor, firing.explanation));
-            beat.sentences.splice(..0, self.describe_odd_arrival(firing.event));
-            let mut facts: Vec<String> = self.significant_facts(firing.event).collect();
-            facts.sort_by_key(|fact| std::cmp::Reverse(overlap(fact, &harm.evidence)));
-            beat.sentences.extend(facts.into_iter().take(3));
-            beats.push(beat);
+    /// Tells an application of the buggy rule, with how its message arrived and what came of it.
+    fn misfire_beat(&self, firing: &RuleFiring) -> Beat {
+        // A rule may fire once for each partition or receiver.
+        let same = self.rules_in(firing.event).iter().filter(|it| it.rule_id == firing.rule_id);
+        let rule = [firing].into_iter().chain(same).map(describe_rule).find(|rule| self.is_on_topic(rule));
+        let mut beat =
+            Beat::new(firing.event, Purpose::Misfire, rule.unwrap_or_else(|| describe_rule(firing)));
+        beat.sentences
+            .splice(..0, self.describe_byzantine_sender(firing).or(self.describe_odd_arrival(firing.event)));
+        let mut facts: Vec<FactRecord<'_>> = self.failure.trace.facts.iter_for_event(firing.event).collect();
+        let evidence = &self.failure.harm.evidence;
+        facts.sort_by_cached_key(|fact| {
+            let text = fact.sentence.to_string();
+            std::cmp::Reverse((self.mentions_value(&text), overlap(&text, evidence)))
+        });
+        let has_significant = facts.iter().any(|fact| fact.matters && fact.name != "started");
+        let mut names = vec!["started"];
+        for fact in facts.iter().filter(|fact| fact.matters == has_significant) {
+            let text = self.describe_fact(fact);
+            let is_news = beat
+                .sentences
+                .iter()
+                .all(|said| overlap(&text, said) < 60 || fact.matters && !restates(&text, said));
+            if is_news
+                && (self.is_on_topic(&text) || facts.len() == 1)
+                && (fact.matters || !is_gauge(&text))
+                && !names.contains(&fact.name)
+                && names.len() <= 1 + usize::from(has_significant)
+            {
+                names.push(fact.name);
+                beat.sentences.push(text);
+            }
         }
-        let is_program = run.parameters.code().is_some();
-        for operation in &self.witnesses {
-            let beat = self.request_beat(operation, harm.event);
-            let decided = self.response_event(operation).filter(|event| *event < beat.event && !is_program);
-            let rule = decided.filter(|event| beats.iter().all(|it| it.event != *event));
-            let has_reason =
-                |it: &&RuleFiring| ["because", "without"].iter().any(|word| it.explanation.contains(word));
-            let rule = rule
-                .and_then(|it| self.rules_in(it).last())
-                .filter(|it| operation.input.is_empty() || has_reason(it));
-            beats.extend(
-                rule.map(|it| {
-                    Beat::new(it.event, Purpose::Request, format!("{} {}", it.actor, it.explanation))
-                }),
-            );
-            beats.push(beat);
-        }
-        let mut matched = Vec::new();
+        beat
+    }
+
+    /// The requests that `minimal` keeps, each with its record in the trace and the operation that it started.
+    fn necessary_requests(
+        &self,
+        minimal: &Run,
+    ) -> Vec<(&'a TimedCommand, &'a ExecutedCommand, Option<&'a OperationRecord>)> {
+        let Failure { run, trace, .. } = self.failure;
+        let (mut matched, mut requests) = (Vec::new(), Vec::new());
         for (_, timed, mark) in self.failure.commands().filter(|(_, it, _)| is_request(&it.command)) {
             let first = trace.story.operations.partition_point(|operation| operation.invoked_by < mark.event);
             let client = mark.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
@@ -249,15 +306,58 @@ impl<'a> Narrator<'a> {
             };
             let operation = trace.story.operations[first..].iter().take(MAX_QUEUED_REQUESTS).find(is_it);
             matched.extend(operation.map(|it| it.id));
-            if minimal.commands.contains(timed) && operation.is_none_or(|it| !harm.witnesses.contains(&it.id))
-            {
-                let request = || {
-                    Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command))
-                };
-                let sent = operation.filter(|it| it.invoked_by <= harm.event);
-                beats.push(sent.map_or_else(request, |operation| self.request_beat(operation, harm.event)));
+            requests.extend(minimal.commands.contains(timed).then_some((timed, mark, operation)));
+        }
+        requests
+    }
+
+    /// The beats that every story has, apart from its faults: the misfire, the requests, and the violations.
+    pub fn essential_beats(&self, minimal: &Run, misfire: &Misfire, remedy: Option<&Remedy>) -> Vec<Beat> {
+        let Failure { run, trace, harm, violations, .. } = self.failure;
+        let mut beats: Vec<Beat> =
+            misfire.firing.iter().chain(&misfire.again).map(|it| self.misfire_beat(it)).collect();
+        if let (Some(beat), Some((count, fixed))) = (beats.first_mut(), misfire.repeats) {
+            beat.sentences.push(format!(
+                "this rule fires {count} times up to {}, against {fixed} with the fix",
+                harm.at
+            ));
+        }
+        beats.extend(
+            misfire.related.iter().map(|it| Beat { purpose: Purpose::Link, ..self.misfire_beat(it) }),
+        );
+        let is_program = run.parameters.code().is_some();
+        for operation in &self.witnesses {
+            let beat = self.request_beat(operation, harm.event);
+            let decided = self.response_event(operation).filter(|event| *event < beat.event && !is_program);
+            let rule = decided.filter(|event| beats.iter().all(|it| it.event != *event));
+            let has_reason =
+                |it: &&RuleFiring| ["because", "without"].iter().any(|word| it.explanation.contains(word));
+            let rule = rule
+                .and_then(|it| self.rules_in(it).last())
+                .filter(|it| operation.input.is_empty() || has_reason(it));
+            beats.extend(rule.map(|it| Beat::new(it.event, Purpose::Request, describe_rule(it))));
+            beats.push(beat);
+        }
+        let mut requests = Vec::new();
+        for (timed, mark, operation) in self.necessary_requests(minimal) {
+            match operation {
+                Some(it) if harm.witnesses.contains(&it.id) => {}
+                Some(it) if it.invoked_by <= harm.event => requests.push(self.request_beat(it, harm.event)),
+                _ => requests.push(Beat::new(
+                    mark.event,
+                    Purpose::Request,
+                    trace.names().describe_command(&timed.command),
+                )),
             }
         }
+        requests.sort_by_key(|beat| beat.event);
+        if requests.len() > MAX_REQUESTS_TOLD {
+            let (count, until) = (requests.len(), self.time_of(requests[requests.len() - 1].event));
+            let sentence =
+                format!("from now until {until}, clients make {count} requests that the failure needs");
+            requests = vec![Beat::new(requests[0].event, Purpose::Request, sentence)];
+        }
+        beats.extend(requests);
 
         if let Some(first) = remedy.and_then(|remedy| self.failure.first_internal_violation(remedy)) {
             let title = crate::guarantees::describe_guarantee(run.lab(), first.id).title;
@@ -272,10 +372,7 @@ impl<'a> Narrator<'a> {
             beat.sentences.splice(..0, self.significant_facts(beat.event).take(1));
             beats.push(beat);
         }
-        let has_proof = violations
-            .iter()
-            .any(|it| Some(it.id) == harm.guarantee() && !it.violation.operations.is_empty());
-        if harm.guarantee().is_some() && !has_proof {
+        if harm.guarantee().is_some() && !self.failure.has_proof() {
             beats.extend(self.detection_beat(harm));
             let others = remedy.into_iter().flat_map(|remedy| self.failure.related_violations(remedy));
             let seen =
@@ -294,9 +391,40 @@ impl<'a> Narrator<'a> {
         beats
     }
 
-    fn significant_facts(&self, event: EventId) -> impl Iterator<Item = String> {
+    pub fn significant_facts(&self, event: EventId) -> impl Iterator<Item = String> {
         let facts = self.failure.trace.facts.iter_for_event(event);
-        facts.filter(|fact| fact.matters && fact.name != "started").map(|fact| self.describe_fact(&fact))
+        let facts = facts.filter(|fact| fact.matters && fact.name != "started");
+        facts.map(|fact| self.describe_fact(&fact)).filter(|text| self.is_on_topic(text))
+    }
+
+    /// Says so if a rule acts on a message from a node that has turned Byzantine, unless the rule names that node itself.
+    fn describe_byzantine_sender(&self, firing: &RuleFiring) -> Option<String> {
+        let trace = &self.failure.trace;
+        let EventKind::Deliver(id) = trace.event(firing.event)?.kind else { return None };
+        let arrow =
+            trace.story.arrow(id).filter(|it| !mentions(&firing.explanation, &it.from.to_string()))?;
+        let is_lying = |(_, timed, mark): (_, &TimedCommand, &ExecutedCommand)| match timed.command {
+            Command::Lie { who: ActorSelector::Actor(who), span, .. } => {
+                who == arrow.from
+                    && mark.at <= arrow.sent
+                    && span.is_none_or(|span| arrow.sent < mark.at + span)
+            }
+            _ => false,
+        };
+        let noun = with_indefinite_article(&TraceExplainer::new(trace).message_type_noun(&arrow));
+        let sentence = format!("{} receives {noun} from {}, which is Byzantine", arrow.to, arrow.from);
+        self.failure.commands().any(is_lying).then_some(sentence)
+    }
+
+    /// Whether `event` delivers a message that a fault has held up for a long time.
+    pub fn was_held_up(&self, event: EventId) -> bool {
+        const LONG: Span = Span::millis(150);
+        let story = &self.failure.trace.story;
+        let Some(EventKind::Deliver(id)) = self.failure.trace.event(event).map(|it| it.kind) else {
+            return false;
+        };
+        story.arrow(id).is_some_and(|it| !it.routine && it.ended.since(it.sent) >= LONG)
+            && self.describe_odd_arrival(event).is_some()
     }
 
     /// Says so if the message that `event` delivers is a duplicate, or arrives long after it was sent.
@@ -349,9 +477,8 @@ impl<'a> Narrator<'a> {
         if sentences.is_empty() {
             let fact =
                 self.failure.trace.facts.iter_for_event(harm.event).find(|fact| fact.name != "started");
-            let rule =
-                self.rules_in(harm.event).last().map(|rule| format!("{} {}", rule.actor, rule.explanation));
-            sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule));
+            let rule = self.rules_in(harm.event).last().map(describe_rule);
+            sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule).filter(|it| !is_gauge(it)));
         }
         if harm.lost_value.is_some() {
             sentences.push(harm.evidence.clone());
