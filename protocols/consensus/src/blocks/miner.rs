@@ -181,9 +181,14 @@ impl Miner {
         }
         let known = self.peer_table.contains(&from);
         if slots_requested > 1 || (slots_requested == 1 && !known) {
-            context.rule("peers", || {
-                format!("gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from}, evicting the oldest peers if necessary")
-            });
+            if slots_requested > 1 {
+                context.rule("peers", || {
+                    format!(
+                        "gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from} and evicts the oldest peers, without \
+                         noticing that all these identities belong to one node"
+                    )
+                });
+            }
             self.peer_table.splice(0..0, std::iter::repeat_n(from, slots_requested.into()));
             self.peer_table.truncate(PEER_TABLE_SLOTS.into());
         }

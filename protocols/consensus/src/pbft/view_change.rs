@@ -51,8 +51,14 @@ impl Replica {
             true => (NewViewTimedOut, "the new view has not started"),
             false => (RequestTimedOut, "a request has not executed"),
         };
+        let is_hasty = self.durable_state.changing && context.settings().potholes.timers_for_small_messages;
         context.rule("timer", || {
-            format!("gives up on view {view}, because {what} within {}", timeout.rounded())
+            let lapse = if is_hasty {
+                ", without allowing for the time that large signatures take to send"
+            } else {
+                ""
+            };
+            format!("gives up on view {view}, because {what} within {}{lapse}", timeout.rounded())
         });
         self.start_view_change(view.next(), reason, context);
     }

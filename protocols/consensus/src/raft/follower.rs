@@ -91,7 +91,12 @@ impl RaftNode {
                 true => "although that entry matches",
                 false => "because that entry's term differs from",
             };
-            format!("truncates its log from index {index}, {reason} the leader's")
+            let end = if matches_leader && last.index > index {
+                format!(", and so drops entry {} too", last.index)
+            } else {
+                String::new()
+            };
+            format!("truncates its log from index {index}, {reason} the leader's{end}")
         });
         self.persist(DiskRecord::Truncate(index), context);
         context.report_fact(Fact::Truncated { from: first, last, same: matches_leader });

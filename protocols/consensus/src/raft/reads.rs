@@ -91,7 +91,12 @@ impl RaftNode {
         let confirmation = read.confirmation.unwrap_or(ReadConfirmation::Unconfirmed);
         let value = self.store.get(&key).cloned();
         context.rule("read", || {
-            format!("answers {client}'s read from its state at index {} {confirmation}", self.last_applied)
+            let is_early = matches!(&self.role, Role::Leader(leader) if self.commit_index < leader.start);
+            let early = if is_early { ", and before it has committed an entry of its own term" } else { "" };
+            format!(
+                "answers {client}'s read from its state at index {} {confirmation}{early}",
+                self.last_applied
+            )
         });
         let text = format!("{}: {}", Operation::Get { key }.label(), format_optional_value(&value)).into();
         context.report_fact(Fact::Read { client, text, sure: confirmation });

@@ -21,8 +21,9 @@ struct AccountState {
     prewrite: Option<(Timestamp, Coins)>,
 }
 
-/// The accounts on which a transaction was committed (`true`) or rolled back (`false`).
-type IsCommittedByAccount = SmallVec<[(Account, bool); 2]>;
+/// The accounts on which a transaction was committed (`true`) or rolled back (`false`), each with the transaction's
+/// name. Two transactions share a start timestamp only if the oracle reissues it.
+type IsCommittedByAccount = SmallVec<[(Account, bool, Arc<str>); 2]>;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
@@ -74,7 +75,7 @@ impl sim::Monitor<Percolator> for Monitor {
             tracked.prewrite = lock.map(|lock| (lock.start, balance(&lock.cell, opening)));
         }
         for (start, outcomes) in Arc::make_mut(&mut self.outcomes_by_start_ts).iter_mut() {
-            outcomes.retain(|(account, committed)| match shard.store().row(*account) {
+            outcomes.retain(|(account, committed, _)| match shard.store().row(*account) {
                 _ if !is_here(account) => true,
                 Some(row) if *committed => row.commit_timestamp_of(*start).is_some(),
                 Some(row) => row.rolled_back.contains(start),
@@ -102,14 +103,21 @@ impl Monitor {
         let outcomes = Arc::make_mut(&mut self.outcomes_by_start_ts);
         keep_highest_keys(outcomes, MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS);
         let fate = outcomes.entry(start).or_default();
-        if let Some((other, _)) = fate.iter().find(|(_, committed)| *committed != is_committed) {
-            let (one, other) = if is_committed { (account, *other) } else { (*other, account) };
-            let sentence = format!(
-                "transaction “{transaction}” was committed on account “{one}” but rolled back on account “{other}”"
-            );
+        if let Some((other, _, name)) = fate.iter().find(|(_, committed, _)| *committed != is_committed) {
+            let (ours, theirs) = ((account, transaction), (*other, &**name));
+            let ((one, first), (other, second)) = if is_committed { (ours, theirs) } else { (theirs, ours) };
+            let sentence = match first == second {
+                true => format!(
+                    "transaction “{first}” was committed on account “{one}” but rolled back on account “{other}”"
+                ),
+                false => format!(
+                    "start timestamp {start} identifies two transactions: “{first}” was committed on account “{one}”, but \
+                     “{second}” was rolled back on account “{other}”"
+                ),
+            };
             report.violation(Invariant::Atomicity, sentence);
         }
-        fate.push((account, is_committed));
+        fate.push((account, is_committed, transaction.into()));
     }
 
     /// The balance that a new reader of `account` would see. If the account is locked by a transaction that has already committed
@@ -117,7 +125,7 @@ impl Monitor {
     fn balance_visible_to_readers(&self, account: Account) -> Coins {
         let Some(tracked) = self.accounts.get(&account) else { return self.initial_balance };
         let outcomes = |start| self.outcomes_by_start_ts.get(&start).into_iter().flatten();
-        let done = tracked.prewrite.filter(|(start, _)| outcomes(*start).any(|(_, committed)| *committed));
+        let done = tracked.prewrite.filter(|(start, _)| outcomes(*start).any(|(_, committed, _)| *committed));
         done.map_or(tracked.committed_balance, |(_, holds)| holds)
     }
 
