@@ -3,13 +3,16 @@
 //! Candidates are removed cumulatively, in ever smaller chunks. If two faults can each do the job, one of them survives, whereas
 //! leaving out one at a time from the whole run would find neither necessary.
 
-use super::fix::Change;
+use super::fix::{Change, SCENARIO_SETTINGS};
 use super::harm::Harm;
 use super::reruns::Reruns;
 use crate::run::Run;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::parameter::{Parameter, ParameterKind};
 use sim::time::{Span, Time};
+
+/// From a run with more commands than this, they are first removed in chunks.
+const MAX_COMMANDS_REMOVED_SINGLY: usize = 16;
 
 /// A run from which nothing more could be removed.
 pub(super) struct Minimal {
@@ -20,8 +23,8 @@ pub(super) struct Minimal {
     pub until: Time,
     /// Whether reruns showed that every remaining command and setting is necessary.
     pub is_proved: bool,
-    /// The settings that the failure does not need, but that are kept because the fix does.
-    pub needed_by_fix: Vec<usize>,
+    /// The settings that the failure does not need, but that are kept because the fix does, or because they size the cluster.
+    pub incidental: Vec<usize>,
 }
 
 /// Whether `command` makes a client send a request.
@@ -83,11 +86,13 @@ pub(super) async fn minimize(
         harm: harm.clone(),
         until: reruns.until,
         is_proved: false,
-        needed_by_fix: Vec::new(),
+        incidental: Vec::new(),
     };
     let mut search = Minimizer { reruns, margin, fix, smallest };
     search.remove(|_, timed| timed.at.at > harm.at).await;
-    let mut size = search.smallest.run.commands.len() / 2;
+    // Removing one command at a time keeps a short run closest to the one that is told.
+    let count = search.smallest.run.commands.len();
+    let mut size = if count > MAX_COMMANDS_REMOVED_SINGLY { count / 2 } else { 1 };
     while size > 1 {
         search.remove_chunks(size).await;
         size = size.min(search.smallest.run.commands.len()) / 2;
@@ -126,17 +131,18 @@ impl Minimizer {
 
     async fn reset_settings(&mut self) -> bool {
         let mut has_shrunk = false;
-        self.smallest.needed_by_fix.clear();
+        self.smallest.incidental.clear();
         for index in changed_settings(&self.smallest.run) {
             let mut run = self.smallest.run.clone();
             run.parameters.set_value(index, run.parameters.specs()[index].default);
             if !is_valid(&run) {
                 continue;
             }
-            if self.is_still_fixable(&run).await {
+            let is_scenario = SCENARIO_SETTINGS.contains(&run.parameters.specs()[index].id);
+            if !is_scenario && self.is_still_fixable(&run).await {
                 has_shrunk |= self.adopt_if_failing(run).await;
             } else if self.same_harm_in(&run).await.is_some() {
-                self.smallest.needed_by_fix.push(index);
+                self.smallest.incidental.push(index);
             }
         }
         has_shrunk

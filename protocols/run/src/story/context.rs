@@ -8,7 +8,7 @@ use super::investigation::Failure;
 use super::mechanism::{Misfire, is_refusal};
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose, describe_rule};
-use super::terms::{Terms, is_gauge, mentions, overlap, restates};
+use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
 use crate::causal_cone::compute_causal_past;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
@@ -60,7 +60,8 @@ impl Clue<'_> {
     fn is_told_in(&self, beats: &[Beat]) -> bool {
         let is_said = |said: &String| !self.is_distinct && restates(&self.text, said);
         beats.iter().any(|beat| {
-            beat.event == self.event && beat.purpose != Purpose::Fault || beat.sentences.iter().any(is_said)
+            beat.event == self.event && beat.purpose != Purpose::Fault
+                || beat.purpose != Purpose::Evidence && beat.sentences.iter().any(is_said)
         })
     }
 }
@@ -119,7 +120,8 @@ pub(super) async fn add_links(
     }
     let surges = remedy.map_or_else(Vec::new, |remedy| add_surges(narrator, remedy, &clues, beats));
     clues.retain(|clue| !surges.contains(&clue.kind));
-    score(narrator, misfire, counterfactuals, beats, &mut clues);
+    beats.extend(remedy.filter(|_| failure.harm.is_gradual()).and_then(|remedy| peak_beat(narrator, remedy)));
+    score(narrator, (misfire, remedy), counterfactuals, beats, &mut clues);
 
     let room = MAX_STEPS.saturating_sub(narrator.group(beats.clone()).len()).max(MIN_LINKS);
     for _ in 0..room.saturating_sub(surges.len()) {
@@ -153,7 +155,7 @@ fn add_claimed_events(
 ) {
     let whole = Terms::of(claims);
     let mut clauses = vec![claims];
-    for separator in [", but ", ", although ", " while ", " after ", ": ", "; ", ". "] {
+    for separator in [", but ", " but ", ", although ", " while ", " after ", ": ", "; ", ". "] {
         clauses = clauses.into_iter().flat_map(|clause| clause.split(separator)).collect();
     }
     let candidates = || {
@@ -163,7 +165,8 @@ fn add_claimed_events(
     };
     let subject_of =
         |clause: &str| clause.split([' ', '\'']).take(3).find_map(|word| word.parse::<ActorId>().ok());
-    for clause in clauses.iter().filter(|_| clauses.len() > 1) {
+    // Elections have signs of their own.
+    for clause in clauses.iter().filter(|it| clauses.len() > 1 && !it.contains("the leader of")) {
         // A rare word says more than a common one.
         let weigh = |word: &'_ String| {
             let count = clues.iter().filter(|it| it.terms.words.contains(word)).count();
@@ -203,7 +206,7 @@ fn add_claimed_events(
 /// Scores each clue by how many signs say that it lies on the path from the faults to the harm.
 fn score(
     narrator: &Narrator<'_>,
-    misfire: &Misfire,
+    (misfire, remedy): (&Misfire, Option<&Remedy>),
     counterfactuals: &Counterfactuals,
     beats: &[Beat],
     clues: &mut [Clue<'_>],
@@ -241,6 +244,13 @@ fn score(
         .collect();
     let leads_at_harm =
         |actor| trace.story.state_period_at(actor, harm.at).is_some_and(|it| is_leader(it.state));
+    // An invariant often fails in the event that a vote or an acknowledgement triggers.
+    let evidence = beats.iter().filter(|beat| beat.purpose == Purpose::Evidence);
+    let deciding: Vec<EventId> =
+        evidence.take(1).flat_map(|beat| chain(&beat.event).skip(1).take(2)).collect();
+    let last_witness = narrator.witnesses.last().filter(|it| it.input.is_empty());
+    let usual_kinds: Option<SortedSet<&str>> = remedy
+        .map(|it| it.rerun.trace.facts.iter().take(MAX_FACTS_COMPARED * 4).map(|fact| fact.name).collect());
     let started = narrator.witnesses.iter().map(|operation| operation.invoked_by);
     let start = beats.iter().map(|beat| beat.event).chain(started).min().unwrap_or(EventId(0));
     let is_symptom = !matches!(harm.kind, HarmKind::Violation(_)) || harm.is_gradual();
@@ -274,7 +284,22 @@ fn score(
             && trace.facts.iter_for_event(*event).next().is_some();
         let actors = || terms.words.iter().filter(|word| word.parse::<ActorId>().is_ok());
         let is_between_named = actors().count() > 1 && actors().all(|it| mentions(&harm.evidence, it));
+        // A client that gives up on one node may reach a stale one.
+        let is_detour = last_witness.is_some_and(|it| {
+            it.client == *actor
+                && it.invoked_by < *event
+                && it.answered_by.is_some_and(|node| mentions(text, &node.to_string()))
+        });
         let signs = [
+            (is_detour, 7),
+            (
+                is_symptom
+                    && harm.guarantee().is_some()
+                    && fact.is_some()
+                    && usual_kinds.as_ref().is_some_and(|it| !it.contains(kind)),
+                3,
+            ),
+            (fact.is_none() && text.contains(" vote to ") && deciding.contains(event), 7),
             (is_first_time, 8),
             (matches!(harm.kind, HarmKind::Outage(_)) && fact.is_none() && text.contains(" waits for "), 3),
             (is_rival && is_cause, 2),
@@ -368,4 +393,31 @@ fn add_surges<'a>(
         kinds.push(first.kind);
     }
     kinds
+}
+
+/// Tells the moment at which a queue or another level is furthest above anything that it reaches with the fix.
+fn peak_beat(narrator: &Narrator<'_>, remedy: &Remedy) -> Option<Beat> {
+    const MIN_LEVEL: u64 = 8;
+    const MIN_FACTOR: u64 = 3;
+    let Failure { trace, harm, .. } = narrator.failure;
+    let peaks = |trace: &Trace| {
+        let mut peaks = SortedMap::<(ActorId, &str), (u64, EventId, String)>::new();
+        let facts = trace.facts.iter().take_while(|fact| fact.at <= harm.at);
+        for fact in facts.filter(|fact| !fact.matters && fact.actor.is_node()).take(MAX_FACTS_COMPARED * 4) {
+            let text = fact.sentence.to_string();
+            let Some(level) = level(&text) else { continue };
+            let peak = peaks.entry((fact.actor, fact.name)).or_default();
+            if level > peak.0 {
+                *peak = (level, fact.event, text);
+            }
+        }
+        peaks
+    };
+    let fixed = peaks(&remedy.rerun.trace);
+    let all = peaks(trace).into_iter().map(|(key, peak)| (fixed.get(&key).map_or(0, |it| it.0), peak));
+    let high = all.filter(|(usual, (level, ..))| *level >= MIN_LEVEL.max(usual * MIN_FACTOR));
+    let (usual, (_, event, text)) = high.max_by_key(|(usual, (level, ..))| level - usual)?;
+    let mut beat = Beat::new(event, Purpose::Link, text);
+    beat.sentences.push(format!("with the fix, that number never exceeds {usual}"));
+    Some(beat)
 }

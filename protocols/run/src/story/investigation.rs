@@ -320,7 +320,7 @@ fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>
     let commands = || run.commands.iter().filter(|timed| !is_definition(&timed.command));
     let settings: Vec<String> = changed_settings(run)
         .into_iter()
-        .filter(|index| !minimal.needed_by_fix.contains(index))
+        .filter(|index| !minimal.incidental.contains(index))
         .map(|index| assignment(run, index))
         .collect();
     let (requests, faults): (Vec<_>, Vec<_>) = commands().partition(|timed| is_request(&timed.command));
@@ -353,10 +353,18 @@ fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>
     }
     if !parts.is_empty() {
         let any = if commands().count() + settings.len() == 1 { "it" } else { "any one of these" };
-        sentences
-            .push(format!("Necessary: {}. Without {any}, the failure does not happen.", parts.join("; ")));
+        // In the whole run, another command may stand in for one of these.
+        let is_whole = failure.commands().all(|(_, timed, _)| run.commands.contains(timed));
+        let proof = match is_whole {
+            true => format!("Without {any}, the failure does not happen."),
+            false => format!("A rerun with nothing else fails too, but not without {any}."),
+        };
+        sentences.push(format!("Necessary: {}. {proof}", parts.join("; ")));
     }
-    let spare = failure.commands().map(|(_, timed, _)| timed);
+    // A fault that has a step matters to the run that is told, even if a shorter run does without it.
+    let is_told =
+        |timed: &&TimedCommand| groups.iter().flatten().any(|beat| beat.fault.as_ref() == Some(*timed));
+    let spare = failure.commands().map(|(_, timed, _)| timed).filter(|timed| !is_told(timed));
     let spare: Vec<_> =
         spare.filter(|timed| !is_request(&timed.command) && !run.commands.contains(timed)).collect();
     match spare.len() {

@@ -9,11 +9,11 @@ use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
-use super::terms::mentions;
+use super::terms::{Terms, mentions};
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
-use sim::command::{Command, TimedCommand};
+use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::EventId;
 use sim::ordered::SortedSet;
 use sim::rules::{Rule, RuleCard, RuleFiring};
@@ -161,11 +161,19 @@ pub(super) async fn find(
 
     let buggy: Vec<&RuleFiring> =
         until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy).collect();
-    let earlier = firing.and_then(|first| strike_before_crash(failure, first, &buggy));
-    let (firing, instead) = if earlier.is_some() { (earlier, None) } else { (firing, instead) };
+    let better = firing.and_then(|first| {
+        let on_the_way: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
+        let mut lapses = buggy.iter().copied().filter(|it| is_new(it) && is_lapse(it));
+        // If the fixed run makes such decisions too, one that it never makes is the likelier cause.
+        let unusual =
+            lapses.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
+        strike_before_crash(failure, first, &buggy).or(unusual).or(strike_on_topic(failure, first, &buggy))
+    });
+    let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
     let (again, related): (Vec<_>, Vec<_>) = others.into_iter().partition(|it| {
-        firing.is_some_and(|first| wording(first) == wording(it)) || is_new(&it) && is_lapse(it)
+        let is_alike = firing.is_some_and(|first| wording(first) == wording(it));
+        is_alike && (is_lapse(it) || is_new(&it)) || is_lapse(it) && is_new(&it)
     });
     let first_difference = late_rerun
         .zip(firing)
@@ -226,6 +234,22 @@ fn strike_before_crash<'a>(
     (is_lapse(last) == is_lapse(first) && last.rule_id == first.rule_id && is_far).then_some(last)
 }
 
+/// If `first` is about another entry or slot than the harm, fixing it only shifted the timing. Finds the same lapse in the right
+/// place.
+fn strike_on_topic<'a>(
+    failure: &Failure,
+    first: &RuleFiring,
+    buggy: &[&'a RuleFiring],
+) -> Option<&'a RuleFiring> {
+    let violations = failure.violations.iter().filter(|it| it.violation.event <= failure.harm.event);
+    let topic =
+        Terms::of(&violations.map(|it| it.violation.sentence.as_str()).collect::<Vec<_>>().join(". "));
+    let is_astray = is_lapse(first) && Terms::of(&first.explanation).strays_from(&topic);
+    let later =
+        buggy.iter().copied().filter(|it| is_astray && it.event > first.event && it.rule_id == first.rule_id);
+    later.filter(|it| is_lapse(it)).find(|it| Terms::of(&it.explanation).shares_place(&topic))
+}
+
 /// Without a fix to compare with, takes the last application of a pothole's rule before the harm.
 pub(super) fn last_of_pothole(failure: &Failure, firings: &[RuleFiring], card: &RuleCard) -> Misfire {
     let Failure { run, trace, harm, .. } = failure;
@@ -247,7 +271,9 @@ fn other_strikes(
     fixed: &[RuleFiring],
 ) -> Vec<RuleFiring> {
     let Failure { run, trace, harm, .. } = failure;
-    let all = || buggy.iter().copied();
+    // Every handler of a program counts as the same few rules.
+    let is_program = run.lab().code(&run.parameters).is_some();
+    let all = || buggy.iter().copied().filter(|_| !is_program);
     let at_violation = failure.first_internal_violation(remedy).and_then(|violated| {
         let event = violated.violation.event;
         all().rfind(|it| it.event == event || it.event < event && event < first.event)
@@ -262,10 +288,21 @@ fn other_strikes(
         is_silent && it.actor == first.actor && it.event < first.event && wording(it) != wording(first)
     });
     let chain: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
-    // Every handler of a program counts as the same few rules.
-    let is_exposed = |it: &RuleFiring| is_silent || has_crashed && wording(it) == wording(first);
+    let is_exposed = |it: &RuleFiring| {
+        is_silent || has_crashed && it.actor == first.actor && wording(it) == wording(first)
+    };
     let exposed = all().rfind(|it| it.event > first.event && chain.contains(&it.event) && is_exposed(it));
-    let exposed = exposed.filter(|_| run.lab().code(&run.parameters).is_none());
+    // Bad data may pass through several nodes, of which the first gets it from the faulty one.
+    let liars = trace.story.marks.iter().filter_map(|mark| match sim::command::parse_command(&mark.text) {
+        Ok(Command::Lie { who: ActorSelector::Actor(who), .. }) => Some(who.to_string()),
+        _ => None,
+    });
+    let liars: Vec<String> = liars.filter(|who| !mentions(&first.explanation, who)).collect();
+    let from_liar = all().find(|it| {
+        is_lapse(it)
+            && wording(it) == wording(first)
+            && liars.iter().any(|who| mentions(&it.explanation, who))
+    });
     // Several nodes may have the bug, of which the violation names one.
     let is_named = |it: &RuleFiring| mentions(&harm.evidence, &it.actor.to_string());
     let by_victim = all().find(|it| !is_named(first) && is_named(it) && it.explanation == first.explanation);
@@ -283,7 +320,9 @@ fn other_strikes(
         .filter(|it| wording(it) == wording(first))
         .find(|it| waiting_since.is_some_and(|event| first.event < event && event < it.event));
     let mut strikes: Vec<RuleFiring> = Vec::new();
-    for strike in [at_violation, by_victim, prepared, exposed, other_way.or(starving)].into_iter().flatten() {
+    for strike in
+        [at_violation, from_liar, by_victim, prepared, exposed, other_way.or(starving)].into_iter().flatten()
+    {
         if strikes.len() < 2
             && strike.event != first.event
             && strikes.iter().all(|it| it.event != strike.event)

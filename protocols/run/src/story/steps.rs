@@ -179,7 +179,11 @@ impl<'a> Narrator<'a> {
         text.extend(
             misfire.firing.iter().map(describe_rule).filter(|it| !Terms::of(it).strays_from(&violations)),
         );
-        self.topic = Terms::of(&text.join(". "));
+        let text = text.join(". ");
+        if self.witnesses.is_empty() && self.mentions_value(&text) {
+            self.values.retain(|value| mentions(&text, value));
+        }
+        self.topic = Terms::of(&text);
         self.buggy_rules.clone_from(&misfire.buggy_rules);
         self
     }

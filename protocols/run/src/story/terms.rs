@@ -113,18 +113,29 @@ pub(super) fn overlap(text: &str, other: &str) -> usize {
 pub(super) fn restates(text: &str, other: &str) -> bool {
     let (ours, theirs) = (Terms::of(text), Terms::of(other));
     let has_same_actors = ours.words.difference(&theirs.words).all(|word| word.parse::<ActorId>().is_err());
-    overlap(text, other) >= 75 && has_same_actors && ours.references.is_subset(&theirs.references)
+    let has_same_quotes =
+        text.split('“').skip(1).filter_map(|it| it.split('”').next()).all(|it| other.contains(it));
+    overlap(text, other) >= 75
+        && has_same_quotes
+        && has_same_actors
+        && ours.references.is_subset(&theirs.references)
 }
 
-/// Whether a fact only reports a level, as in "n1 has 0 requests in its queue".
+/// The words that follow the first actor of a sentence.
+fn predicate(text: &str) -> impl Iterator<Item = &str> {
+    text.split(' ').skip_while(|word| word.trim_end_matches(',').parse::<ActorId>().is_err()).skip(1)
+}
+
+/// The level that a fact such as "n1 has 12 requests in its queue" reports.
+pub(super) fn level(text: &str) -> Option<u64> {
+    let mut words = predicate(text);
+    words.next().filter(|verb| matches!(*verb, "has" | "holds")).and(words.next())?.parse().ok()
+}
+
+/// Whether a fact only reports a level or a routine state, as in "n1 becomes idle".
 pub(super) fn is_gauge(text: &str) -> bool {
-    let mut words =
-        text.split(' ').skip_while(|word| word.trim_end_matches(',').parse::<ActorId>().is_err()).skip(1);
-    match (words.next(), words.next()) {
-        (Some("has" | "holds"), Some(amount)) => amount.parse::<u64>().is_ok(),
-        (Some("is" | "becomes"), Some(_)) => words.next().is_none(),
-        _ => text.contains(" and considers "),
-    }
+    let is_state = matches!(predicate(text).take(3).collect::<Vec<_>>()[..], ["is" | "becomes", _]);
+    is_state || level(text).is_some() || text.contains(" and considers ")
 }
 
 /// The letters of a sentence outside quotation marks, except for the “s” of plurals. They identify the branch of a rule, whatever values it compared.

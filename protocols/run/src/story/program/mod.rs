@@ -41,7 +41,10 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
     for (rank, suspect) in suspects.into_iter().enumerate() {
         let mut lines = if rank < MAX_CALLS_QUOTED { lines_run(narrator, suspect.event) } else { Vec::new() };
         lines.retain(|line| !quoted.contains(line) && source.line(*line).contains(char::is_alphabetic));
-        lines.truncate(MAX_LINES_PER_CALL);
+        // A long call is cut in the middle, because its last lines send the responses.
+        if lines.len() > MAX_LINES_PER_CALL {
+            lines.drain(MAX_LINES_PER_CALL / 2..lines.len() - MAX_LINES_PER_CALL / 2);
+        }
         quoted.extend(&lines);
         lines.extend(lines.iter().filter_map(|line| source.function_of(*line)).collect::<Vec<_>>());
         lines.sort_unstable();
@@ -118,11 +121,15 @@ fn describe_call(opening: String, call: &Call, lines: &[u32], source: &Source<'_
                     )
                 }
             };
-            let line = lines.iter().rfind(|line| writes_field(source.line(**line), field));
-            Some((
-                order,
-                format!("`{field}` {how}{}", line.map_or_else(String::new, |line| format!(" (line {line})"))),
-            ))
+            // A line with a condition may have run without changing anything.
+            let writers = || lines.iter().filter(|line| writes_field(source.line(**line), field));
+            let certain = writers().rfind(|line| !source.line(**line).starts_with("if "));
+            let mut numbers: Vec<&u32> = certain.map_or_else(|| writers().collect(), |line| vec![line]);
+            numbers.sort_unstable();
+            numbers.dedup();
+            let numbers = numbers.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ");
+            let place = if numbers.is_empty() { String::new() } else { format!(" (line {numbers})") };
+            Some((order, format!("`{field}` {how}{place}")))
         })
         .collect();
     changes.sort_by_key(|(order, _)| *order);

@@ -30,7 +30,10 @@ impl<'a> Source<'a> {
 
     /// Whether the program writes a field to disk anywhere.
     pub fn stores(&self, field: &str) -> bool {
-        self.lines.iter().any(|line| line.contains("write(") && uses_field(line, field))
+        let under_its_name = format!("write(\"{field}\"");
+        self.lines
+            .iter()
+            .any(|line| line.contains("write(") && uses_field(line, field) || line.contains(&under_its_name))
     }
 
     /// Finds a line such as `this.log[this.lastApplied]` next to one that increments the counter.

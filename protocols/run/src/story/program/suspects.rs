@@ -5,7 +5,7 @@
 //! value that disappears, and a late message that is acted on. Each remark states something that the recorded states show.
 
 use super::super::steps::Narrator;
-use super::calls::{Call, State, holders, is_scalar, list_change, show, states_at};
+use super::calls::{Call, State, holders, holds, is_scalar, list_change, show, states_at};
 use super::source::{Cursor, Source};
 use crate::causal_cone::compute_causal_past;
 use serde_json::Value as Json;
@@ -53,14 +53,16 @@ pub(super) fn rank(
     inquiry.follow_values(writes, is_explained);
     inquiry.find_forgetting();
     inquiry.find_late_messages();
+    inquiry.find_repeated_entry();
     let error = narrator.failure.trace.facts.iter().take_while(|it| it.event <= narrator.failure.harm.event);
     let mut error =
         error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
     if let Some(fact) = error.next() {
         inquiry.accuse(fact.event, 20, None);
-    } else if writes.is_empty() && !is_explained {
+    } else if narrator.failure.harm.is_about_progress() && !is_explained {
         inquiry.describe_standstill();
     }
+    inquiry.find_false_progress();
     let mut suspects: Vec<Suspect> =
         inquiry.suspects.into_iter().map(|(_, it)| it).filter(|it| it.score >= MIN_SCORE).collect();
     suspects.sort_by_key(|it| (std::cmp::Reverse(it.score), it.event));
@@ -197,9 +199,10 @@ impl<'a> Inquiry<'a> {
     fn accuse_election(&mut self, leader: Option<&Call>, points: u32) {
         let Some(leader) = leader else { return };
         self.accuse(leader.event, points, describe_lists(&leader.after));
-        let sent = self.narrator.failure.trace.event(leader.event).map(|record| record.trigger);
+        // The message may have waited for a flush.
+        let sent: Vec<EventId> = self.narrator.failure.triggers(leader.event).take(3).collect();
         if let Some(vote) =
-            self.before(leader.event).rfind(|call| Some(call.event) == sent && call.node != leader.node)
+            self.before(leader.event).rfind(|call| sent.contains(&call.event) && call.node != leader.node)
         {
             self.accuse(vote.event, points - 1, describe_lists(&vote.after));
         }
@@ -267,13 +270,13 @@ impl<'a> Inquiry<'a> {
                 continue;
             };
             let to = format!(" to {}", operation.client);
-            let send = narrator
+            let sends = narrator
                 .rules_in(event)
                 .iter()
-                .find(|it| it.rule_id == "send" && it.explanation.contains(&to));
-            let mut remarks: Vec<String> = send
+                .filter(|it| it.rule_id == "send" && it.explanation.contains(&to));
+            let mut remarks: Vec<String> = sends
+                .take(3)
                 .map(|it| format!("it {}", it.explanation.replace(" of the program", "")))
-                .into_iter()
                 .collect();
             let states = states_at(self.calls, event);
             let mut is_unfounded = false;
@@ -386,6 +389,55 @@ impl<'a> Inquiry<'a> {
             let points = self.suspects.get(&call.event).map_or(4, |it| it.score + 2);
             self.accuse(call.event, points, None);
         }
+    }
+
+    /// Accuses the first call in which a list gains a second copy of a witness's request.
+    fn find_repeated_entry(&mut self) {
+        let is_witness =
+            |entry: &Json| self.narrator.witnesses.iter().any(|it| !it.input.is_empty() && holds(entry, it));
+        let repeat = self.calls.iter().find_map(|call| {
+            call.changes().find_map(|(field, was, now)| {
+                let (_, _, new) = list_change(was, now)?;
+                let copies = |entry| {
+                    now.as_array().into_iter().flatten().filter(move |it| command_of(it) == command_of(entry))
+                };
+                new.iter()
+                    .any(|entry| is_witness(entry) && copies(entry).count() > 1)
+                    .then_some((call.event, field))
+            })
+        });
+        if let Some((event, field)) = repeat {
+            self.accuse(event, 8, [format!("its `{field}` now has the same request more than once")]);
+        }
+    }
+
+    /// Accuses the first call in which a node credits another with more entries than that one has, and the call that it answers.
+    fn find_false_progress(&mut self) -> Option<()> {
+        let list = self.source.cursor()?.list;
+        let (call, remark) = self.calls.iter().find_map(|call| {
+            let mut maps = call.changes().filter(|(field, ..)| field.to_lowercase().contains("match"));
+            let (field, was, now) = maps.next()?;
+            states_at(self.calls, call.event).into_iter().find_map(|(node, state)| {
+                let claimed = now
+                    .get(node.to_string())
+                    .filter(|it| was.get(node.to_string()) != Some(*it))?
+                    .as_u64()?;
+                let last = state.get(&list)?.as_array()?.len().checked_sub(1)? as u64;
+                (claimed > last).then(|| {
+                    (
+                        call,
+                        format!(
+                            "`{field}` now says {claimed} for {node}, whose `{list}` ends at index {last}"
+                        ),
+                    )
+                })
+            })
+        })?;
+        self.accuse(call.event, 13, [remark]);
+        let handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
+        let request = handled.into_iter().find(|event| !self.narrator.rules_in(*event).is_empty())?;
+        self.accuse(request, 12, None);
+        Some(())
     }
 
     /// For requests that get no response, tells the last exchange between the nodes, and the state that they are stuck in.
