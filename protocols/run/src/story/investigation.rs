@@ -249,6 +249,7 @@ fn conclude(
         misfire.firing.as_ref().and_then(|it| step_numbers(groups, |beat| beat.event == it.event).pop());
     let pothole = remedy.and_then(|remedy| remedy.change.pothole);
     let doc = remedy.map_or("", |remedy| run.parameters.specs()[remedy.change.index].doc);
+    let doc = pothole.and_then(|it| card.pothole_explanation(it.id)).unwrap_or(doc);
     let blame = harm.guarantee().map(|id| attribute_violation(run, trace, id, harm.event));
     let suspect = match blame {
         Some(ViolationCause::Pothole { id, .. }) => Some(id),

@@ -163,11 +163,11 @@ pub(super) async fn find(
         until_harm().filter(|_| change.pothole.is_some()).filter(is_buggy).collect();
     let better = firing.and_then(|first| {
         let on_the_way: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
-        let mut lapses = buggy.iter().copied().filter(|it| is_new(it) && is_lapse(it));
+        let mut novel = buggy.iter().copied().filter(is_new);
         // If the fixed run makes such decisions too, one that it never makes is the likelier cause.
         let unusual =
-            lapses.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
-        strike_before_crash(failure, first, &buggy).or(unusual).or(strike_on_topic(failure, first, &buggy))
+            novel.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
+        strike_before_crash(failure, first, &buggy).or(unusual).or(strike_on_topic(failure, first, &buggy)).or(strike_with_loss(trace, first, &buggy))
     });
     let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
@@ -232,6 +232,17 @@ fn strike_before_crash<'a>(
         last.at.since(first.at).0 > TOLERANCE.0 / 2
     };
     (is_lapse(last) == is_lapse(first) && last.rule_id == first.rule_id && is_far).then_some(last)
+}
+
+/// If the same node makes the same decision again at once, and only then loses a message, that is the time that counts.
+fn strike_with_loss<'a>(trace: &Trace, first: &RuleFiring, buggy: &[&'a RuleFiring]) -> Option<&'a RuleFiring> {
+    const SOON: Span = Span::millis(100);
+    let loses = |firing: &RuleFiring| {
+        let mut sent = trace.story.arrows.range(trace.story.arrow_indices_between(firing.at, firing.at));
+        sent.any(|it| it.sent_by == firing.event && it.end.is_lost() && !it.routine)
+    };
+    let next = buggy.iter().copied().find(|it| it.event > first.event && it.actor == first.actor)?;
+    (next.explanation == first.explanation && next.at <= first.at + SOON && loses(next) && !loses(first)).then_some(next)
 }
 
 /// If `first` is about another entry or slot than the harm, fixing it only shifted the timing. Finds the same lapse in the right
@@ -305,7 +316,10 @@ fn other_strikes(
     });
     // Several nodes may have the bug, of which the violation names one.
     let is_named = |it: &RuleFiring| mentions(&harm.evidence, &it.actor.to_string());
-    let by_victim = all().find(|it| !is_named(first) && is_named(it) && it.explanation == first.explanation);
+    let by_victim = all().find(|it| {
+        let is_other = !is_named(first) || it.actor != first.actor && it.at == first.at;
+        is_other && is_named(it) && it.explanation == first.explanation
+    });
     // A harm that builds up needs the bug to strike again, in another way or while the starved request is waiting.
     let waiting_since =
         harm.witnesses.iter().find_map(|id| find_operation(trace, *id)).map(|it| it.invoked_by);

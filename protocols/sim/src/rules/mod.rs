@@ -26,13 +26,17 @@
 //! ! vote_before_fsync: grant the vote without waiting for fsync
 //! ```
 //!
+//! ## Potholes
+//! - vote_before_fsync: A follower grants its vote before it is durable. If it crashes in between, it can vote again in the same term, so two candidates can each win a majority.
+//!
 //! ## Differences
 //! - Entries are never larger than one message.
 //! ````
 //!
 //! The first line is the lab's ID. In a rule's pseudocode, a line `! POTHOLE: text` replaces the line above it while that
 //! pothole is enabled, or removes that line if there is no text, and `+ POTHOLE: text` adds a line. `Section` and `Example` are
-//! optional. An example lists settings and timed commands under which a rare rule fires.
+//! optional. An example lists settings and timed commands under which a rare rule fires. `Potholes` is optional
+//! too. It says what each pothole does wrong and how that does harm, for the stories of the failures that it causes.
 
 mod parse;
 mod source;
@@ -89,12 +93,18 @@ pub struct RuleCard {
     pub rules: Vec<Rule>,
     /// How the lab differs from the real system, one difference each.
     pub differences_from_real_system: Vec<String>,
+    pothole_explanations: Vec<(String, String)>,
 }
 
 impl RuleCard {
     /// The rule with this ID.
     pub fn rule(&self, id: &str) -> Option<&Rule> {
         self.rules.iter().find(|rule| rule.id == id)
+    }
+
+    /// What the pothole with this ID does wrong, and how that does harm.
+    pub fn pothole_explanation(&self, id: &str) -> Option<&str> {
+        self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
     }
 }
 

@@ -39,11 +39,11 @@ impl RuleCard {
                     Ok(())
                 }
                 _ if in_code => card.last_rule().and_then(|rule| parse_pseudocode_line(rule, line)),
-                Some(next @ ("Roles" | "State" | "Rules" | "Differences")) => {
+                Some(next @ ("Roles" | "State" | "Rules" | "Potholes" | "Differences")) => {
                     heading = next;
                     Ok(())
                 }
-                Some(_) => Err("one of the headings Roles, State, Rules and Differences"),
+                Some(_) => Err("one of the headings Roles, State, Rules, Potholes and Differences"),
                 None => card.parse_section_line(heading, line),
             };
             parsed.map_err(|expected| ParseCardError { line_number: index + 1, expected })?;
@@ -77,6 +77,11 @@ impl RuleCard {
         let item = line.strip_prefix("- ").ok_or("a list item on a single line")?;
         if section_heading == "Differences" {
             self.differences_from_real_system.push(item.to_owned());
+            return Ok(());
+        }
+        if section_heading == "Potholes" {
+            let (id, text) = item.split_once(": ").ok_or("“- POTHOLE: explanation”")?;
+            self.pothole_explanations.push((id.to_owned(), text.to_owned()));
             return Ok(());
         }
         let (role, text) = item.split_once(": ").ok_or("“- Role: description”")?;

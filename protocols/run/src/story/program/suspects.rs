@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use sim::ids::EventId;
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedMap;
-use sim::timeline_data::OperationRecord;
+use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::EventKind;
 
 /// A call needs this score to be told.
@@ -59,7 +59,7 @@ pub(super) fn rank(
         error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
     if let Some(fact) = error.next() {
         inquiry.accuse(fact.event, 20, None);
-    } else if narrator.failure.harm.is_about_progress() && !is_explained {
+    } else if !is_explained && narrator.witnesses.iter().all(|it| it.outcome == OperationOutcome::Unknown) {
         inquiry.describe_standstill();
     }
     inquiry.find_false_progress();
