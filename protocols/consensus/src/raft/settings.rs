@@ -166,7 +166,7 @@ pub struct Potholes {
         Invariant::AcknowledgedWriteSurvives
     )]
     pub unfixed_membership: bool,
-    /// A follower deletes everything after prevLogIndex on every AppendEntries, even if no entry conflicts.
+    /// A follower deletes everything after prevLogIndex whenever it receives entries, even if no entry conflicts.
     #[breaks(
         "Truncate the log without a conflict",
         "linearizable",

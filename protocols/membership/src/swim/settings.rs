@@ -98,7 +98,7 @@ pub struct Potholes {
     /// A restarted member resets its incarnation number to 1 and does not refute reports that carry a higher number.
     #[breaks("Incarnation resets on restart", Invariant::HealthyMembersRejoin)]
     pub restart_at_one: bool,
-    /// A member does not track the incarnation number of a member that it considers dead, so a stale “alive” message revives it.
+    /// A member ignores the incarnation number of a member that it considers dead, so a stale “alive” message revives it.
     #[breaks("Stale gossip revives dead members", Invariant::NoRevivalByStaleGossip)]
     pub old_news_revives: bool,
     /// A ping reply is trusted as proof that the member can work even if its disk fails, but the reply never touches the disk

@@ -207,8 +207,7 @@ pub struct Potholes {
         ReplicasConverge
     )]
     pub no_dots: bool,
-    /// The coordinator assigns each write its version, as in the paper, so a retry through another coordinator becomes
-    /// a second write.
+    /// The coordinator assigns each write its version, as in the paper, so a retry becomes a second write.
     #[breaks("Retries treated as new writes", NoReadOfOverwrittenValue)]
     pub retries_anew: bool,
     /// Nodes acknowledge and forward writes before syncing them to disk.

@@ -184,7 +184,7 @@ pub struct Potholes {
         ReplicatedBeforeAck
     )]
     pub cut_to_leaders_end: bool,
-    /// Leaders do not check sequence numbers, so they append a retried record a second time.
+    /// Producers send no sequence numbers, so a leader appends a retried record a second time.
     #[breaks("Non-idempotent producer", RecordsAppendedOnce, Linearizable)]
     pub no_sequences: bool,
     /// A consumer commits a record's offset as soon as it receives the record, before processing it

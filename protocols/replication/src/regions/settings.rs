@@ -101,7 +101,7 @@ pub struct Potholes {
     /// The metadata that says where each row is stored contains the rows' keys, and it is replicated to every region.
     #[breaks("Keys in global metadata", DataResidency)]
     pub keys_in_global_map: bool,
-    /// When a replica is lost, the leader creates a replacement on another node, regardless of that node's region.
+    /// When a replica of the EU-only rows falls silent, the leader creates a replacement outside Europe.
     #[breaks("Replace a replica outside Europe", DataResidency)]
     pub repair_abroad: bool,
 }

@@ -111,10 +111,10 @@ pub struct Settings {
 /// architecture to microservices.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
-    /// Each order gets its own message and its own fsync, and waits for the previous order.
+    /// Each order gets its own message and its own fsync, and only one fsync runs at a time.
     #[breaks("No batching", LatencyTargetMet, "progress")]
     pub sync_each: bool,
-    /// Each server runs one thread per peer and one for clients, so adding a server pushes every server over its thread
+    /// Each server runs one thread per peer and one for clients, so one server too many pushes every server over its thread
     /// limit.
     #[breaks("One thread per peer", ScaleOutDropsNoOrders, LatencyTargetMet, "progress")]
     pub thread_per_peer: bool,

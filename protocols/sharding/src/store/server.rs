@@ -145,7 +145,7 @@ impl Server {
             });
         }
         context.report_fact(Fact::Serving { client, text, position, again: last == request_id });
-        context.rule("serve", || match (unchecked, last == request_id) {
+        context.rule("serve", || match (unchecked && epoch != mine, last == request_id) {
             (true, _) => format!(
                 "serves “{ask}” without comparing the request's epoch ({epoch}) with its own ({mine})"
             ),

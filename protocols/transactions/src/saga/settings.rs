@@ -69,7 +69,7 @@ pub struct Potholes {
         Atomicity
     )]
     pub no_keys: bool,
-    /// Compensations have no idempotency key, so a retried compensation refunds the money or releases the seat twice.
+    /// A compensation's idempotency key is not checked, so a retried compensation refunds the money or releases the seat twice.
     #[breaks("Non-idempotent compensation", StepAppliedAtMostOnce, MoneyAndSeatsConserved)]
     pub undo_without_key: bool,
     /// The orchestrator sends each compensation only once and does not retry if it gets no response.
