@@ -132,6 +132,19 @@ fn reruns_confirm_every_gallery_story_and_its_fix() {
 }
 
 #[test]
+fn every_built_in_pothole_says_how_it_does_harm() {
+    for lab in catalog::LABS {
+        let card = RuleCard::parse(lab.card()).unwrap();
+        for pothole in lab.potholes() {
+            assert!(card.pothole_explanation(pothole.id).is_some(), "{}: {}", lab.about().id, pothole.id);
+        }
+    }
+    let cause = tell(&gallery("two-leaders")).cause;
+    let card = RuleCard::parse(catalog::lab("raft").unwrap().card()).unwrap();
+    assert!(cause.ends_with(card.pothole_explanation("vote_not_persisted").unwrap()), "{cause}");
+}
+
+#[test]
 fn a_false_story_is_caught() {
     let story = tell(&gallery("redis-sentinel"));
     let with_run = |edit: &dyn Fn(&str) -> String, command: &str| {

@@ -7,7 +7,7 @@ use super::harm::HarmKind;
 use super::investigation::Failure;
 use super::mechanism::{Misfire, is_refusal};
 use super::reruns::Meter;
-use super::steps::{Beat, Narrator, Purpose, describe_rule};
+use super::steps::{Beat, Narrator, Purpose, describe_rule, written_keys};
 use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
 use crate::causal_cone::compute_causal_past;
 use sim::ids::{ActorId, EventId};
@@ -251,6 +251,9 @@ fn score(
     let last_witness = narrator.witnesses.last().filter(|it| it.input.is_empty());
     let usual_kinds: Option<SortedSet<&str>> = remedy
         .map(|it| it.rerun.trace.facts.iter().take(MAX_FACTS_COMPARED * 4).map(|fact| fact.name).collect());
+    let keys: Vec<String> = narrator.witnesses.iter().flat_map(|it| written_keys(it)).collect();
+    let readers =
+        narrator.witnesses.iter().filter(|it| it.function == "txn" && written_keys(it).next().is_none());
     let started = narrator.witnesses.iter().map(|operation| operation.invoked_by);
     let start = beats.iter().map(|beat| beat.event).chain(started).min().unwrap_or(EventId(0));
     let is_symptom = !matches!(harm.kind, HarmKind::Violation(_)) || harm.is_gradual();
@@ -290,7 +293,14 @@ fn score(
                 && it.invoked_by < *event
                 && it.answered_by.is_some_and(|node| mentions(text, &node.to_string()))
         });
+        let serves_reader = readers.clone().any(|it| {
+            actor.is_node()
+                && it.invoked_by < *event
+                && it.completed_by.is_some_and(|end| *event < end)
+                && mentions(text, &it.client.to_string())
+        });
         let signs = [
+            (serves_reader && keys.iter().any(|key| mentions(text, key)), 7),
             (is_detour, 7),
             (
                 is_symptom

@@ -165,15 +165,19 @@ pub(super) async fn find(
         let on_the_way: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
         let mut novel = buggy.iter().copied().filter(is_new);
         // If the fixed run makes such decisions too, one that it never makes is the likelier cause.
-        let unusual =
-            novel.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
-        strike_before_crash(failure, first, &buggy).or(unusual).or(strike_on_topic(failure, first, &buggy)).or(strike_with_loss(trace, first, &buggy))
+        let unusual = novel.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
+        strike_before_crash(failure, first, &buggy)
+            .or(unusual)
+            .or(strike_on_topic(failure, first, &buggy))
+            .or(strike_with_loss(trace, first, &buggy))
     });
     let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
     let (again, related): (Vec<_>, Vec<_>) = others.into_iter().partition(|it| {
         let is_alike = firing.is_some_and(|first| wording(first) == wording(it));
-        is_alike && (is_lapse(it) || is_new(&it)) || is_lapse(it) && is_new(&it)
+        let violates =
+            failure.first_internal_violation(remedy).is_some_and(|found| found.violation.event == it.event);
+        violates || is_alike && (is_lapse(it) || is_new(&it)) || is_lapse(it) && is_new(&it)
     });
     let first_difference = late_rerun
         .zip(firing)
@@ -235,14 +239,19 @@ fn strike_before_crash<'a>(
 }
 
 /// If the same node makes the same decision again at once, and only then loses a message, that is the time that counts.
-fn strike_with_loss<'a>(trace: &Trace, first: &RuleFiring, buggy: &[&'a RuleFiring]) -> Option<&'a RuleFiring> {
+fn strike_with_loss<'a>(
+    trace: &Trace,
+    first: &RuleFiring,
+    buggy: &[&'a RuleFiring],
+) -> Option<&'a RuleFiring> {
     const SOON: Span = Span::millis(100);
     let loses = |firing: &RuleFiring| {
         let mut sent = trace.story.arrows.range(trace.story.arrow_indices_between(firing.at, firing.at));
         sent.any(|it| it.sent_by == firing.event && it.end.is_lost() && !it.routine)
     };
     let next = buggy.iter().copied().find(|it| it.event > first.event && it.actor == first.actor)?;
-    (next.explanation == first.explanation && next.at <= first.at + SOON && loses(next) && !loses(first)).then_some(next)
+    (next.explanation == first.explanation && next.at <= first.at + SOON && loses(next) && !loses(first))
+        .then_some(next)
 }
 
 /// If `first` is about another entry or slot than the harm, fixing it only shifted the timing. Finds the same lapse in the right

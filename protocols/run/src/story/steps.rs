@@ -102,6 +102,14 @@ pub(super) fn describe_rule(firing: &RuleFiring) -> String {
     format!("{} {}", firing.actor, firing.explanation)
 }
 
+/// The keys that a transaction wrote.
+pub(super) fn written_keys(operation: &OperationRecord) -> impl Iterator<Item = String> {
+    operation.output.iter().filter(|_| operation.function == "txn").filter_map(|step| match step {
+        Value::List(parts) if parts.len() == 3 && parts[0] != "r".into() => Some(parts[1].to_string()),
+        _ => None,
+    })
+}
+
 /// Says what a committed transaction read and wrote, in the terms of the checker's proof.
 fn describe_transaction(operation: &OperationRecord) -> Option<String> {
     let (mut reads, mut writes) = (Vec::new(), Vec::new());
@@ -338,7 +346,9 @@ impl<'a> Narrator<'a> {
                 |it: &&RuleFiring| ["because", "without"].iter().any(|word| it.explanation.contains(word));
             let rule = rule
                 .and_then(|it| self.rules_in(it).last())
-                .filter(|it| operation.input.is_empty() || has_reason(it));
+                .filter(|it| operation.input.is_empty() || has_reason(it))
+                // Of the nodes that serve a read-only transaction, the last to respond need not matter.
+                .filter(|_| operation.function != "txn" || written_keys(operation).next().is_some());
             beats.extend(rule.map(|it| Beat::new(it.event, Purpose::Request, describe_rule(it))));
             beats.push(beat);
         }
@@ -470,7 +480,7 @@ impl<'a> Narrator<'a> {
         let mut latencies: Vec<u64> = sample.map(|it| it.ended.since(it.sent).0).collect();
         latencies.sort_unstable();
         let overtaken =
-            if earlier.any(|other| other.sent_by > arrow.sent_by) { ", after later ones" } else { "" };
+            if earlier.any(|other| other.sent_by > arrow.sent_by) { ", out of order" } else { "" };
         (arrow.ended.since(arrow.sent).0 > latencies.get(latencies.len() / 2)? * LATE_FACTOR)
             .then(|| format!("{what} from {} reaches {} only now{overtaken}", arrow.sent, arrow.to))
     }

@@ -174,6 +174,13 @@ mod tests {
     }
 
     #[test]
+    fn a_card_may_explain_its_potholes() {
+        let card = RuleCard::parse(&format!("{CARD}## Potholes\n- lazy: It flushes: too late.\n")).unwrap();
+        assert_eq!(card.pothole_explanation("lazy"), Some("It flushes: too late."));
+        assert_eq!(card.pothole_explanation("hasty"), None);
+    }
+
+    #[test]
     fn a_mistake_is_reported_with_its_line() {
         let mistakes = [
             ("# toy\n", "", 1),

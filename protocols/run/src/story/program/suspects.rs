@@ -22,6 +22,9 @@ const EPOCH_WORDS: [&str; 4] = ["term", "ballot", "epoch", "view"];
 /// The maximum length of a map that is shown as part of a node's state.
 const MAX_BRIEF_CHARS: usize = 40;
 
+/// A standstill is illustrated by one of this many of the last exchanges between nodes.
+const RECENT_EXCHANGES: usize = 40;
+
 /// A call that is worth telling, with the remarks that say why.
 #[derive(Default)]
 pub(super) struct Suspect {
@@ -54,6 +57,7 @@ pub(super) fn rank(
     inquiry.find_forgetting();
     inquiry.find_late_messages();
     inquiry.find_repeated_entry();
+    inquiry.find_other_responses();
     let error = narrator.failure.trace.facts.iter().take_while(|it| it.event <= narrator.failure.harm.event);
     let mut error =
         error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
@@ -411,33 +415,53 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Accuses the first call in which a node credits another with more entries than that one has, and the call that it answers.
+    /// Accuses a call in which a node credits another with more entries than that one has, and the call that it answers.
     fn find_false_progress(&mut self) -> Option<()> {
         let list = self.source.cursor()?.list;
-        let (call, remark) = self.calls.iter().find_map(|call| {
-            let mut maps = call.changes().filter(|(field, ..)| field.to_lowercase().contains("match"));
-            let (field, was, now) = maps.next()?;
+        let last_index = |state: &State| Some(state.get(&list)?.as_array()?.len().checked_sub(1)? as u64);
+        let at_harm = states_at(self.calls, self.narrator.failure.harm.event);
+        let errors = self.calls.iter().filter_map(|call| {
+            let (field, was, now) =
+                call.changes().find(|(field, ..)| field.to_lowercase().contains("match"))?;
             states_at(self.calls, call.event).into_iter().find_map(|(node, state)| {
-                let claimed = now
-                    .get(node.to_string())
-                    .filter(|it| was.get(node.to_string()) != Some(*it))?
-                    .as_u64()?;
-                let last = state.get(&list)?.as_array()?.len().checked_sub(1)? as u64;
-                (claimed > last).then(|| {
-                    (
-                        call,
-                        format!(
-                            "`{field}` now says {claimed} for {node}, whose `{list}` ends at index {last}"
-                        ),
-                    )
-                })
+                let name = node.to_string();
+                let claimed = now.get(&name).filter(|it| was.get(&name) != Some(*it))?.as_u64()?;
+                let last = last_index(state).filter(|last| claimed > *last)?;
+                let is_lasting =
+                    at_harm.get(&node).and_then(|it| last_index(it)).is_some_and(|last| claimed > last);
+                let remark =
+                    format!("`{field}` now says {claimed} for {node}, whose `{list}` ends at index {last}");
+                Some((call, is_lasting, remark))
             })
-        })?;
+        });
+        // An error that the other node never makes up for comes first.
+        let (call, _, remark) = errors.min_by_key(|(_, is_lasting, _)| !is_lasting)?;
         self.accuse(call.event, 13, [remark]);
-        let handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
-        let request = handled.into_iter().find(|event| !self.narrator.rules_in(*event).is_empty())?;
+        let mut handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
+        let request = handled.find(|event| !self.narrator.rules_in(*event).is_empty())?;
         self.accuse(request, 12, None);
         Some(())
+    }
+
+    /// Accuses the calls that also respond to a witness's request, although the client acts on another response.
+    fn find_other_responses(&mut self) {
+        for operation in &self.narrator.witnesses {
+            let (Some(end), to) =
+                (self.narrator.response_event(operation), format!(" to {} ", operation.client))
+            else {
+                continue;
+            };
+            let during =
+                self.narrator.firings.iter().filter(|it| (operation.invoked_by..end).contains(&it.event));
+            let mut sends = during.filter(|it| it.rule_id == "send" && it.explanation.contains(&to));
+            if let Some(send) = sends.next() {
+                let remark = format!(
+                    "it {}, which is not the response that the client accepts",
+                    send.explanation.replace(" of the program", "")
+                );
+                self.accuse(send.event, 8, [remark]);
+            }
+        }
     }
 
     /// For requests that get no response, tells the last exchange between the nodes, and the state that they are stuck in.
@@ -452,7 +476,14 @@ impl<'a> Inquiry<'a> {
         let answers = |event: &EventId| {
             trace.event(*event).map(|record| record.trigger).filter(is_exchange).map(|it| [it, *event])
         };
-        let exchange = (0..=end.0).rev().map(EventId).filter(is_exchange).find_map(|event| answers(&event));
+        let exchanges =
+            (0..=end.0).rev().map(EventId).filter(is_exchange).filter_map(|event| answers(&event));
+        let exchanges: Vec<_> = exchanges
+            .take(RECENT_EXCHANGES)
+            .map(|pair| (pair, super::lines_run(self.narrator, pair[0])))
+            .collect();
+        // A request that is refused leaves its handler early.
+        let exchange = exchanges.into_iter().min_by_key(|(_, lines)| lines.len()).map(|(pair, _)| pair);
         let describe = |(node, state): (_, &State)| {
             let brief = state.iter().filter(|(_, it)| {
                 !it.is_array() && show(it).len() <= MAX_BRIEF_CHARS && *it != &Json::Object(State::new())
