@@ -103,6 +103,7 @@ impl RuleCard {
     }
 
     /// What the pothole with this ID does wrong, and how that does harm.
+    #[doc(hidden)]
     pub fn pothole_explanation(&self, id: &str) -> Option<&str> {
         self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
     }
