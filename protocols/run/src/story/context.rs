@@ -3,25 +3,21 @@
 use super::MAX_STEPS;
 use super::effects::{Counterfactuals, MAX_FACTS_COMPARED, is_abort};
 use super::fix::Remedy;
-use super::harm::HarmKind;
 use super::investigation::Failure;
-use super::mechanism::{Misfire, is_refusal};
+use super::mechanism::Misfire;
 use super::reruns::Meter;
-use super::steps::{Beat, Narrator, Purpose, describe_rule, written_keys};
-use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
-use crate::causal_cone::compute_causal_past;
+use super::signs::score;
+use super::steps::{Beat, Narrator, Purpose, describe_rule};
+use super::terms::{Terms, is_gauge, level, overlap, restates};
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::time::{Span, Time};
-use sim::timeline_data::{RoleCategory, TimelineActorState};
 use sim::trace::{FactRecord, Trace};
 
 /// A clue needs this score to be told.
 const MIN_SCORE: i32 = 7;
 /// These scores are enough while the story has only 0, 1, 2, 3 or 4 steps.
 const MIN_SCORES: [i32; 5] = [3, 3, 4, 5, 5];
-/// How far back the chain of triggers of a key event is followed.
-const MAX_CHAIN_EVENTS: usize = 12;
 /// This many clues are told even if that means merging steps.
 const MIN_LINKS: usize = 4;
 /// The share of a claim, in percent, that a clue must match to be the event that the claim is about.
@@ -30,20 +26,25 @@ const MIN_CLAIM_MATCH: u32 = 50;
 const CLUE_COST: u64 = 10;
 
 /// A fact or an application of a rule that could be told.
-struct Clue<'a> {
-    event: EventId,
-    actor: ActorId,
+pub(super) struct Clue<'a> {
+    pub event: EventId,
+    pub actor: ActorId,
     /// The fact's name or the rule's ID.
-    kind: &'a str,
-    fact: Option<FactRecord<'a>>,
-    text: String,
-    terms: Terms,
-    score: i32,
+    pub kind: &'a str,
+    pub fact: Option<FactRecord<'a>>,
+    pub text: String,
+    pub terms: Terms,
+    pub score: i32,
     /// Whether it is worth telling even after another clue of its kind.
-    is_distinct: bool,
+    pub is_distinct: bool,
 }
 
 impl Clue<'_> {
+    /// Whether it is a fact that its lab marks as significant.
+    pub fn matters(&self) -> bool {
+        self.fact.as_ref().is_some_and(|it| it.matters)
+    }
+
     fn to_beat(&self, narrator: &Narrator<'_>) -> Beat {
         let sentence = self.fact.as_ref().map_or_else(|| self.text.clone(), |it| narrator.describe_fact(it));
         // The first thing that an event reports is often the reason for the rest.
@@ -52,8 +53,9 @@ impl Clue<'_> {
             .next()
             .filter(|it| overlap(it, &sentence) < 50 && overlap(&sentence, it) < 50);
         let mut beat = Beat::new(self.event, Purpose::Link, sentence);
-        beat.sentences.splice(..0, reason.filter(|_| self.fact.as_ref().is_some_and(|it| it.matters)));
+        beat.sentences.splice(..0, reason.filter(|_| self.matters()));
         beat.sentences.splice(..0, narrator.describe_odd_arrival(self.event));
+        beat.sentences.splice(..0, describe_lie(narrator, self.event));
         beat
     }
 
@@ -64,6 +66,21 @@ impl Clue<'_> {
                 || beat.purpose != Purpose::Evidence && beat.sentences.iter().any(is_said)
         })
     }
+}
+
+/// If `event` delivers a Byzantine node's message about a client's value, contrasts what the two nodes do with that value.
+fn describe_lie(narrator: &Narrator<'_>, event: EventId) -> Option<String> {
+    let arrow = narrator.byzantine_message(event)?;
+    let about_value = |event: EventId| {
+        let facts = narrator.failure.trace.facts.iter_for_event(event);
+        facts
+            .map(|fact| (fact.name, fact.sentence.to_string()))
+            .find(|(_, text)| narrator.mentions_value(text))
+    };
+    let (ours, theirs) =
+        (about_value(event)?, narrator.failure.triggers(arrow.sent_by).take(2).find_map(about_value)?);
+    let differs = ours.0 == theirs.0 && Terms::of(&ours.1).references != Terms::of(&theirs.1).references;
+    differs.then(|| format!("{}, but it tells {} otherwise. {}", theirs.1, arrow.to, ours.1))
 }
 
 /// The facts and the nodes' rules before the harm, newest first.
@@ -201,156 +218,6 @@ fn add_claimed_events(
             beats.extend(chosen.filter(|it| !it.is_told_in(beats)).map(|it| it.to_beat(narrator)));
         }
     }
-}
-
-/// Scores each clue by how many signs say that it lies on the path from the faults to the harm.
-fn score(
-    narrator: &Narrator<'_>,
-    (misfire, remedy): (&Misfire, Option<&Remedy>),
-    counterfactuals: &Counterfactuals,
-    beats: &[Beat],
-    clues: &mut [Clue<'_>],
-) {
-    let Failure { trace, harm, .. } = narrator.failure;
-    let is_decisive = |beat: &&Beat| matches!(beat.purpose, Purpose::Misfire | Purpose::Evidence);
-    let key_events = beats.iter().filter(|beat| beat.purpose != Purpose::Fault && beat.event <= harm.event);
-    let key_events: Vec<EventId> = key_events.map(|beat| beat.event).chain([harm.event]).collect();
-    let pasts: Vec<_> = key_events.iter().map(|event| compute_causal_past(trace, *event)).collect();
-    let chain = |event: &EventId| narrator.failure.triggers(*event).take(MAX_CHAIN_EVENTS);
-    let chains: Vec<EventId> = key_events.iter().flat_map(chain).collect();
-    // An earlier event of the same kind is often the other half of a conflict: the first append of a duplicated record.
-    let first_facts =
-        beats.iter().filter(is_decisive).filter_map(|it| trace.facts.iter_for_event(it.event).next());
-    let key_kinds: Vec<(&str, EventId)> = first_facts
-        .map(|fact| (fact.name, fact.event))
-        .chain(misfire.firing.iter().map(|it| (it.rule_id, it.event)))
-        .collect();
-    let decisive = beats.iter().filter(is_decisive).flat_map(|beat| &beat.sentences);
-    let decisive = decisive.chain([&harm.evidence]).map(String::as_str).collect::<Vec<_>>().join(". ");
-    let told = Terms::of(&decisive);
-    let told_facts: Vec<FactRecord<'_>> = beats
-        .iter()
-        .filter(|beat| beat.purpose != Purpose::Request)
-        .flat_map(|beat| trace.facts.iter_for_event(beat.event))
-        .collect();
-    let is_about_repetition = ["twice", "a second time"].iter().any(|words| decisive.contains(words));
-    let amounts: Vec<&str> = harm
-        .evidence
-        .split([' ', ','])
-        .map(|it| it.trim_end_matches('.'))
-        .filter(|it| {
-            it.parse::<u64>().is_ok_and(|number| number > 1) && told.references.iter().all(|(_, id)| id != it)
-        })
-        .collect();
-    let leads_at_harm =
-        |actor| trace.story.state_period_at(actor, harm.at).is_some_and(|it| is_leader(it.state));
-    // An invariant often fails in the event that a vote or an acknowledgement triggers.
-    let evidence = beats.iter().filter(|beat| beat.purpose == Purpose::Evidence);
-    let deciding: Vec<EventId> =
-        evidence.take(1).flat_map(|beat| chain(&beat.event).skip(1).take(2)).collect();
-    let last_witness = narrator.witnesses.last().filter(|it| it.input.is_empty());
-    let usual_kinds: Option<SortedSet<&str>> = remedy
-        .map(|it| it.rerun.trace.facts.iter().take(MAX_FACTS_COMPARED * 4).map(|fact| fact.name).collect());
-    let keys: Vec<String> = narrator.witnesses.iter().flat_map(|it| written_keys(it)).collect();
-    let readers =
-        narrator.witnesses.iter().filter(|it| it.function == "txn" && written_keys(it).next().is_none());
-    let started = narrator.witnesses.iter().map(|operation| operation.invoked_by);
-    let start = beats.iter().map(|beat| beat.event).chain(started).min().unwrap_or(EventId(0));
-    let is_symptom = !matches!(harm.kind, HarmKind::Violation(_)) || harm.is_gradual();
-    let restarts: Vec<EventId> =
-        trace.facts_by_name_up_to(harm.event, "started").map(|it| it.event).collect();
-
-    let mut leaders = Vec::new();
-    for clue in clues {
-        let Clue { event, actor, kind, fact, text, terms, .. } = &*clue;
-        let is_cause = is_symptom || pasts.iter().any(|past| past.contains(*event));
-        let is_absent = |facts: &SortedSet<String>| fact.is_some() && !facts.contains(text);
-        let is_effect = |(fault, facts): &(EventId, SortedSet<String>)| fault < event && is_absent(facts);
-        let matters = fact.as_ref().is_some_and(|it| it.matters);
-        let is_named = mentions(&harm.evidence, &actor.to_string());
-        let is_election = matters && becomes_leader(trace, *actor, *event);
-        // Clues come newest first, and only a node's latest election explains what it does next.
-        let is_current = is_election && !leaders.contains(actor);
-        leaders.extend(is_current.then_some(*actor));
-        let is_key_kind = |(name, at): &(&str, EventId)| name == kind && event < at;
-        let is_key_election = is_current && is_named || is_election && terms.shares_reference(&told);
-        let is_first_time = is_about_repetition
-            && fact.is_some()
-            && actor.is_node()
-            && overlap(text, &decisive) >= 70
-            && (matters || narrator.mentions_value(text))
-            && told_facts.iter().any(|it| (it.name, it.actor) == (kind, *actor) && *event < it.event);
-        let is_rival = fact.is_none()
-            && is_named
-            && misfire.firing.as_ref().is_some_and(|it| it.rule_id == *kind && it.actor != *actor)
-            && !narrator.rules_in(*event).iter().any(is_refusal)
-            && trace.facts.iter_for_event(*event).next().is_some();
-        let actors = || terms.words.iter().filter(|word| word.parse::<ActorId>().is_ok());
-        let is_between_named = actors().count() > 1 && actors().all(|it| mentions(&harm.evidence, it));
-        // A client that gives up on one node may reach a stale one.
-        let is_detour = last_witness.is_some_and(|it| {
-            it.client == *actor
-                && it.invoked_by < *event
-                && it.answered_by.is_some_and(|node| mentions(text, &node.to_string()))
-        });
-        let serves_reader = readers.clone().any(|it| {
-            actor.is_node()
-                && it.invoked_by < *event
-                && it.completed_by.is_some_and(|end| *event < end)
-                && mentions(text, &it.client.to_string())
-        });
-        let signs = [
-            (serves_reader && keys.iter().any(|key| mentions(text, key)), 7),
-            (is_detour, 7),
-            (
-                is_symptom
-                    && harm.guarantee().is_some()
-                    && fact.is_some()
-                    && usual_kinds.as_ref().is_some_and(|it| !it.contains(kind)),
-                3,
-            ),
-            (fact.is_none() && text.contains(" vote to ") && deciding.contains(event), 7),
-            (is_first_time, 8),
-            (matches!(harm.kind, HarmKind::Outage(_)) && fact.is_none() && text.contains(" waits for "), 3),
-            (is_rival && is_cause, 2),
-            (is_between_named && amounts.iter().any(|it| mentions(text, it)), 7),
-            (actors().any(|it| !told.words.contains(it)) && !matters, -1),
-            (matches!(harm.kind, HarmKind::Outage(_)) && leads_at_harm(*actor), 2),
-            (is_current, 3),
-            (is_current && is_named, 3),
-            (is_election && terms.shares_reference(&told), 3),
-            (misfire.first_difference == Some(*event), 4),
-            (is_cause, 1),
-            (*event < start, -3),
-            (matters, 2),
-            (actor.is_client(), -1),
-            (narrator.mentions_value(text), 3),
-            (counterfactuals.without_fault.iter().any(is_effect), 2),
-            (counterfactuals.with_fix.as_ref().is_some_and(is_absent), 1),
-            (chains.contains(event), 1),
-            (is_cause && *event >= start && key_kinds.iter().any(is_key_kind), 3),
-            (is_named, 1),
-            (terms.shares_place(&narrator.topic), 2),
-            (terms.shares_reference(&told), 1),
-            (terms.strays_from(&narrator.topic), -5),
-            (is_cause && narrator.was_held_up(*event), 3),
-            (is_cause && *event > start && restarts.contains(event) && !terms.references.is_empty(), 3),
-        ];
-        clue.score = signs.iter().filter(|(applies, _)| *applies).map(|(_, points)| points).sum();
-        clue.is_distinct = is_key_election || is_first_time;
-    }
-}
-
-fn becomes_leader(trace: &Trace, actor: ActorId, event: EventId) -> bool {
-    let band = trace
-        .story
-        .lane(actor)
-        .and_then(|lane| lane.bands.get(lane.bands.partition_point(|it| it.event < event)));
-    band.is_some_and(|band| band.event == event && is_leader(band.state))
-}
-
-fn is_leader(state: TimelineActorState) -> bool {
-    matches!(state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader)
 }
 
 /// Adds the events that happen far more often just before the harm than they do with the fix, each where it begins. They show

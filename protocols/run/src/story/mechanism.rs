@@ -164,10 +164,22 @@ pub(super) async fn find(
     let better = firing.and_then(|first| {
         let on_the_way: Vec<EventId> = failure.triggers(harm.event).take(4).collect();
         let mut novel = buggy.iter().copied().filter(is_new);
+        let alike =
+            buggy.iter().copied().filter(|it| it.event != first.event && wording(it) == wording(first));
+        // Without a bisection, the first such decision may have been harmless.
+        let is_guess = by_bisection.is_none() && !harm.is_gradual() && !on_the_way.contains(&first.event);
+        let last =
+            alike.clone().rfind(|it| is_guess && it.actor == first.actor && on_the_way.contains(&it.event));
+        // So may one about another key than the violation's.
+        let keys = Terms::of(&harm.evidence).keys();
+        let names_key = |it: &RuleFiring| keys.iter().any(|key| mentions(&it.explanation, key));
+        let for_key = alike.clone().find(|it| !names_key(first) && names_key(it));
         // If the fixed run makes such decisions too, one that it never makes is the likelier cause.
         let unusual = novel.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
         strike_before_crash(failure, first, &buggy)
             .or(unusual)
+            .or(for_key)
+            .or(last)
             .or(strike_on_topic(failure, first, &buggy))
             .or(strike_with_loss(trace, first, &buggy))
     });

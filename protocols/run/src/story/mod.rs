@@ -13,7 +13,7 @@
 //! | `mechanism` | Which rule did the damage, and when? |
 //! | `replay` | What did the nodes compare, hold and send at that moment? |
 //! | `effects`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
-//! | `terms` | Are two sentences about the same thing? |
+//! | `signs`, `terms` | Which other events are worth telling, and are two sentences about the same thing? |
 //! | `steps`, `markdown` | How is it told? |
 
 pub mod anomaly;
@@ -28,6 +28,7 @@ mod mechanism;
 mod program;
 mod replay;
 mod reruns;
+mod signs;
 mod steps;
 mod terms;
 

@@ -17,7 +17,9 @@ use sim::kit::{capitalized, join_as_prose_list, with_indefinite_article};
 use sim::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::{Span, Time};
-use sim::timeline_data::{ExecutedCommand, MessageOutcome, OperationOutcome, OperationRecord, Value};
+use sim::timeline_data::{
+    ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Value,
+};
 use sim::trace::{EventKind, FactRecord};
 
 /// The maximum number of the proof's operations that get a beat of their own.
@@ -128,7 +130,8 @@ fn describe_transaction(operation: &OperationRecord) -> Option<String> {
     let parts = [("read", reads), ("wrote", writes)].into_iter().filter(|(_, list)| !list.is_empty());
     let parts: Vec<String> =
         parts.map(|(verb, list)| format!("{verb} {}", join_as_prose_list(list))).collect();
-    (!parts.is_empty()).then(|| format!("this transaction {}", parts.join(", and ")))
+    (!parts.is_empty())
+        .then(|| format!("this transaction, sent at {}, {}", operation.invoked, parts.join(", and ")))
 }
 
 /// Combines two sentences that differ only in the receiver of a message or the far end of a link.
@@ -411,12 +414,11 @@ impl<'a> Narrator<'a> {
         facts.map(|fact| self.describe_fact(&fact)).filter(|text| self.is_on_topic(text))
     }
 
-    /// Says so if a rule acts on a message from a node that has turned Byzantine, unless the rule names that node itself.
-    fn describe_byzantine_sender(&self, firing: &RuleFiring) -> Option<String> {
+    /// The message that `event` delivers, if its sender was Byzantine at the time.
+    pub fn byzantine_message(&self, event: EventId) -> Option<MessageArrow> {
         let trace = &self.failure.trace;
-        let EventKind::Deliver(id) = trace.event(firing.event)?.kind else { return None };
-        let arrow =
-            trace.story.arrow(id).filter(|it| !mentions(&firing.explanation, &it.from.to_string()))?;
+        let EventKind::Deliver(id) = trace.event(event)?.kind else { return None };
+        let arrow = trace.story.arrow(id)?;
         let is_lying = |(_, timed, mark): (_, &TimedCommand, &ExecutedCommand)| match timed.command {
             Command::Lie { who: ActorSelector::Actor(who), span, .. } => {
                 who == arrow.from
@@ -425,9 +427,17 @@ impl<'a> Narrator<'a> {
             }
             _ => false,
         };
-        let noun = with_indefinite_article(&TraceExplainer::new(trace).message_type_noun(&arrow));
-        let sentence = format!("{} receives {noun} from {}, which is Byzantine", arrow.to, arrow.from);
-        self.failure.commands().any(is_lying).then_some(sentence)
+        self.failure.commands().any(is_lying).then_some(arrow)
+    }
+
+    /// Says so if a rule acts on a message from a node that has turned Byzantine, unless the rule names that node itself.
+    fn describe_byzantine_sender(&self, firing: &RuleFiring) -> Option<String> {
+        let arrow = self
+            .byzantine_message(firing.event)
+            .filter(|it| !mentions(&firing.explanation, &it.from.to_string()))?;
+        let noun =
+            with_indefinite_article(&TraceExplainer::new(&self.failure.trace).message_type_noun(&arrow));
+        Some(format!("{} receives {noun} from {}, which is Byzantine", arrow.to, arrow.from))
     }
 
     /// Whether `event` delivers a message that a fault has held up for a long time.

@@ -72,6 +72,17 @@ impl Terms {
         terms
     }
 
+    /// The words that name a key, such as “k24”.
+    pub fn keys(&self) -> Vec<String> {
+        let is_key = |word: &&String| word.contains(char::is_numeric) && word.parse::<ActorId>().is_err();
+        self.words
+            .iter()
+            .filter(is_key)
+            .filter(|word| self.references.iter().all(|(noun, id)| noun != "p" || id != *word))
+            .cloned()
+            .collect()
+    }
+
     /// Whether both identify one and the same thing.
     pub fn shares_reference(&self, other: &Self) -> bool {
         !self.references.is_disjoint(&other.references)
