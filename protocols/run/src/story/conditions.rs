@@ -3,7 +3,7 @@
 //! Candidates are removed cumulatively, in ever smaller chunks. If two faults can each do the job, one of them survives, whereas
 //! leaving out one at a time from the whole run would find neither necessary.
 
-use super::fix::{Change, SCENARIO_SETTINGS};
+use super::fix::{Change, SCENARIO_SETTINGS, TIMING_SETTINGS};
 use super::harm::Harm;
 use super::reruns::Reruns;
 use crate::run::Run;
@@ -23,7 +23,7 @@ pub(super) struct Minimal {
     pub until: Time,
     /// Whether reruns showed that every remaining command and setting is necessary.
     pub is_proved: bool,
-    /// The settings that the failure does not need, but that are kept because the fix does, or because they size the cluster.
+    /// The settings that the failure does not need, but that are kept because the fix does, or because they set the scene.
     pub incidental: Vec<usize>,
 }
 
@@ -138,7 +138,8 @@ impl Minimizer {
             if !is_valid(&run) {
                 continue;
             }
-            let is_scenario = SCENARIO_SETTINGS.contains(&run.parameters.specs()[index].id);
+            let id = run.parameters.specs()[index].id;
+            let is_scenario = SCENARIO_SETTINGS.contains(&id) || TIMING_SETTINGS.contains(&id);
             if !is_scenario && self.is_still_fixable(&run).await {
                 has_shrunk |= self.adopt_if_failing(run).await;
             } else if self.same_harm_in(&run).await.is_some() {

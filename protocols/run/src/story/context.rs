@@ -4,11 +4,11 @@ use super::MAX_STEPS;
 use super::effects::{Counterfactuals, MAX_FACTS_COMPARED, is_abort};
 use super::fix::Remedy;
 use super::investigation::Failure;
-use super::mechanism::Misfire;
+use super::mechanism::{Misfire, is_refusal};
 use super::reruns::Meter;
 use super::signs::score;
 use super::steps::{Beat, Narrator, Purpose, describe_rule};
-use super::terms::{Terms, is_gauge, level, overlap, restates};
+use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::time::{Span, Time};
@@ -137,6 +137,7 @@ pub(super) async fn add_links(
     }
     let surges = remedy.map_or_else(Vec::new, |remedy| add_surges(narrator, remedy, &clues, beats));
     clues.retain(|clue| !surges.contains(&clue.kind));
+    beats.extend(stall_beat(narrator, beats));
     beats.extend(remedy.filter(|_| failure.harm.is_gradual()).and_then(|remedy| peak_beat(narrator, remedy)));
     score(narrator, (misfire, remedy), counterfactuals, beats, &mut clues);
 
@@ -297,4 +298,15 @@ fn peak_beat(narrator: &Narrator<'_>, remedy: &Remedy) -> Option<Beat> {
     let mut beat = Beat::new(event, Purpose::Link, text);
     beat.sentences.push(format!("with the fix, that number never exceeds {usual}"));
     Some(beat)
+}
+
+/// If the story goes on after the harm to a client that gets no response, tells where that client's request is held up.
+fn stall_beat(narrator: &Narrator<'_>, beats: &[Beat]) -> Option<Beat> {
+    let harm = narrator.failure.harm.event;
+    let last = beats.iter().find(|beat| beat.purpose == Purpose::Evidence && beat.event > harm)?;
+    let is_client = |word: &&str| word.parse::<ActorId>().is_ok_and(|it| it.is_client());
+    let client = last.sentences.first()?.split([' ', '\'']).find(is_client)?;
+    let mut later = narrator.firings.iter().filter(|it| (harm..last.event).contains(&it.event));
+    let stall = later.find(|it| it.actor.is_node() && is_refusal(it) && mentions(&it.explanation, client))?;
+    Some(Beat::new(stall.event, Purpose::Link, describe_rule(stall)))
 }

@@ -358,7 +358,7 @@ fn describe_conditions(minimal: &Minimal, failure: &Failure, groups: &[Vec<Beat>
         let is_whole = failure.commands().all(|(_, timed, _)| run.commands.contains(timed));
         let proof = match is_whole {
             true => format!("Without {any}, the failure does not happen."),
-            false => format!("A rerun with nothing else fails too, but not without {any}."),
+            false => format!("A rerun with no other fault or request fails too, but not without {any}."),
         };
         sentences.push(format!("Necessary: {}. {proof}", parts.join("; ")));
     }

@@ -167,7 +167,10 @@ pub(super) async fn find(
         let alike =
             buggy.iter().copied().filter(|it| it.event != first.event && wording(it) == wording(first));
         // Without a bisection, the first such decision may have been harmless.
-        let is_guess = by_bisection.is_none() && !harm.is_gradual() && !on_the_way.contains(&first.event);
+        let is_guess = (by_bisection.is_none()
+            || instead.is_none() && run.lab().code(&run.parameters).is_none())
+            && !harm.is_gradual()
+            && !on_the_way.contains(&first.event);
         let last =
             alike.clone().rfind(|it| is_guess && it.actor == first.actor && on_the_way.contains(&it.event));
         // So may one about another key than the violation's.
@@ -213,7 +216,7 @@ pub(super) async fn find(
 }
 
 /// Whether a firing admits that a node skipped a check or went against one.
-fn is_lapse(firing: &RuleFiring) -> bool {
+pub(super) fn is_lapse(firing: &RuleFiring) -> bool {
     ["although", "without", "ignoring", "instead of", "but "]
         .iter()
         .any(|word| firing.explanation.contains(word))
@@ -276,10 +279,14 @@ fn strike_on_topic<'a>(
     let violations = failure.violations.iter().filter(|it| it.violation.event <= failure.harm.event);
     let topic =
         Terms::of(&violations.map(|it| it.violation.sentence.as_str()).collect::<Vec<_>>().join(". "));
-    let is_astray = is_lapse(first) && Terms::of(&first.explanation).strays_from(&topic);
+    let is_astray = Terms::of(&first.explanation).strays_from(&topic);
     let later =
         buggy.iter().copied().filter(|it| is_astray && it.event > first.event && it.rule_id == first.rule_id);
-    later.filter(|it| is_lapse(it)).find(|it| Terms::of(&it.explanation).shares_place(&topic))
+    let mut on_topic = later.filter(|it| Terms::of(&it.explanation).shares_place(&topic));
+    match is_lapse(first) {
+        true => on_topic.find(|it| is_lapse(it)),
+        false => on_topic.rfind(|it| wording(it) == wording(first)),
+    }
 }
 
 /// Without a fix to compare with, takes the last application of a pothole's rule before the harm.

@@ -179,6 +179,18 @@ impl<'a> Judge<'a> {
             (self.narrator.mentions_value(&clue.text), 3),
             (is_between_named && amounts.any(|it| mentions(&clue.text, it)), 7),
             (clue.terms.shares_place(topic), 2),
+            (
+                clue.text.contains(" creates ")
+                    && clue
+                        .text
+                        .split('“')
+                        .skip(1)
+                        .filter_map(|it| it.split('”').next())
+                        .all(|key| mentions(evidence, key))
+                    && clue.terms.references.iter().any(|(_, id)| id.contains(':') && mentions(evidence, id)),
+                7,
+            ),
+            (clue.terms.shares_place(topic) && clue.text.contains(" ignores "), 3),
             (clue.terms.shares_reference(&self.told), 1),
             (clue.terms.strays_from(topic) && !self.puts_off_read(clue), -5),
         ])
@@ -234,7 +246,7 @@ impl<'a> Judge<'a> {
         let names_written_key =
             || witnesses().flat_map(|it| written_keys(it)).any(|key| mentions(&clue.text, &key));
         total([
-            (self.puts_off_read(clue), 7),
+            (self.puts_off_read(clue), 9),
             (is_detour, 7),
             (clue.actor.is_node() && serves_reader && names_written_key(), 7),
         ])

@@ -4,8 +4,8 @@ use super::conditions::is_request;
 use super::fix::Remedy;
 use super::harm::{Harm, written_text};
 use super::investigation::Failure;
-use super::mechanism::Misfire;
-use super::terms::{Terms, is_gauge, mentions, overlap, restates};
+use super::mechanism::{Misfire, is_lapse};
+use super::terms::{Terms, is_gauge, mentions, overlap, restates, wording};
 use super::{MAX_STEPS, Message, Step};
 use crate::explanation::{TraceExplainer, describe_outcome};
 use crate::guarantee_status::GuaranteeOfferStatus;
@@ -14,6 +14,7 @@ use crate::run::Run;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{capitalized, join_as_prose_list, with_indefinite_article};
+use sim::ordered::SortedSet;
 use sim::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::{Span, Time};
@@ -267,6 +268,42 @@ impl<'a> Narrator<'a> {
         beat
     }
 
+    /// Says which other nodes make the same decision at about the same time, or which other nodes this one treats alike.
+    fn describe_peers(&self, firing: &RuleFiring, misfire: &Misfire) -> Option<String> {
+        const NEAR: Span = Span::millis(50);
+        let from = self.firings.partition_point(|it| it.at + NEAR < firing.at);
+        let near = self.firings[from..].iter().take_while(|it| it.at <= firing.at + NEAR);
+        let near = near.filter(|it| {
+            it.rule_id == firing.rule_id && self.buggy_rules.contains(&it.rule_id) && is_lapse(it)
+        });
+        let is_told =
+            |actor| misfire.again.iter().chain(&misfire.related).chain([firing]).any(|it| it.actor == actor);
+        let peers: SortedSet<ActorId> = near
+            .clone()
+            .filter(|it| !is_told(it.actor) && it.explanation == firing.explanation)
+            .map(|it| it.actor)
+            .collect();
+        let object = |it: &RuleFiring| {
+            it.explanation
+                .split(' ')
+                .nth(1)?
+                .parse::<ActorId>()
+                .ok()
+                .filter(|_| wording(&it.explanation) == wording(&firing.explanation))
+        };
+        let objects: SortedSet<ActorId> = near
+            .filter(|it| it.actor == firing.actor && it.at == firing.at)
+            .filter_map(object)
+            .filter(|it| Some(*it) != object(firing))
+            .collect();
+        match (peers.len(), objects.len()) {
+            (0, 0) => None,
+            (0, _) => Some(format!("it does the same to {}", join_as_prose_list(objects))),
+            (1, _) => Some(format!("so does {}", join_as_prose_list(peers))),
+            _ => Some(format!("so do {}", join_as_prose_list(peers))),
+        }
+    }
+
     /// Tells an application of the buggy rule, with how its message arrived and what came of it.
     fn misfire_beat(&self, firing: &RuleFiring) -> Beat {
         // A rule may fire once for each partition or receiver.
@@ -331,6 +368,16 @@ impl<'a> Narrator<'a> {
         let Failure { run, trace, harm, violations, .. } = self.failure;
         let mut beats: Vec<Beat> =
             misfire.firing.iter().chain(&misfire.again).map(|it| self.misfire_beat(it)).collect();
+        if let (Some(beat), Some(firing)) = (beats.first_mut(), &misfire.firing) {
+            let rule = beat.sentences.iter().position(|it| wording(it) == wording(&describe_rule(firing)));
+            if let Some((rule, peers)) = rule.zip(self.describe_peers(firing, misfire)) {
+                beat.sentences.insert(rule + 1, peers);
+                let mut index = 0..;
+                beat.sentences.retain(|it| {
+                    index.next() <= Some(rule) || wording(it) != wording(&describe_rule(firing))
+                });
+            }
+        }
         if let (Some(beat), Some((count, fixed))) = (beats.first_mut(), misfire.repeats) {
             beat.sentences.push(format!(
                 "this rule fires {count} times up to {}, against {fixed} with the fix",

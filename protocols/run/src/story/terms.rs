@@ -39,7 +39,7 @@ pub(super) struct Terms {
 
 impl Terms {
     pub fn of(text: &str) -> Self {
-        let (mut terms, mut noun) = (Self::default(), String::new());
+        let (mut terms, mut noun, mut is_quoted) = (Self::default(), String::new(), false);
         let mut tokens = text.split_whitespace().peekable();
         while let Some(token) = tokens.next() {
             let word = token.trim_matches(|letter: char| !letter.is_alphanumeric());
@@ -47,7 +47,9 @@ impl Terms {
             let is_duration =
                 tokens.peek().is_some_and(|unit| matches!(unit.trim_end_matches([',', '.']), "s" | "ms"));
             let is_id = word.contains(char::is_numeric) && word.parse::<ActorId>().is_err() && !is_duration;
-            if word.strip_prefix('p').is_some_and(|number| number.parse::<u16>().is_ok()) {
+            let is_in_quotation = is_quoted || token.starts_with('“');
+            is_quoted = is_in_quotation && !token.contains('”');
+            if !is_in_quotation && is_partition(&word) {
                 terms.references.insert(("p".to_owned(), word.clone()));
             } else if !noun.is_empty() && (is_id || token.starts_with('“') && PLACES.contains(&&*noun)) {
                 terms
@@ -74,13 +76,10 @@ impl Terms {
 
     /// The words that name a key, such as “k24”.
     pub fn keys(&self) -> Vec<String> {
-        let is_key = |word: &&String| word.contains(char::is_numeric) && word.parse::<ActorId>().is_err();
-        self.words
-            .iter()
-            .filter(is_key)
-            .filter(|word| self.references.iter().all(|(noun, id)| noun != "p" || id != *word))
-            .cloned()
-            .collect()
+        let is_key = |word: &&String| {
+            word.contains(char::is_numeric) && word.parse::<ActorId>().is_err() && !is_partition(word)
+        };
+        self.words.iter().filter(is_key).cloned().collect()
     }
 
     /// Whether both identify one and the same thing.
@@ -102,6 +101,10 @@ impl Terms {
                 && self.references.intersection(&topic.references).all(|(noun, _)| noun != place)
         })
     }
+}
+
+fn is_partition(word: &str) -> bool {
+    word.strip_prefix('p').is_some_and(|number| number.parse::<u16>().is_ok())
 }
 
 /// Whether `text` contains `word`, and not just as a part of a longer word or number.
