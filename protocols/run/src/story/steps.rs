@@ -402,8 +402,8 @@ impl<'a> Narrator<'a> {
             beats.extend(rule.map(|it| Beat::new(it.event, Purpose::Request, describe_rule(it))));
             beats.push(beat);
         }
-        let mut requests = Vec::new();
-        for (timed, mark, operation) in self.necessary_requests(minimal) {
+        let (mut requests, necessary) = (Vec::new(), self.necessary_requests(minimal));
+        for &(timed, mark, operation) in &necessary {
             match operation {
                 Some(it) if harm.witnesses.contains(&it.id) => {}
                 Some(it) if it.invoked_by <= harm.event => requests.push(self.request_beat(it, harm.event)),
@@ -414,12 +414,13 @@ impl<'a> Narrator<'a> {
                 )),
             }
         }
-        requests.sort_by_key(|beat| beat.event);
-        if requests.len() > MAX_REQUESTS_TOLD {
-            let (count, until) = (requests.len(), self.time_of(requests[requests.len() - 1].event));
+        if let [(_, first, _), .., (_, last, _)] = necessary[..]
+            && requests.len() > MAX_REQUESTS_TOLD
+        {
+            let (count, until) = (necessary.len(), last.at);
             let sentence =
                 format!("from now until {until}, clients make {count} requests that the failure needs");
-            requests = vec![Beat::new(requests[0].event, Purpose::Request, sentence)];
+            requests = vec![Beat::new(first.event, Purpose::Request, sentence)];
         }
         beats.extend(requests);
 
