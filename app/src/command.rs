@@ -5,6 +5,7 @@
 //! `C` and `K` are both taken, so the clock fault is on `T`.
 
 use eframe::egui::{Context, Event, Key, KeyboardShortcut, ModifierNames, Modifiers, os::OperatingSystem};
+use run::sorting::SharedSort;
 
 use crate::icons::Icon;
 
@@ -271,7 +272,7 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
         .flat_map(|command| command.entry().keys.iter().map(|key| (*command, *key)))
         .collect();
     // Match shortcuts with more modifiers first, so that Ctrl+Shift+Z is not mistaken for Ctrl+Z.
-    all.sort_by_key(|(_, key)| std::cmp::Reverse(modifier_count(key)));
+    all.order_by(|(_, key)| std::cmp::Reverse(modifier_count(key)));
     let mut typed = Vec::new();
     context.input_mut(|input| {
         let asks = |event: &Event| is_search_shortcut(event, letter_shortcuts_enabled && !editing);

@@ -9,6 +9,7 @@
 //! Role changes, crashes and messages never move an actor.
 
 use eframe::egui::{Pos2, Rect, Vec2, pos2, vec2};
+use run::sorting::SharedSort;
 use sim::ActorId;
 use sim::roster::Roster;
 use std::f32::consts::{PI, TAU};
@@ -331,7 +332,7 @@ impl ActorLayout {
                 positions.push((grid.position_in_cell(actor, place, row, piece.len()), *number));
             }
         }
-        positions.sort_by_key(|(position, _)| position.actor);
+        positions.order_by(|(position, _)| position.actor);
         let (positions, column_index_per_actor) = positions.into_iter().unzip();
         Self {
             spots: positions,

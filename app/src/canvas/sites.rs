@@ -1,5 +1,6 @@
 //! Lays out a multi-site cluster: each site gets a labelled region of the canvas that contains its actors.
 
+use run::sorting::SharedSort;
 use std::sync::Arc;
 
 use eframe::egui::{CornerRadius, Rect, Shape, Stroke, StrokeKind, Vec2, pos2};
@@ -101,7 +102,7 @@ pub fn arrange_by_site(
         whole.regions.extend(label.map(|label| ActorGroupFrame { name: Arc::clone(label), rect }));
         from = to;
     }
-    whole.spots.sort_by_key(|position| position.actor);
+    whole.spots.order_by(|position| position.actor);
     // Use the same sizes everywhere, so that actors at small sites do not look more important.
     for client in [false, true] {
         let alike = |position: &&mut ActorPosition| position.actor.is_client() == client;

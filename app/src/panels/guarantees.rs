@@ -3,6 +3,7 @@
 use eframe::egui::{CollapsingHeader, Response, Ui};
 use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus};
 use run::guarantees::{self, GuaranteeDescription};
+use run::sorting::SharedSort;
 use run::{Playback, ViolationCause};
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Pothole};
@@ -159,7 +160,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         .filter(|(invariant, _)| invariant.mode == InvariantMode::Always && !is_claimed(invariant.name))
         .map(|(invariant, status)| GuaranteeRow::from_invariant(playback, invariant, status));
     let mut rows = dedup_by_title(claimed.chain(invariants));
-    rows.sort_by_key(|row| (row.applicability, row.violation.is_none()));
+    rows.order_by(|row| (row.applicability, row.violation.is_none()));
     rows
 }
 

@@ -5,6 +5,7 @@
 //! ([`lessons::staged_challenges`]), and never writes to that draft.
 
 use lessons::StepPhase;
+use run::sorting::SharedSort;
 use sim::ProgramSource;
 
 use super::State;
@@ -61,7 +62,7 @@ impl State {
         let mut backups: Vec<&SavedUserProgram> = (0..MAX_DRAFT_BACKUPS)
             .filter_map(|slot| self.saved.programs.get(&backup_key(&key, slot)))
             .collect();
-        backups.sort_by_key(|backup| std::cmp::Reverse(backup.edition));
+        backups.order_by(|backup| std::cmp::Reverse(backup.edition));
         backups.into_iter().map(|backup| backup.run.as_str()).collect()
     }
 

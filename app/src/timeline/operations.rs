@@ -3,6 +3,7 @@
 //! Successful operations that are too narrow for a box are merged into a band, so the unanswered ones stand out.
 
 use eframe::egui::{Align2, CornerRadius, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2, vec2};
+use run::sorting::SharedSort;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, OperationId, Time, TimelineData};
 
@@ -113,7 +114,7 @@ impl TimelinePainter<'_> {
         let mut named: Vec<_> =
             boxes.into_iter().rev().map(|(rect, operation)| (rank(operation), rect, operation)).collect();
         // Within the counterexample, label the earliest operation first, because the others follow from it.
-        named.sort_by_key(|(rank, _, operation)| (*rank, if *rank == 0 { operation.id.0 } else { 0 }));
+        named.order_by(|(rank, _, operation)| (*rank, if *rank == 0 { operation.id.0 } else { 0 }));
         for (rank, rect, operation) in named.into_iter().take(MAX_OPERATION_LABELS) {
             if few || rank < 2 || rect.width() > 60.0 {
                 self.paint_operation_label(

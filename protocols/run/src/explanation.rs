@@ -5,6 +5,7 @@
 //! The explanation keeps only the notable steps: facts, commands, an expected message that was lost, and the fault that
 //! caused the loss.
 
+use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
 use sim::kit::{join_as_prose_list, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
@@ -512,7 +513,7 @@ impl<'a> TraceExplainer<'a> {
                 .extend(self.explanation_step(fact.event, fact.sentence.to_string()).map(|step| (3, step)));
         }
         // Keep the most informative steps, then put them in chronological order.
-        moments.sort_by_key(|(rank, step)| (*rank, step.event));
+        moments.order_by(|(rank, step)| (*rank, step.event));
         // A restart is both a command and a fact, and the two read the same.
         let mut seen = SortedSet::new();
         moments.retain(|(_, step)| {
@@ -520,7 +521,7 @@ impl<'a> TraceExplainer<'a> {
         });
         moments.truncate(MAX_VIOLATION_EXPLANATION_STEPS.max(operations.len()));
         let mut steps: Vec<ExplanationStep> = moments.into_iter().map(|(_, step)| step).collect();
-        steps.sort_by_key(|step| step.event);
+        steps.order_by(|step| step.event);
         steps
     }
 }

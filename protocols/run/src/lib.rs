@@ -63,6 +63,8 @@ pub mod randomize;
 pub mod report;
 pub mod run;
 #[doc(hidden)]
+pub mod sorting;
+#[doc(hidden)]
 pub mod story;
 pub mod sweep;
 pub mod text_format;

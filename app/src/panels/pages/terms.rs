@@ -2,6 +2,7 @@
 
 use eframe::egui::Ui;
 use glossary::Term;
+use run::sorting::SharedSort;
 use sim::Lab;
 
 use crate::downloads;
@@ -62,7 +63,7 @@ fn glossary_rows(lab_id: &str, lab_terms: &[(&'static str, &'static str)]) -> Ve
     let own_rows = lab_terms.iter().map(|(name, definition)| GlossaryRow::new(name, definition, true));
     let mut rows: Vec<GlossaryRow> =
         own_rows.chain(shared.map(|term| GlossaryRow::from_term(term, lab_id))).collect();
-    rows.sort_by_cached_key(|row| row.name.to_lowercase());
+    rows.order_by(|row| row.name.to_lowercase());
     rows
 }
 

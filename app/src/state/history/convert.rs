@@ -1,5 +1,6 @@
 //! Converts an imported history to the data that the timeline draws.
 
+use run::sorting::SharedSort;
 use std::sync::Arc;
 
 use check::read::{HistoryContents, ImportedHistory};
@@ -45,7 +46,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
     let has_timestamps = imported.origins.len() > imported.made_up as usize
         && real.clone().all(|o| o.invoked_nanos().is_some());
     let mut unsorted = normalized_operations(imported, has_timestamps);
-    unsorted.sort_by_key(|entry| entry.invoked_at);
+    unsorted.order_by(|entry| entry.invoked_at);
     let flag = |mark: &check::read::NemesisEvent| {
         if has_timestamps { mark.time } else { Some(mark.position as i64 * UNTIMED_EVENT_SPACING_NS) }
     };
@@ -98,7 +99,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
         });
         timeline_data.end = timeline_data.end.max(since(time));
     }
-    timeline_data.marks.sort_by_key(|mark| mark.at);
+    timeline_data.marks.order_by(|mark| mark.at);
     let names = imported.lanes.iter().zip(0..).filter(|(_, lane)| Some(*lane) <= used);
     timeline_data.lanes = names
         .map(|(name, lane)| TimelineLane {

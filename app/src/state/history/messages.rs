@@ -1,5 +1,6 @@
 //! Converts the messages of an imported history to arrows on the timeline.
 
+use run::sorting::SharedSort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -50,7 +51,7 @@ pub(super) fn add_message_arrows(
         .iter()
         .filter_map(|message| between(message).map(|(from, to)| (message, from, to)))
         .collect();
-    sent.sort_by_key(|(message, ..)| message.sent);
+    sent.order_by(|(message, ..)| message.sent);
     let causes = infer_message_causes(&sent);
     let mut kinds: BTreeMap<&str, u16> = BTreeMap::new();
     for (index, ((message, from, to), sent_by)) in (1..).zip(sent.iter().zip(causes)) {

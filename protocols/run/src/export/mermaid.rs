@@ -7,6 +7,7 @@
 
 use super::{ExportError, ExportSelection, ExportSource, collapse_whitespace};
 use crate::causal_cone::CausalRelation;
+use crate::sorting::SharedSort;
 use sim::ids::EventId;
 use sim::time::Time;
 use sim::timeline_data::{MessageArrow, MessageOutcome, OperationOutcome};
@@ -50,7 +51,7 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
     if lines.is_empty() {
         return Err(ExportError::Nothing(part.from, part.to));
     }
-    lines.sort_by_key(|line| (line.at, line.same_time_sort_key));
+    lines.order_by(|line| (line.at, line.same_time_sort_key));
     let mut file =
         format!("%% {}, {} to {}\nsequenceDiagram\n", collapse_whitespace(source.title), part.from, part.to);
     for lane in lanes {

@@ -12,6 +12,7 @@ use super::{
     ShrinkStats, Shrinker,
 };
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::ordered::SortedMap;
 
 /// How far a search has got.
@@ -397,7 +398,7 @@ fn with_simulation_speedups(run: &Run) -> (Run, Vec<(&'static str, String)>) {
 /// Sorts failures so that the smallest run, as measured by `size`, comes first. Ties go to the earlier violation, and then to the
 /// run that the search planned first.
 fn sort_failures(failures: &mut [ViolatingRun], size: &dyn Fn(&Run) -> usize) {
-    failures.sort_by_key(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
+    failures.order_by(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
 }
 
 crate::deprecated::aliases!(failure_search::driver);

@@ -9,6 +9,7 @@ use super::reruns::Meter;
 use super::signs::score;
 use super::steps::{Beat, Narrator, Purpose, describe_rule};
 use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
+use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::time::{Span, Time};
@@ -100,7 +101,7 @@ async fn collect_clues<'a>(narrator: &Narrator<'a>, meter: &Meter) -> Vec<Clue<'
         rules.take(MAX_FACTS_COMPARED).map(|it| (it.event, it.actor, it.rule_id, describe_rule(it), None));
     let is_news = |event, text: &str| narrator.time_of(event) > Time::ZERO && !is_gauge(text);
     let mut all: Vec<_> = facts.chain(rules).filter(|it| is_news(it.0, &it.3)).collect();
-    all.sort_by_key(|it| std::cmp::Reverse(it.0));
+    all.order_by(|it| std::cmp::Reverse(it.0));
     let mut clues = Vec::new();
     for (event, actor, kind, text, fact) in all {
         clues.push(Clue {
@@ -146,7 +147,7 @@ pub(super) async fn add_links(
         // A short story takes weaker clues.
         let needed = MIN_SCORES.get(narrator.group(beats.clone()).len()).copied().unwrap_or(MIN_SCORE);
         // Of two clues with the same score, the earlier one is told.
-        clues.sort_by_key(|it| (std::cmp::Reverse(it.score), it.event, it.fact.is_none()));
+        clues.order_by(|it| (std::cmp::Reverse(it.score), it.event, it.fact.is_none()));
         let Some(best) = clues.iter().take_while(|it| it.score >= needed).find(|it| !it.is_told_in(beats))
         else {
             break;

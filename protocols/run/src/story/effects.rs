@@ -10,6 +10,7 @@ use super::terms::mentions;
 use crate::explanation::TraceExplainer;
 use crate::loss_cause::MessageLossCauseFinder;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::command::{Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{join_as_prose_list, pluralize};
@@ -220,7 +221,7 @@ fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, EventId)> {
                 .map(|pair| (lane.actor, pair[0].event, pair[1].event)),
         );
     }
-    all.sort_by_key(|(_, _, restart)| *restart);
+    all.order_by(|(_, _, restart)| *restart);
     all
 }
 

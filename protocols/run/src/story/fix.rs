@@ -5,6 +5,7 @@ use super::harm::Harm;
 use super::reruns::{Rerun, Reruns};
 use crate::blame;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::command::Command;
 use sim::lab::Pothole;
 use sim::parameter::{ParameterKind, ParameterValue};
@@ -71,7 +72,7 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
     let id = harm.guarantee().unwrap_or_default();
     let reset = |index: usize, pothole| Change { index, value: specs[index].default, pothole };
     let mut potholes = blame::injected_bugs_enabled_up_to(run, trace, harm.event);
-    potholes.sort_by_key(|pothole| !pothole.breaks.contains(&id));
+    potholes.order_by(|pothole| !pothole.breaks.contains(&id));
     let turn_off =
         |pothole: &'static Pothole| Some(reset(run.parameters.find(pothole.id).ok()?.0, Some(pothole)));
     let mut changes: Vec<Change> = potholes.into_iter().filter_map(turn_off).collect();
@@ -85,14 +86,14 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
     };
     let mut resets: Vec<Change> =
         changed_settings(run).into_iter().filter(is_relevant).map(|index| reset(index, None)).collect();
-    resets.sort_by_key(|change| match specs[change.index].kind {
+    resets.order_by(|change| match specs[change.index].kind {
         ParameterKind::Switch | ParameterKind::Choice(_) => 0,
         ParameterKind::Count { .. } => 1,
         ParameterKind::Span { .. } => 2,
     });
     // The lab may say which setting withdrew the guarantee.
     let reason = harm.promised.not_offered_reason().unwrap_or_default();
-    resets.sort_by_key(|change| {
+    resets.order_by(|change| {
         !reason.contains(&lab.names().format_setting_with_aliases(&assignment(run, change.index)))
     });
     if !harm.is_failure() {

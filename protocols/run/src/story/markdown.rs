@@ -3,6 +3,7 @@
 use super::Story;
 use crate::export::mermaid::escape_mermaid_text;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::ids::ActorId;
 use sim::ordered::SortedSet;
 use std::fmt::Write as _;
@@ -83,7 +84,7 @@ impl Story {
                 format!("    Note over {actor}: {number}. {}", escape_mermaid_text(&note)),
             ));
         }
-        events.sort_by_key(|(event, _)| *event);
+        events.order_by(|(event, _)| *event);
         lines.extend(events.into_iter().map(|(_, line)| line));
         lines.join("\n")
     }

@@ -11,6 +11,7 @@ use crate::explanation::{TraceExplainer, describe_outcome};
 use crate::guarantee_status::GuaranteeOfferStatus;
 use crate::history::find_operation;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{capitalized, join_as_prose_list, with_indefinite_article};
@@ -171,7 +172,7 @@ impl<'a> Narrator<'a> {
         let Failure { run, trace, harm, .. } = failure;
         let mut witnesses: Vec<_> =
             harm.witnesses.iter().filter_map(|id| find_operation(trace, *id)).collect();
-        witnesses.sort_by_key(|operation| last_event(operation));
+        witnesses.order_by(|operation| last_event(operation));
         witnesses.drain(..witnesses.len().saturating_sub(MAX_WITNESSES));
         let values = written_words(witnesses.iter().copied());
         let (topic, roster) = (Terms::default(), run.lab().cast(&run.parameters));
@@ -315,7 +316,7 @@ impl<'a> Narrator<'a> {
             .splice(..0, self.describe_byzantine_sender(firing).or(self.describe_odd_arrival(firing.event)));
         let mut facts: Vec<FactRecord<'_>> = self.failure.trace.facts.iter_for_event(firing.event).collect();
         let evidence = &self.failure.harm.evidence;
-        facts.sort_by_cached_key(|fact| {
+        facts.order_by(|fact| {
             let text = fact.sentence.to_string();
             std::cmp::Reverse((self.mentions_value(&text), overlap(&text, evidence)))
         });
@@ -561,7 +562,7 @@ impl<'a> Narrator<'a> {
 
     /// Puts the beats in order, and merges the closest neighbours until they fit into [`MAX_STEPS`] steps.
     pub fn group(&self, mut beats: Vec<Beat>) -> Vec<Vec<Beat>> {
-        beats.sort_by_key(|beat| (beat.event, beat.purpose));
+        beats.order_by(|beat| (beat.event, beat.purpose));
         let mut groups: Vec<Vec<Beat>> = beats.into_iter().map(|beat| vec![beat]).collect();
         let cost = |pair: &[Vec<Beat>]| {
             let (left, right) = (&pair[0][pair[0].len() - 1], &pair[1][0]);
@@ -674,7 +675,7 @@ impl<'a> Narrator<'a> {
             })
         };
         let mut messages: Vec<Message> = ids.into_iter().filter_map(message).collect();
-        messages.sort_by_key(|message| message.event);
+        messages.order_by(|message| message.event);
         messages
     }
 }

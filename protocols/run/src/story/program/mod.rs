@@ -9,6 +9,7 @@ use super::replay::Replay;
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
 use crate::explanation::TraceExplainer;
+use crate::sorting::SharedSort;
 use calls::{Call, holds, is_scalar, list_change, shorten, show};
 use serde_json::Value as Json;
 use sim::ids::{EventId, MessageId};
@@ -51,7 +52,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
         lines.dedup();
         told.push((suspect, lines.into_iter().map(|line| (line, shorten(source.line(line)))).collect()));
     }
-    told.sort_by_key(|(suspect, _)| suspect.event);
+    told.order_by(|(suspect, _)| suspect.event);
 
     let mut replay = Replay::new(run, meter);
     for (suspect, code) in told {
@@ -132,7 +133,7 @@ fn describe_call(opening: String, call: &Call, lines: &[u32], source: &Source<'_
             Some((order, format!("`{field}` {how}{place}")))
         })
         .collect();
-    changes.sort_by_key(|(order, _)| *order);
+    changes.order_by(|(order, _)| *order);
     let changes: Vec<String> = changes.into_iter().take(MAX_CHANGES_PER_CALL).map(|(_, text)| text).collect();
     sentences.extend((!changes.is_empty()).then(|| format!("its {}", changes.join("; "))));
     sentences
@@ -152,7 +153,7 @@ async fn add_lost_copies(
         let mut lost: Vec<_> = arrows
             .filter(|(_, it)| it.end.is_lost() && it.from.is_node() && it.end_event < harm.event)
             .collect();
-        lost.sort_by_key(|(_, arrow)| arrow.end_event);
+        lost.order_by(|(_, arrow)| arrow.end_event);
         let mut replay = Replay::new(run, meter);
         for (id, arrow) in lost.into_iter().take(MAX_LOST_MESSAGES_READ) {
             let Some(message) = replay.message(trace, id).await else { continue };

@@ -8,6 +8,7 @@ use super::super::steps::Narrator;
 use super::calls::{Call, State, holders, holds, is_scalar, list_change, show, states_at};
 use super::source::{Cursor, Source};
 use crate::causal_cone::compute_causal_past;
+use crate::sorting::SharedSort;
 use serde_json::Value as Json;
 use sim::ids::EventId;
 use sim::kit::join_as_prose_list;
@@ -69,7 +70,7 @@ pub(super) fn rank(
     inquiry.find_false_progress();
     let mut suspects: Vec<Suspect> =
         inquiry.suspects.into_iter().map(|(_, it)| it).filter(|it| it.score >= MIN_SCORE).collect();
-    suspects.sort_by_key(|it| (std::cmp::Reverse(it.score), it.event));
+    suspects.order_by(|it| (std::cmp::Reverse(it.score), it.event));
     suspects
 }
 
