@@ -53,15 +53,20 @@ pub fn show_run_summary_panel(
     if !sentence.is_empty() && sentence != summary.headline() {
         ui.label(theme::heading_text(sentence));
     }
+    // The steps often fill the column, so what to do next comes before them.
+    if !summary.writes {
+        if Button::primary("Try it yourself").full_width().show(ui).clicked() {
+            actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
+        }
+        summary.story().inspect(|builder| story::show_fix_button(ui, state, builder, actions));
+        ui.add_space(spacing::STANDARD_GAP);
+    }
     show_steps_to_failure(ui, state, summary, actions);
-    summary.story().inspect(|builder| story::show_conclusions(ui, builder));
-    if summary.writes {
-        return;
+    let Some(builder) = summary.story() else { return };
+    story::show_conclusions(ui, builder);
+    if !summary.writes {
+        story::show_copy_button(ui, builder, actions);
     }
-    if Button::primary("Try it yourself").full_width().show(ui).clicked() {
-        actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
-    }
-    summary.story().inspect(|builder| story::show_buttons(ui, state, builder, actions));
 }
 
 /// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that

@@ -52,8 +52,13 @@ pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-/// Shows the buttons that run the fix and export the story.
-pub(super) fn show_buttons(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+/// Offers to run the fix beside the failing run.
+pub(super) fn show_fix_button(
+    ui: &mut Ui,
+    state: &State,
+    builder: &StoryBuilder,
+    actions: &mut Vec<UiAction>,
+) {
     let (story, run) = (builder.story(), builder.run());
     // A pothole that a command turns on cannot be turned off by a setting.
     let changes_run = |set: &str| {
@@ -67,7 +72,11 @@ pub(super) fn show_buttons(ui: &mut Ui, state: &State, builder: &StoryBuilder, a
             .push(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set.clone()))));
         actions.push(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
     }
+}
+
+/// Offers to copy the finished story.
+pub(super) fn show_copy_button(ui: &mut Ui, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
     if builder.is_done() && Button::secondary("Copy as Markdown").full_width().show(ui).clicked() {
-        actions.push(UiAction::Copy(story.to_markdown(run)));
+        actions.push(UiAction::Copy(builder.story().to_markdown(builder.run())));
     }
 }

@@ -252,7 +252,8 @@ fn show_story(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.label(theme::body_text(&builder.story().headline));
     story::show_steps(ui, state, builder, actions);
     story::show_conclusions(ui, builder);
-    story::show_buttons(ui, state, builder, actions);
+    story::show_fix_button(ui, state, builder, actions);
+    story::show_copy_button(ui, builder, actions);
 }
 
 /// Shows the counterexample's operations as boxes, in invocation order. If each operation completed before the next began, lines

@@ -107,20 +107,21 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
     let link = link.as_str().unwrap_or_default();
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
         let friend = env.open_app(screen, link)?;
-        friend.find_element("Client c1's “write tea” was acknowledged and then lost")?;
+        friend.find_element("Client c1's “write tea” was acknowledged and then lost.")?;
         if screen.has_touch_screen {
             friend.click_on("Story")?;
         }
         let crash = "document.querySelector('#mirror [aria-label*=\"n1 crashes\"][role=button]')?.ariaLabel";
         let chapter = friend.wait_until(crash, UI_RESPONSE_TIMEOUT, "the step that decided")?;
         env.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
+        // A phone shows only the first steps.
+        let scroll =
+            |dy| if screen.has_touch_screen { friend.scroll_wheel((195.0, 700.0), dy, 0) } else { Ok(()) };
+        scroll(300.0)?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
         // The step may also cover the restart and the partition that follow the crash.
         friend.wait_until_app_state_satisfies("s.moment.time_ns >= 2.3e9 && s.moment.time_ns <= 2.6e9")?;
-        if screen.has_touch_screen {
-            // On a phone the button is off screen.
-            continue;
-        }
+        scroll(-600.0)?;
         friend.click_on("Try it yourself")?;
         friend.wait_until_app_state_satisfies(
             "s.moment.time_ns < 2.3e9 && s.actors.find((a) => a.id === 'n1').status === 'up'",
