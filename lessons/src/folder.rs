@@ -6,6 +6,7 @@
 use crate::file::{Lesson, LessonFileError, MAX_LESSON_FILE_BYTES};
 use crate::header::display_file_name;
 use crate::markdown::{BULLET_CHARS, without_comments};
+use run::sorting::SharedSort;
 use serde::{Deserialize, Serialize};
 
 /// The name of the file that gives a course its title and order.
@@ -132,7 +133,7 @@ impl LessonFolder {
                 });
                 let mut files: Vec<LessonFile> =
                     lessons.map(|(name, text)| LessonFile::new(name, text)).collect();
-                files.sort_by_cached_key(|file| {
+                files.order_by(|file| {
                     let number = file.parse().map_or(u32::MAX, |lesson| lesson.number);
                     (number, file.name.clone())
                 });

@@ -40,6 +40,7 @@ pub use handle::LessonHandle;
 pub use session::{LessonSession, StepPhase, StepPhaseChange};
 pub use suggestions::{closest_match, unknown_word_message};
 
+use run::sorting::SharedSort;
 use std::sync::{LazyLock, OnceLock};
 
 /// An entry of [`BUILT_IN_LESSON_TEXTS`]. The web app downloads the text, so there it is empty.
@@ -216,7 +217,7 @@ pub fn all() -> &'static [Lesson] {
 /// The lessons on a learning path, in order.
 pub fn lessons_on_learning_path(path: &str) -> Vec<&'static Lesson> {
     let mut lessons: Vec<&Lesson> = all().iter().filter(|lesson| lesson.path == path).collect();
-    lessons.sort_by_key(|lesson| lesson.number);
+    lessons.order_by(|lesson| lesson.number);
     lessons
 }
 

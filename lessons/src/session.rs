@@ -10,6 +10,7 @@ use crate::handle::LessonHandle;
 use crate::header::LabRunSpec;
 use crate::prose::{Paragraph, RenderedProseSpan};
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::sorting::SharedSort;
 use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
 use sim::{EventId, ProgramSource, RunPosition, Span, Time};
@@ -212,7 +213,7 @@ impl LessonSession {
     pub fn ui_elements_revealed_so_far(&self) -> Vec<&str> {
         let steps = &self.lesson.steps[..=self.step_index];
         let mut panels: Vec<&str> = steps.iter().flat_map(|s| s.show.iter().map(String::as_str)).collect();
-        panels.sort_unstable();
+        panels.order_with(Ord::cmp);
         panels.dedup();
         panels
     }

@@ -5,6 +5,7 @@
 //! travels only as far as the dashed line. With more than a dozen in flight, messages become dots, and those that one sender
 //! sent at the same instant are grouped into a fan.
 
+use run::sorting::SharedSort;
 use sim::ordered::{SortedMap, SortedSet};
 use std::fmt;
 
@@ -427,7 +428,7 @@ impl NetworkGeometryInputs<'_> {
                 }
             }
         }
-        links.sort_by_key(|link| link.selected);
+        links.order_by(|link| link.selected);
         links
     }
 

@@ -6,6 +6,7 @@
 //! it is omitted and appears only in the tooltip. A message pill travels from ring to ring, shifts slightly to avoid
 //! obstacles, and becomes a dot while its label does not fit.
 
+use run::sorting::SharedSort;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -155,7 +156,7 @@ impl PlacedCanvasTexts {
             writer.place_message_pills(|message| !chosen(message), false);
         }
         writer.place_broadcast_labels();
-        writer.placed_texts.pills.sort_by_key(|pill| pill.courier);
+        writer.placed_texts.pills.order_by(|pill| pill.courier);
         writer.placed_texts
     }
 }

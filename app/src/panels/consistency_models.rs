@@ -11,6 +11,7 @@ use eframe::egui::{
     Align, Color32, CornerRadius, Layout, Painter, Pos2, Rect, RichText, Role, Sense, Shape, Stroke,
     StrokeKind, TextStyle, TextWrapMode, Ui, WidgetInfo, WidgetText, pos2, vec2,
 };
+use run::sorting::SharedSort;
 use sim::names::DisplayNames;
 use sim::{OperationId, Time};
 
@@ -199,7 +200,7 @@ fn min_horizontal_spacing_in_row(layout: &ModelHierarchyDiagram, y: u32) -> f32 
         layout.models.iter().filter(|placed| placed.y == y).map(|placed| placed.x).collect();
     let bends = layout.lines.iter().flat_map(|line| line.through.iter());
     places.extend(bends.filter(|(_, at)| *at == y).map(|(x, _)| *x));
-    places.sort_unstable();
+    places.order_with(Ord::cmp);
     places.dedup();
     let nearest = places.windows(2).map(|pair| pair[1] - pair[0]).min();
     nearest.unwrap_or(1_000) as f32 / 1e3

@@ -11,6 +11,7 @@ mod matcher;
 mod phrases;
 mod words;
 
+use run::sorting::SharedSort;
 use std::sync::OnceLock;
 
 use sim::Lab;
@@ -137,7 +138,7 @@ pub fn matching_labs(query: &str) -> Vec<&'static dyn Lab> {
         });
     let mut scored: Vec<_> =
         matcher.score_documents(query).into_iter().zip(catalog::labs().iter().copied()).collect();
-    scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+    scored.order_with(|(a, _), (b, _)| b.total_cmp(a));
     let min_score = scored.first().map_or(0.0, |(best, _)| best * MIN_FRACTION_OF_BEST_SCORE);
     scored.into_iter().filter(|(score, _)| *score > min_score).map(|(_, lab)| lab).collect()
 }

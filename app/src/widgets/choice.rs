@@ -4,6 +4,7 @@ use eframe::egui::{
     CornerRadius, CursorIcon, Rect, Response, Role, Sense, Stroke, StrokeKind, Ui, Vec2, WidgetInfo, pos2,
     vec2,
 };
+use run::sorting::SharedSort;
 
 use super::{
     label_font, layout_single_line, layout_wrapped, paint_focus_ring, paint_text_centred,
@@ -89,7 +90,7 @@ fn row_with_check_mark(
 /// The width to which the widest tabs must shrink so that all tabs fit into `available_width`. Infinite if they already fit.
 pub(crate) fn max_tab_width_to_fit(widths: &[f32], mut available_width: f32) -> f32 {
     let mut sorted = widths.to_vec();
-    sorted.sort_by(f32::total_cmp);
+    sorted.order_with(f32::total_cmp);
     for (index, width) in sorted.iter().enumerate() {
         let share = available_width / (sorted.len() - index) as f32;
         if *width > share {

@@ -6,6 +6,7 @@
 
 use super::Assignment;
 use run::Run;
+use run::sorting::SharedSort;
 use serde::{Deserialize, Serialize};
 use sim::kit::pluralize;
 use sim::ordered::SortedSet;
@@ -89,7 +90,7 @@ impl SubmissionFingerprint {
             checked.student_command_indices.iter().filter_map(|at| checked.normalized_run.commands.get(*at));
         let mut commands: Vec<CommandFingerprint> =
             own.take(MAX_COMPARED_COMMANDS).map(CommandFingerprint::from_command).collect();
-        commands.sort_by_key(|command| command.issued_at);
+        commands.order_by(|command| command.issued_at);
         let program =
             |run: &Run| run.parameters.code().map(|code| hashed_ngrams(code.text())).unwrap_or_default();
         let mut own_program = program(submitted);
@@ -98,7 +99,7 @@ impl SubmissionFingerprint {
             own_program.retain(|piece| !given.contains(piece));
         }
         // The order of simultaneous commands must not affect the comparison.
-        checked.normalized_run.commands.sort_by_cached_key(|timed| (timed.at, timed.to_string()));
+        checked.normalized_run.commands.order_by(|timed| (timed.at, timed.to_string()));
         Self {
             canonical_run_text: checked.normalized_run.to_text(None, None),
             commands,

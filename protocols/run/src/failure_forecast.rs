@@ -14,6 +14,7 @@
 use crate::failure_search::{ExecutionUntilViolation, SearchGoal};
 use crate::playback::Playback;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::chaos::ChaosLevel;
 use sim::command::{Command, TimedCommand};
 use sim::ids::EventId;
@@ -226,7 +227,7 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     events.extend(trace.story.marks.iter().map(|mark| mark.event).filter(|event| *event < violation_event));
     let answers = trace.history.iter().filter(|(_, step)| matches!(step, HistoryStep::Completed(_)));
     events.extend(answers.map(|(event, _)| *event).filter(|event| *event < violation_event));
-    events.sort_unstable();
+    events.order_with(Ord::cmp);
     events.dedup();
     let all = events.len();
     // Always keep the last event, and as many others as the limit allows.

@@ -8,12 +8,20 @@ use std::cmp::Ordering;
 pub trait SharedSort<T> {
     /// Sorts like `sort_by_cached_key`.
     fn order_by<K: Ord>(&mut self, key: impl FnMut(&T) -> K);
+    /// Sorts like `sort_by`.
+    fn order_with(&mut self, compare: impl Fn(&T, &T) -> Ordering);
 }
 
 impl<T> SharedSort<T> for [T] {
     fn order_by<K: Ord>(&mut self, key: impl FnMut(&T) -> K) {
         let keys: Vec<K> = self.iter().map(key).collect();
         for (one, other) in sorting_swaps(keys.len(), &|one, other| keys[one].cmp(&keys[other])) {
+            self.swap(one, other);
+        }
+    }
+
+    fn order_with(&mut self, compare: impl Fn(&T, &T) -> Ordering) {
+        for (one, other) in sorting_swaps(self.len(), &|one, other| compare(&self[one], &self[other])) {
             self.swap(one, other);
         }
     }
@@ -47,10 +55,11 @@ mod tests {
         // Every list of six keys from 0 to 3, so there are ties and cycles of every length.
         for code in 0..4_u32.pow(6) {
             let mut ours: Vec<(u32, u32)> = (0..6).map(|index| (code >> (2 * index) & 3, index)).collect();
-            let mut standard = ours.clone();
+            let (mut compared, mut standard) = (ours.clone(), ours.clone());
+            compared.order_with(|one, other| one.0.cmp(&other.0));
             ours.order_by(|(key, _)| *key);
             standard.sort_by_key(|(key, _)| *key);
-            assert_eq!(ours, standard);
+            assert_eq!([&ours, &compared], [&standard; 2]);
         }
     }
 }

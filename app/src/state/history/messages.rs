@@ -96,7 +96,7 @@ fn infer_message_causes(sent: &[(&NetworkMessage, ActorId, ActorId)]) -> Vec<Eve
         .filter(|(_, (message, ..))| message.lost.is_none())
         .filter_map(|(index, (message, _, to))| Some((message.ended?, index, *to)))
         .collect();
-    arrivals.sort_unstable();
+    arrivals.order_with(Ord::cmp);
     let mut arrivals = arrivals.into_iter().peekable();
     let mut last: BTreeMap<ActorId, u64> = BTreeMap::new();
     let cause = |(message, from, _): &(&NetworkMessage, ActorId, ActorId)| {

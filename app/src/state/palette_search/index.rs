@@ -1,5 +1,6 @@
 //! Ranks the entries for a query.
 
+use run::sorting::SharedSort;
 use std::panic::AssertUnwindSafe;
 use std::sync::OnceLock;
 
@@ -105,7 +106,7 @@ pub(super) fn build_matcher(entries: &[SearchEntry], open_lab: &'static dyn Lab)
 }
 
 fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
-    results.sort_by(|(a_score, a), (b_score, b)| b_score.total_cmp(a_score).then(a.kind.cmp(&b.kind)));
+    results.order_with(|(a_score, a), (b_score, b)| b_score.total_cmp(a_score).then(a.kind.cmp(&b.kind)));
 }
 
 /// Adjusts the text-match `score` of `entry` for ranking: weights it by the entry's kind, and rewards a query that equals the

@@ -1,6 +1,7 @@
 //! The states that earlier runs reached first, from which the search continues.
 
 use super::origin::BranchPoint;
+use crate::sorting::SharedSort;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
@@ -109,7 +110,7 @@ impl ExplorationCorpus {
         }
         if self.entries.len() > MAX_CORPUS_ENTRIES {
             let mut entries = std::mem::take(&mut self.entries);
-            entries.sort_by_cached_key(|entry| std::cmp::Reverse(self.rarity_score(entry)));
+            entries.order_by(|entry| std::cmp::Reverse(self.rarity_score(entry)));
             entries.truncate(MAX_CORPUS_ENTRIES * 3 / 4);
             self.entries = entries;
         }

@@ -14,6 +14,7 @@ pub mod distribution;
 pub mod provenance;
 
 use crate::run::{DEFAULT_MAX_EVENTS, MAX_RUN_LENGTH, Run, SEED_UPPER_BOUND};
+use crate::sorting::SharedSort;
 use crate::text_format::{self, ParseRunErrorKind};
 use distribution::EmpiricalDistribution;
 use sim::command::TimedCommand;
@@ -645,7 +646,7 @@ impl FigureComputation {
                         ))
                     };
                     let mut points: Vec<_> = swept_values.iter().enumerate().filter_map(point).collect();
-                    points.sort_by(|a, b| a.0.total_cmp(&b.0));
+                    points.order_with(|a, b| a.0.total_cmp(&b.0));
                     SimulatedCurve { name: name.clone(), points, spread: None }
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
@@ -684,7 +685,7 @@ impl FigureComputation {
             }
         }
         for curve in &mut curves {
-            curve.points.sort_by(|a, b| a.0.total_cmp(&b.0));
+            curve.points.order_with(|a, b| a.0.total_cmp(&b.0));
         }
         curves
     }

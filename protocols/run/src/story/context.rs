@@ -256,7 +256,7 @@ fn add_surges<'a>(
         .filter(|(_, count, usual, _)| *count >= MIN_COUNT.max(usual * MIN_FACTOR))
         .collect();
     // What the nodes do explains more than the errors that the clients get.
-    surges.sort_unstable();
+    surges.order_with(Ord::cmp);
     let misfire = beats.iter().filter(|beat| beat.purpose == Purpose::Misfire).map(|beat| beat.event).min();
     let start = misfire.or(beats.iter().map(|beat| beat.event).min()).unwrap_or(EventId(0));
     let mut kinds = Vec::new();

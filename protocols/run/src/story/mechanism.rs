@@ -13,6 +13,7 @@ use super::terms::{Terms, mentions};
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
+use crate::sorting::SharedSort;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::EventId;
 use sim::ordered::SortedSet;
@@ -202,7 +203,7 @@ pub(super) async fn find(
         (firings.iter().filter(is_same).count(), fixed.iter().filter(is_same).count())
     });
     let mut buggy_rules: Vec<&'static str> = buggy.iter().map(|it| it.rule_id).collect();
-    buggy_rules.sort_unstable();
+    buggy_rules.order_with(Ord::cmp);
     buggy_rules.dedup();
     Misfire {
         firing: firing.cloned(),

@@ -657,7 +657,7 @@ impl<'a> Narrator<'a> {
         let mut ids: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();
         ids.extend(beats.iter().filter_map(|beat| delivered(beat.event)));
         ids.extend(self.witnesses.iter().filter_map(|operation| request_of(operation)));
-        ids.sort_unstable();
+        ids.order_with(Ord::cmp);
         ids.dedup();
         let explainer = TraceExplainer::new(trace);
         let message = |id: MessageId| {

@@ -48,7 +48,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
         }
         quoted.extend(&lines);
         lines.extend(lines.iter().filter_map(|line| source.function_of(*line)).collect::<Vec<_>>());
-        lines.sort_unstable();
+        lines.order_with(Ord::cmp);
         lines.dedup();
         told.push((suspect, lines.into_iter().map(|line| (line, shorten(source.line(line)))).collect()));
     }
@@ -126,7 +126,7 @@ fn describe_call(opening: String, call: &Call, lines: &[u32], source: &Source<'_
             let writers = || lines.iter().filter(|line| writes_field(source.line(**line), field));
             let certain = writers().rfind(|line| !source.line(**line).starts_with("if "));
             let mut numbers: Vec<&u32> = certain.map_or_else(|| writers().collect(), |line| vec![line]);
-            numbers.sort_unstable();
+            numbers.order_with(Ord::cmp);
             numbers.dedup();
             let numbers = numbers.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ");
             let place = if numbers.is_empty() { String::new() } else { format!(" (line {numbers})") };
