@@ -111,17 +111,17 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
         if screen.has_touch_screen {
             friend.click_on("Story")?;
         }
-        let crash = "document.querySelector('#mirror [aria-label*=\"n1 crashes\"][role=button]')?.ariaLabel";
-        let chapter = friend.wait_until(crash, UI_RESPONSE_TIMEOUT, "the step that decided")?;
+        // A phone shows only the first steps. The crash's step may also cover the restart and the partition that follow it.
+        let (words, from, to) =
+            if screen.has_touch_screen { ("n2 is partitioned", 1.0, 1.1) } else { ("n1 crashes", 2.3, 2.6) };
+        let step =
+            format!("document.querySelector('#mirror [aria-label*=\"{words}\"][role=button]')?.ariaLabel");
+        let chapter = friend.wait_until(&step, UI_RESPONSE_TIMEOUT, "a step of the story")?;
         env.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
-        // A phone shows only the first steps.
-        let scroll =
-            |dy| if screen.has_touch_screen { friend.scroll_wheel((195.0, 700.0), dy, 0) } else { Ok(()) };
-        scroll(300.0)?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
-        // The step may also cover the restart and the partition that follow the crash.
-        friend.wait_until_app_state_satisfies("s.moment.time_ns >= 2.3e9 && s.moment.time_ns <= 2.6e9")?;
-        scroll(-600.0)?;
+        friend.wait_until_app_state_satisfies(&format!(
+            "s.moment.time_ns >= {from}e9 && s.moment.time_ns <= {to}e9"
+        ))?;
         friend.click_on("Try it yourself")?;
         friend.wait_until_app_state_satisfies(
             "s.moment.time_ns < 2.3e9 && s.actors.find((a) => a.id === 'n1').status === 'up'",
