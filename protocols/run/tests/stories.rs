@@ -211,6 +211,18 @@ fn nothing_is_claimed_once_the_budget_has_run_out() {
 }
 
 #[test]
+fn faults_that_could_not_be_narrowed_down_are_not_listed() {
+    let mut run = gallery("two-leaders");
+    let noise = sim::command::parse_command("link n1-n2 delay 0ms for 1ms").unwrap();
+    let at = sim::RunPosition::end_of(Time::millis(2_000));
+    run.commands.splice(..0, vec![sim::TimedCommand::new(at, noise); 60]);
+    let mut builder = StoryBuilder::with_budget(&run, harm_of(&run).unwrap(), RuleCard::default(), 600);
+    while !builder.advance(u64::MAX) {}
+    let story = builder.story();
+    assert!(story.steps.is_empty() && story.unknown[0].starts_with("The steps are unknown"), "{story:#?}");
+}
+
+#[test]
 fn a_program_is_explained_by_its_own_lines() {
     let buggy = "if r.type == \"read\" { respond(r, this.execute(r)); } else { this.submit(r); }";
     let source = read("protocols/yours/tests/bugs/raft.rhai").replace("this.submit(r);", buggy);

@@ -25,6 +25,8 @@ use std::sync::Arc;
 
 /// A run with more faults than this is told through a smaller rerun.
 const MAX_FAULTS_TOLD: usize = 12;
+/// If the budget runs out with more faults left than this, a list of them would explain nothing.
+const MAX_UNSETTLED_FAULTS: usize = 48;
 /// The conditions name at most this many faults, and as many requests. Longer lists are only counted.
 const MAX_COMMANDS_LISTED: usize = 6;
 /// How long reruns go on after the harm. Reruns of a run with few events can afford to look further.
@@ -167,6 +169,16 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     .await;
 
     let total_faults = original.fault_count();
+    let faults_left = minimal.run.commands.iter().filter(|it| !is_request(&it.command)).count();
+    if !minimal.is_proved && faults_left > MAX_UNSETTLED_FAULTS {
+        conclude(&mut story, &original, &[], (&Misfire::default(), remedy.as_ref()), &card);
+        story.unknown.push(format!(
+            "The steps are unknown, because the budget ran out before the reruns could narrow down the run's {}. Try a \
+             shorter run or fewer faults.",
+            pluralize(total_faults as u64, "fault")
+        ));
+        return story;
+    }
     let mut failure = original;
     if (run.chaos != ChaosLevel::None || total_faults > MAX_FAULTS_TOLD) && minimal.harm.at != harm.at {
         let smaller = Reruns { until: minimal.until, ..reruns.clone() };

@@ -39,6 +39,7 @@ pub(crate) use reruns::Task;
 
 use crate::run::Run;
 use serde::Serialize;
+use sim::chaos::ChaosLevel;
 use sim::ids::{ActorId, EventId};
 use sim::rules::RuleCard;
 use sim::time::{RunPosition, Time};
@@ -218,7 +219,12 @@ impl StoryBuilder {
     /// Prepares to investigate `harm`, which happened in `run`. `card` is the lab's rule card.
     pub fn new(run: &Run, harm: Harm, card: RuleCard) -> Self {
         // An anomaly that the settings allow is routine in some labs, and must not hold up their verdicts.
-        let budget = if harm.is_failure() { DEFAULT_BUDGET } else { DEFAULT_BUDGET / 8 };
+        let budget = match (harm.is_failure(), harm.witnesses.is_empty() && run.chaos != ChaosLevel::None) {
+            (true, _) => DEFAULT_BUDGET,
+            (false, false) => DEFAULT_BUDGET / 8,
+            // Among random faults, one that is too tangled for a short proof rarely repays more reruns.
+            (false, true) => DEFAULT_BUDGET / 40,
+        };
         Self::with_budget(run, harm, card, budget)
     }
 
