@@ -1,6 +1,7 @@
 //! Picks the few events that connect a story's faults with its harm, such as the election that follows a crash.
 
 use super::MAX_STEPS;
+use super::cues;
 use super::effects::{Counterfactuals, MAX_FACTS_COMPARED, is_abort};
 use super::fix::Remedy;
 use super::investigation::Failure;
@@ -12,6 +13,7 @@ use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
 use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
+use sim::rules::Cue;
 use sim::time::{Span, Time};
 use sim::trace::{FactRecord, Trace};
 
@@ -38,6 +40,8 @@ pub(super) struct Clue<'a> {
     pub score: i32,
     /// Whether it is worth telling even after another clue of its kind.
     pub is_distinct: bool,
+    /// Whether it is so routine that only a cue can get it told.
+    pub is_routine: bool,
 }
 
 impl Clue<'_> {
@@ -46,7 +50,7 @@ impl Clue<'_> {
         self.fact.as_ref().is_some_and(|it| it.matters)
     }
 
-    fn to_beat(&self, narrator: &Narrator<'_>) -> Beat {
+    pub fn to_beat(&self, narrator: &Narrator<'_>) -> Beat {
         let sentence = self.fact.as_ref().map_or_else(|| self.text.clone(), |it| narrator.describe_fact(it));
         // The first thing that an event reports is often the reason for the rest.
         let reason = narrator
@@ -84,26 +88,38 @@ fn describe_lie(narrator: &Narrator<'_>, event: EventId) -> Option<String> {
     differs.then(|| format!("{}, but it tells {} otherwise. {}", theirs.1, arrow.to, ours.1))
 }
 
-/// The facts and the nodes' rules before the harm, newest first.
-async fn collect_clues<'a>(narrator: &Narrator<'a>, meter: &Meter) -> Vec<Clue<'a>> {
+/// The facts and rules before the harm, newest first. A routine one is included only if `is_cued` accepts its text.
+async fn collect_clues<'a>(
+    narrator: &Narrator<'a>,
+    meter: &Meter,
+    is_cued: impl Fn(&str) -> bool,
+) -> Vec<Clue<'a>> {
     let Failure { trace, harm, .. } = narrator.failure;
     let operations = &trace.story.operations;
     let outcomes: SortedSet<EventId> = operations.iter().filter_map(|it| it.completed_by).collect();
     let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(EventId(harm.event.0 + 1)));
     // The faults have their own beats, and other clients' requests are noise.
-    let facts = facts.rev().take(MAX_FACTS_COMPARED).filter(|fact| {
+    let is_noise = |fact: &FactRecord<'_>| {
         let is_request = fact.actor.is_client() && (fact.name == "asked" || outcomes.contains(&fact.event));
-        !is_request && !matches!(fact.name, "crashed" | "started" | "wiped") && !is_abort(fact)
-    });
+        is_request || matches!(fact.name, "crashed" | "started" | "wiped") || is_abort(fact)
+    };
+    let facts = facts.rev().take(MAX_FACTS_COMPARED);
     let facts = facts.map(|it| (it.event, it.actor, it.name, it.sentence.to_string(), Some(it)));
-    let rules = narrator.firings.iter().rev().filter(|it| it.event <= harm.event && it.actor.is_node());
-    let rules =
-        rules.take(MAX_FACTS_COMPARED).map(|it| (it.event, it.actor, it.rule_id, describe_rule(it), None));
-    let is_news = |event, text: &str| narrator.time_of(event) > Time::ZERO && !is_gauge(text);
-    let mut all: Vec<_> = facts.chain(rules).filter(|it| is_news(it.0, &it.3)).collect();
+    let rules = |by_node: bool| {
+        let all = narrator.firings.iter().rev().filter(|it| it.event <= harm.event);
+        let all = all.filter(move |it| it.actor.is_node() == by_node).take(MAX_FACTS_COMPARED);
+        all.map(|it| (it.event, it.actor, it.rule_id, describe_rule(it), None))
+    };
+    let mut all: Vec<_> = facts.chain([true, false].into_iter().flat_map(rules)).collect();
     all.order_by(|it| std::cmp::Reverse(it.0));
     let mut clues = Vec::new();
     for (event, actor, kind, text, fact) in all {
+        let is_routine = fact.as_ref().map_or(actor.is_client(), is_noise)
+            || narrator.time_of(event) == Time::ZERO
+            || is_gauge(&text);
+        if is_routine && !is_cued(&text) {
+            continue;
+        }
         clues.push(Clue {
             event,
             actor,
@@ -113,6 +129,7 @@ async fn collect_clues<'a>(narrator: &Narrator<'a>, meter: &Meter) -> Vec<Clue<'
             text,
             score: 0,
             is_distinct: false,
+            is_routine,
         });
         meter.charge_for_reading(CLUE_COST).await;
     }
@@ -125,9 +142,11 @@ pub(super) async fn add_links(
     meter: &Meter,
     (misfire, remedy): (&Misfire, Option<&Remedy>),
     counterfactuals: &Counterfactuals,
+    cues: &[Cue],
     beats: &mut Vec<Beat>,
 ) {
-    let mut clues = collect_clues(narrator, meter).await;
+    let cues = cues::Cues::new(narrator, (misfire, remedy), cues);
+    let mut clues = collect_clues(narrator, meter, |text| cues.any_matches(text)).await;
     let failure = narrator.failure;
     let internal = remedy.and_then(|remedy| failure.first_internal_violation(remedy));
     let own = Some((&failure.harm.evidence, failure.harm.event)).filter(|_| !failure.has_proof());
@@ -137,12 +156,14 @@ pub(super) async fn add_links(
         add_claimed_events(narrator, &clues, claims, until, beats);
     }
     let surges = remedy.map_or_else(Vec::new, |remedy| add_surges(narrator, remedy, &clues, beats));
-    clues.retain(|clue| !surges.contains(&clue.kind));
     beats.extend(stall_beat(narrator, beats));
     beats.extend(remedy.filter(|_| failure.harm.is_gradual()).and_then(|remedy| peak_beat(narrator, remedy)));
     score(narrator, (misfire, remedy), counterfactuals, beats, &mut clues);
 
-    let room = MAX_STEPS.saturating_sub(narrator.group(beats.clone()).len()).max(MIN_LINKS);
+    let cued = cues.add_events(&clues, beats);
+    clues.retain(|clue| !clue.is_routine && !surges.contains(&clue.kind));
+
+    let room = MAX_STEPS.saturating_sub(narrator.group(beats.clone()).len()).max(MIN_LINKS - cued.min(2));
     for _ in 0..room.saturating_sub(surges.len()) {
         // A short story takes weaker clues.
         let needed = MIN_SCORES.get(narrator.group(beats.clone()).len()).copied().unwrap_or(MIN_SCORE);
@@ -179,7 +200,10 @@ fn add_claimed_events(
     }
     let candidates = || {
         clues.iter().filter(|it| {
-            it.event <= until && !it.terms.strays_from(&whole) && !it.terms.strays_from(&narrator.topic)
+            it.event <= until
+                && !it.is_routine
+                && !it.terms.strays_from(&whole)
+                && !it.terms.strays_from(&narrator.topic)
         })
     };
     let subject_of =
@@ -261,7 +285,9 @@ fn add_surges<'a>(
     let start = misfire.or(beats.iter().map(|beat| beat.event).min()).unwrap_or(EventId(0));
     let mut kinds = Vec::new();
     for (is_node, count, usual, name) in surges.into_iter().rev().take(MAX_SURGES) {
-        let is_it = |it: &&Clue<'_>| it.fact.is_some() && (it.kind, it.actor.is_node()) == (name, is_node);
+        let is_it = |it: &&Clue<'_>| {
+            it.fact.is_some() && !it.is_routine && (it.kind, it.actor.is_node()) == (name, is_node)
+        };
         let Some(first) = clues.iter().filter(is_it).rfind(|it| it.event > start) else { continue };
         let mut beat = first.to_beat(narrator);
         beat.sentences.push(format!(

@@ -156,10 +156,17 @@ fn add_lost_messages(
     let arrows = range.clone().map(|index| MessageId(index as u64)).zip(story.arrows.range(range));
     let lost = arrows
         .filter(|(_, arrow)| arrow.end.is_lost() && (mark.event..=harm.event).contains(&arrow.end_event));
-    let lost: Vec<(MessageId, MessageArrow)> = lost
+    let mut lost: Vec<(MessageId, MessageArrow)> = lost
         .take(MAX_FACTS_COMPARED)
         .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|cause| cause.event == mark.event))
         .collect();
+    // Of two overlapping partitions, the later one is credited only with the messages that the earlier one lets through.
+    let earlier = &story.marks[..story.marks.partition_point(|it| it.event < mark.event)];
+    let earlier = MessageLossCauseFinder::new(&story.sites, earlier);
+    let is_own = |(_, arrow): &(MessageId, MessageArrow)| earlier.cause_of_loss(arrow).is_none();
+    if matches!(command, Command::Cut { .. } | Command::CutOneWay { .. }) && lost.iter().any(is_own) {
+        lost.retain(is_own);
+    }
     let carries_value = |(_, arrow): &&(MessageId, MessageArrow)| {
         let chain = || narrator.failure.triggers(arrow.sent_by);
         let mut facts = chain().take(2).flat_map(|event| trace.facts.iter_for_event(event));

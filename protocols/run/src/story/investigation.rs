@@ -213,7 +213,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         program::add_handlers(&reruns.meter, &narrator, &mut beats).await;
     } else {
         let findings = (&misfire, remedy.as_ref());
-        context::add_links(&narrator, &reruns.meter, findings, &counterfactuals, &mut beats).await;
+        context::add_links(&narrator, &reruns.meter, findings, &counterfactuals, card.cues(), &mut beats)
+            .await;
     }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);

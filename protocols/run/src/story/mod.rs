@@ -13,12 +13,13 @@
 //! | `mechanism` | Which rule did the damage, and when? |
 //! | `replay` | What did the nodes compare, hold and send at that moment? |
 //! | `effects`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
-//! | `signs`, `terms` | Which other events are worth telling, and are two sentences about the same thing? |
+//! | `cues`, `signs`, `terms` | Which other events are worth telling, and are two sentences about the same thing? |
 //! | `steps`, `markdown` | How is it told? |
 
 pub mod anomaly;
 mod conditions;
 mod context;
+mod cues;
 mod effects;
 mod fix;
 mod harm;

@@ -28,6 +28,7 @@
 //!
 //! ## Potholes
 //! - vote_before_fsync: A follower grants its vote before it is durable. If it crashes in between, it can vote again in the same term, so two candidates can each win a majority.
+//!   - Tell last before: {culprit} … grants its vote
 //!
 //! ## Differences
 //! - Entries are never larger than one message.
@@ -37,6 +38,11 @@
 //! pothole is enabled, or removes that line if there is no text, and `+ POTHOLE: text` adds a line. `Section` and `Example` are
 //! optional. An example lists settings and timed commands under which a rare rule fires. `Potholes` is optional
 //! too. It says what each pothole does wrong and how that does harm, for the stories of the failures that it causes.
+//!
+//! A `Tell` line names an event that those stories need. If a fact or a rule of the failing run matches its pattern, the story
+//! includes the most relevant one, or the `first` or `last` one. `before` and `after` restrict it to one side of the moment when
+//! the bug strikes. In a pattern, `…` matches any text, `{culprit}` the actor that the bug strikes, `{other}` any other actor,
+//! `{named}` an actor that the violation names, and `{value}` a value that it concerns.
 
 mod parse;
 mod source;
@@ -47,6 +53,7 @@ pub use source::{LabSource, SourceFile};
 
 use crate::ids::{ActorId, EventId};
 use crate::time::Time;
+use std::cmp::Ordering;
 use std::panic::Location;
 
 /// Includes a lab's card, given its path from the calling file. The web app fetches cards on demand, so there it is empty.
@@ -94,6 +101,21 @@ pub struct RuleCard {
     /// How the lab differs from the real system, one difference each.
     pub differences_from_real_system: Vec<String>,
     pothole_explanations: Vec<(String, String)>,
+    cues: Vec<Cue>,
+}
+
+/// A `Tell` line of a card, which names an event that the stories of a pothole need.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cue {
+    /// The pothole's ID.
+    pub pothole_id: String,
+    /// Which of the matching events is meant: the first (`Less`), the last (`Greater`) or the most relevant.
+    pub pick: Ordering,
+    /// Whether the event comes before the bug strikes (`Less`), after it (`Greater`) or at any time.
+    pub side: Ordering,
+    /// The parts of the pattern, in order.
+    pub parts: Vec<String>,
 }
 
 impl RuleCard {
@@ -106,6 +128,12 @@ impl RuleCard {
     #[doc(hidden)]
     pub fn pothole_explanation(&self, id: &str) -> Option<&str> {
         self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
+    }
+
+    /// The `Tell` lines of all potholes.
+    #[doc(hidden)]
+    pub fn cues(&self) -> &[Cue] {
+        &self.cues
     }
 }
 

@@ -1,6 +1,7 @@
 //! Reads a rule card. The parent module describes the format.
 
-use super::{BuggyLineVariant, PseudocodeLine, Rule, RuleCard, StateVariable};
+use super::{BuggyLineVariant, Cue, PseudocodeLine, Rule, RuleCard, StateVariable};
+use std::cmp::Ordering;
 use std::fmt;
 
 /// A syntax error in a rule card.
@@ -74,6 +75,11 @@ impl RuleCard {
             }
             return Ok(());
         }
+        if let Some(cue) = line.strip_prefix("  - Tell").filter(|_| section_heading == "Potholes") {
+            return self
+                .parse_cue(cue)
+                .ok_or("“  - Tell [first|last] [before|after]: pattern”, under a pothole");
+        }
         let item = line.strip_prefix("- ").ok_or("a list item on a single line")?;
         if section_heading == "Differences" {
             self.differences_from_real_system.push(item.to_owned());
@@ -97,6 +103,22 @@ impl RuleCard {
             });
         }
         Ok(())
+    }
+
+    fn parse_cue(&mut self, text: &str) -> Option<()> {
+        let (mut options, pattern) = text.split_once(": ")?;
+        let mut take = |words: [(&str, Ordering); 2]| {
+            let found =
+                words.into_iter().find_map(|(word, order)| Some((options.strip_prefix(word)?, order)));
+            options = found.map_or(options, |(rest, _)| rest);
+            found.map_or(Ordering::Equal, |(_, order)| order)
+        };
+        let pick = take([(" first", Ordering::Less), (" last", Ordering::Greater)]);
+        let side = take([(" before", Ordering::Less), (" after", Ordering::Greater)]);
+        let pothole_id = self.pothole_explanations.last().filter(|_| options.is_empty())?.0.clone();
+        let parts = pattern.split('…').map(|part| part.trim().to_owned()).collect();
+        self.cues.push(Cue { pothole_id, pick, side, parts });
+        Some(())
     }
 
     fn parse_rule_line(&mut self, line: &str) -> LineParseResult {
@@ -178,6 +200,20 @@ mod tests {
         let card = RuleCard::parse(&format!("{CARD}## Potholes\n- lazy: It flushes: too late.\n")).unwrap();
         assert_eq!(card.pothole_explanation("lazy"), Some("It flushes: too late."));
         assert_eq!(card.pothole_explanation("hasty"), None);
+    }
+
+    #[test]
+    fn a_pothole_may_name_the_events_that_its_stories_need() {
+        let parse = |lines: &str| RuleCard::parse(&format!("{CARD}## Potholes\n{lines}\n"));
+        let card =
+            parse("- lazy: It flushes.\n  - Tell last before: {culprit} … votes\n  - Tell: wins").unwrap();
+        let [first, second] = card.cues() else { panic!("{card:?}") };
+        assert_eq!((&*first.pothole_id, first.pick, first.side), ("lazy", Ordering::Greater, Ordering::Less));
+        assert_eq!(first.parts, ["{culprit}", "votes"]);
+        assert_eq!((second.pick, second.side), (Ordering::Equal, Ordering::Equal));
+        assert!(
+            parse("  - Tell: wins").is_err() && parse("- lazy: It flushes.\n  - Tell soon: wins").is_err()
+        );
     }
 
     #[test]

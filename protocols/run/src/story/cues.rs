@@ -1,0 +1,93 @@
+//! Adds the events that a lab's card names, in its `Tell` lines, as necessary to the story of a pothole.
+//!
+//! A lab's author knows which events carry a bug to its harm, where the general signs can only guess. A cue only chooses among
+//! the events that happened in the run.
+
+use super::context::Clue;
+use super::fix::Remedy;
+use super::mechanism::Misfire;
+use super::steps::{Beat, Narrator};
+use super::terms::{mentions, restates};
+use sim::ids::{ActorId, EventId};
+use sim::rules::Cue;
+use std::cmp::Ordering;
+
+/// The cues of the pothole that is responsible for a failure.
+pub(super) struct Cues<'a> {
+    narrator: &'a Narrator<'a>,
+    cues: Vec<&'a Cue>,
+    /// The event in which the bug struck, and its actor.
+    strike: Option<(EventId, ActorId)>,
+}
+
+impl<'a> Cues<'a> {
+    pub fn new(
+        narrator: &'a Narrator<'a>,
+        (misfire, remedy): (&Misfire, Option<&Remedy>),
+        all: &'a [Cue],
+    ) -> Self {
+        let pothole = remedy.and_then(|it| it.change.pothole).map(|it| it.id);
+        let cues = all.iter().filter(|cue| Some(&*cue.pothole_id) == pothole).collect();
+        Self { narrator, cues, strike: misfire.firing.as_ref().map(|it| (it.event, it.actor)) }
+    }
+
+    pub fn any_matches(&self, text: &str) -> bool {
+        self.cues.iter().any(|cue| self.matches(cue, text))
+    }
+
+    fn matches(&self, cue: &Cue, text: &str) -> bool {
+        cue.parts.iter().try_fold(text, |rest, part| self.text_after(part, rest)).is_some()
+    }
+
+    /// What follows the first occurrence of a pattern's `part` in `text`.
+    fn text_after<'t>(&self, part: &str, text: &'t str) -> Option<&'t str> {
+        let Narrator { failure, values, .. } = self.narrator;
+        let after = |word: &str| text.split_once(word).map(|(_, rest)| rest);
+        if part == "{value}" {
+            return after(values.iter().find(|value| mentions(text, value))?);
+        }
+        if !part.starts_with('{') {
+            return after(part);
+        }
+        // A placeholder stands for the next actor in the sentence, so one that begins a pattern is the sentence's subject.
+        let mut words = text.split(|letter: char| !letter.is_alphanumeric());
+        let (word, actor) = words.find_map(|word| Some((word, word.parse::<ActorId>().ok()?)))?;
+        let is_culprit = self.strike.is_some_and(|(_, culprit)| culprit == actor);
+        let fits = match part {
+            "{culprit}" => is_culprit,
+            "{other}" => !is_culprit,
+            "{named}" => mentions(&failure.harm.evidence, word) || mentions(&failure.harm.sentence, word),
+            _ => false,
+        };
+        after(word).filter(|_| fits)
+    }
+
+    /// Adds an event for each cue that a clue matches, unless the story has it already. Returns how many it added.
+    pub fn add_events(&self, clues: &[Clue<'_>], beats: &mut Vec<Beat>) -> usize {
+        let (before, mut chosen) = (beats.len(), Vec::new());
+        for cue in &self.cues {
+            let is_on_side = |clue: &Clue<'_>| {
+                cue.side.is_eq() || self.strike.is_some_and(|(event, _)| clue.event.cmp(&event) == cue.side)
+            };
+            // A repeated cue asks for another event.
+            let candidates = clues.iter().filter(|it| {
+                is_on_side(it) && self.matches(cue, &it.text) && !chosen.contains(&(it.event, &cue.parts))
+            });
+            let best = candidates.max_by_key(|it| {
+                let order = match cue.pick {
+                    Ordering::Less => -(it.event.0 as i64),
+                    Ordering::Equal => it.score.into(),
+                    Ordering::Greater => it.event.0 as i64,
+                };
+                (!it.terms.strays_from(&self.narrator.topic), order, it.event)
+            });
+            let Some(clue) = best else { continue };
+            chosen.push((clue.event, &cue.parts));
+            let then = beats.iter().filter(|beat| beat.event == clue.event);
+            if !then.flat_map(|beat| &beat.sentences).any(|said| restates(&clue.text, said)) {
+                beats.push(clue.to_beat(self.narrator));
+            }
+        }
+        beats.len() - before
+    }
+}
