@@ -145,6 +145,42 @@ fn every_built_in_pothole_says_how_it_does_harm() {
 }
 
 #[test]
+fn every_tell_line_quotes_its_lab() {
+    let mut count = 0;
+    for lab in catalog::LABS {
+        let (id, card) = (lab.about().id, RuleCard::parse(lab.card()).unwrap());
+        let files = catalog::source_files(id).unwrap();
+        for cue in card.cues() {
+            for part in cue
+                .parts
+                .iter()
+                .filter(|it| !["{culprit}", "{other}", "{named}", "{value}"].contains(&it.as_str()))
+            {
+                assert!(files.iter().any(|it| it.text.contains(part)), "{id}, {}: “{part}”", cue.pothole_id);
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 0);
+}
+
+#[test]
+fn a_tell_line_adds_the_event_that_it_names() {
+    let run = parse(
+        "potholes 1\nlab log\nset clients=2\nset load=off\nset one_epoch=on\nseed 29\nfor 3s\n\
+         at 10ms transact c2 rice bread to p1\nat 462ms pause n3 for 2.139s\n\
+         at 500ms transact c2 oats flour to p1\nat 2.468s transact c2 mint peas to p1\n",
+    );
+    let tells_of_marker = |card: &str| {
+        let mut builder = StoryBuilder::new(&run, harm_of(&run).unwrap(), RuleCard::parse(card).unwrap());
+        while !builder.advance(u64::MAX) {}
+        builder.story().steps.iter().any(|step| step.text.contains("commit marker"))
+    };
+    let without: Vec<&str> = run.lab().card().lines().filter(|line| !line.starts_with("  - Tell")).collect();
+    assert!(tells_of_marker(run.lab().card()) && !tells_of_marker(&without.join("\n")));
+}
+
+#[test]
 fn a_false_story_is_caught() {
     let story = tell(&gallery("redis-sentinel"));
     let with_run = |edit: &dyn Fn(&str) -> String, command: &str| {

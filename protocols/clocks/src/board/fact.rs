@@ -57,7 +57,7 @@ pub enum Fact {
     Serves { posts: u32 },
     /// A server reports how accurate its clock is. `doubt` is the uncertainty ε, half the width of its TrueTime interval.
     /// `behind` is its estimate of how many nanoseconds its wall clock lags the time server's, and is negative if it is ahead.
-    #[says("{me} has a clock uncertainty of ±{}", format_nanos(to_signed_nanos(*doubt)))]
+    #[says("{me} sets its clock uncertainty to ±{}", format_nanos(to_signed_nanos(*doubt)))]
     #[values(to_signed_nanos(*doubt) / 1_000, behind / 1_000)]
     Doubts { doubt: Span, behind: i64 },
     #[named(how.id_and_description().0)]

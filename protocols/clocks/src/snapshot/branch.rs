@@ -262,8 +262,11 @@ impl BankBranch {
         self.running = Some(GlobalSnapshot { id: snapshot, parts: SortedMap::new(), waiting_requests });
         let just_asks = context.settings().potholes.just_ask;
         context.rule("initiate", || {
-            let method =
-                if just_asks { "asking every branch for its balance" } else { "recording its own state" };
+            let method = if just_asks {
+                "recording its own balance and asking the other branches for theirs"
+            } else {
+                "recording its own state"
+            };
             format!("starts snapshot {snapshot} by {method}")
         });
         if just_asks {

@@ -305,7 +305,11 @@ fn on_read_response(
             row = VersionedRow { version: row.version, ..first };
         }
         context.rule("read", || {
-            let how = if reads_separately { ", having read the text and the version separately" } else { "" };
+            let how = if reads_separately {
+                ", having read the text first and the version in a later request"
+            } else {
+                ""
+            };
             format!("sends “{row}” to the cache as version {} of {document}{how}", row.version)
         });
         context.send(node_id_of(Cache), Message::Keep { document, row: row.clone(), lease });

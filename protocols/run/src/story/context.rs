@@ -5,15 +5,15 @@ use super::cues;
 use super::effects::{Counterfactuals, MAX_FACTS_COMPARED, is_abort};
 use super::fix::Remedy;
 use super::investigation::Failure;
-use super::mechanism::{Misfire, is_refusal};
+use super::mechanism::{Misfire, is_lapse, is_refusal};
 use super::reruns::Meter;
 use super::signs::score;
 use super::steps::{Beat, Narrator, Purpose, describe_rule};
-use super::terms::{Terms, is_gauge, level, mentions, overlap, restates};
+use super::terms::{Terms, is_gauge, level, mentions, overlap, restates, wording};
 use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
-use sim::rules::Cue;
+use sim::rules::{Cue, RuleFiring};
 use sim::time::{Span, Time};
 use sim::trace::{FactRecord, Trace};
 
@@ -181,6 +181,16 @@ pub(super) async fn add_links(
             let is_twin =
                 has_value && other.actor == actor && actor.is_node() && narrator.mentions_value(&other.text);
             other.score += if is_twin { 2 } else { -4 };
+        }
+    }
+    // The rerun that locates the bug finds its last necessary strike, but an earlier one may have prepared it.
+    if let Some(strike) = misfire.firing.as_ref().filter(|it| is_lapse(it) && !misfire.buggy_rules.is_empty())
+    {
+        let is_alike = |it: &RuleFiring| wording(&it.explanation) == wording(&strike.explanation);
+        for beat in beats.iter_mut().filter(|it| it.purpose == Purpose::Link && it.event < strike.event) {
+            if narrator.rules_in(beat.event).iter().any(is_alike) {
+                beat.purpose = Purpose::Misfire;
+            }
         }
     }
 }

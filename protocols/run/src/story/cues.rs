@@ -41,10 +41,12 @@ impl<'a> Cues<'a> {
 
     /// What follows the first occurrence of a pattern's `part` in `text`.
     fn text_after<'t>(&self, part: &str, text: &'t str) -> Option<&'t str> {
-        let Narrator { failure, values, .. } = self.narrator;
+        let Narrator { failure, values, witnesses, .. } = self.narrator;
         let after = |word: &str| text.split_once(word).map(|(_, rest)| rest);
         if part == "{value}" {
-            return after(values.iter().find(|value| mentions(text, value))?);
+            // A transaction such as “tea” may write the value “tea-70”.
+            let mut names = values.iter().flat_map(|value| [value, value.split('-').next().unwrap_or(value)]);
+            return after(names.find(|name| !name.is_empty() && mentions(text, name))?);
         }
         if !part.starts_with('{') {
             return after(part);
@@ -56,7 +58,10 @@ impl<'a> Cues<'a> {
         let fits = match part {
             "{culprit}" => is_culprit,
             "{other}" => !is_culprit,
-            "{named}" => mentions(&failure.harm.evidence, word) || mentions(&failure.harm.sentence, word),
+            "{named}" => {
+                [&failure.harm.evidence, &failure.harm.sentence].iter().any(|it| mentions(it, word))
+                    || witnesses.iter().any(|it| it.client == actor)
+            }
             _ => false,
         };
         after(word).filter(|_| fits)

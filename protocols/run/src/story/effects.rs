@@ -212,6 +212,40 @@ fn add_lost_messages(
     lost.iter().map(|(_, arrow)| arrow.to).collect()
 }
 
+/// Says so where a message that a told event sent was lost, unless a fault's beat has named it already.
+pub(super) fn add_fates_of_messages(Failure { trace, harm, .. }: &Failure, beats: &mut [Beat]) {
+    /// A message may wait this long for a disk sync.
+    const SYNC: Span = Span::millis(100);
+    const MAX_FATES_TOLD: usize = 2;
+    let (story, explainer) = (&trace.story, TraceExplainer::new(trace));
+    let mut named: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();
+    let mut told = 0;
+    for beat in beats.iter_mut().filter(|it| matches!(it.purpose, Purpose::Misfire | Purpose::Link)) {
+        let Some(at) = trace.event(beat.event).map(|it| it.at).filter(|_| told < MAX_FATES_TOLD) else {
+            continue;
+        };
+        let is_sent_for_it = |arrow: &MessageArrow| {
+            let sync = trace.event(arrow.sent_by).filter(|it| it.kind == EventKind::DiskSynced);
+            arrow.sent_by == beat.event || sync.is_some_and(|it| it.trigger == beat.event)
+        };
+        let range = story.arrow_indices_between(at, at + SYNC);
+        let sent = range.clone().map(|index| MessageId(index as u64)).zip(story.arrows.range(range));
+        let sent: Vec<_> = sent.filter(|(_, it)| !it.routine && is_sent_for_it(it)).collect();
+        // If one copy of a broadcast arrives, the loss of the others is rarely the point.
+        let is_lost = |(id, it): &(MessageId, MessageArrow)| {
+            it.end.is_lost() && it.end_event <= harm.event && !named.contains(id)
+        };
+        let Some((_, first)) = sent.first().filter(|_| sent.iter().all(is_lost)) else { continue };
+        let copies = || sent.iter().filter(|(_, it)| it.kind == first.kind);
+        let receivers: SortedSet<ActorId> = copies().map(|(_, it)| it.to).collect();
+        let (noun, to) = (explainer.message_type_noun(first), join_as_prose_list(receivers));
+        beat.sentences.push(format!("{}'s {noun} never reaches {to}", first.from));
+        beat.messages.extend(copies().map(|(id, _)| *id));
+        named.extend(&beat.messages);
+        told += 1;
+    }
+}
+
 /// Whether a node reports that it has stopped itself, as opposed to aborting a transaction.
 pub(super) fn is_abort(fact: &FactRecord<'_>) -> bool {
     fact.name == "aborted" && fact.sentence.to_string().contains(" aborts: ")

@@ -215,6 +215,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         let findings = (&misfire, remedy.as_ref());
         context::add_links(&narrator, &reruns.meter, findings, &counterfactuals, card.cues(), &mut beats)
             .await;
+        effects::add_fates_of_messages(&failure, &mut beats);
     }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
@@ -279,7 +280,9 @@ fn conclude(
         }
         (_, _, Some(ViolationCause::Pothole { id, title })) => format!(
             "The pothole “{title}” is on: {} No rerun showed that turning it off is enough to prevent this.",
-            run.parameters.find(id).map_or("", |(_, spec)| spec.doc)
+            card.pothole_explanation(id)
+                .or(run.parameters.find(id).ok().map(|(_, spec)| spec.doc))
+                .unwrap_or("")
         ),
         (_, _, Some(blame)) => blame.describe_for_lab(lab),
     };
