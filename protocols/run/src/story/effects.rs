@@ -68,8 +68,12 @@ pub(super) async fn add_faults(
         let is_worth_it =
             faults.len() <= MAX_FAULTS_RERUN || is_necessary && minimal.commands.len() <= MAX_FAULTS_RERUN;
         let rerun = if is_worth_it && !mark.nothing_to_do { reruns.test(&without).await } else { None };
-        // If the run fails just the same without this fault, a reader need not hear of it.
-        if !is_necessary && rerun.as_ref().is_none_or(|it| it.harm.is_some()) {
+        // If the run fails just the same without this fault, a reader need not hear of it. But a repeat of a necessary fault may
+        // do most of the damage in this run, although the first would have been enough.
+        let is_repeat = faults.len() <= MAX_FAULTS_IN_DETAIL
+            && !mark.nothing_to_do
+            && minimal.commands.iter().any(|it| it.command == timed.command);
+        if !is_necessary && !is_repeat && rerun.as_ref().is_none_or(|it| it.harm.is_some()) {
             continue;
         }
         let mut beat = Beat::new(mark.event, Purpose::Fault, describe_fault(trace, timed, mark));
