@@ -194,11 +194,19 @@ impl Node {
                 job.reply(ResponseStatus::Ok, context);
             }
             Tier::Service if context.settings().potholes.cold_cache_open => {
+                let bulkhead = context.settings().fetches;
                 context.rule("cache", || {
-                    let reads = pluralize(self.outbound_calls.open_call_count().into(), "read");
-                    format!(
-                        "misses {key} and reads it from the store at once, with {reads} already in flight"
-                    )
+                    let count = self.outbound_calls.open_call_count();
+                    let reason = if self.outbound_calls.open_call_keys().any(|other| other == key) {
+                        "it is already reading that key"
+                    } else if count >= bulkhead {
+                        "its bulkhead is full"
+                    } else {
+                        // The correct rule would start this read too, so it is described in the same words.
+                        return format!("misses {key} and needs a store read, with {count} in flight and a bulkhead of {bulkhead}");
+                    };
+                    let reads = pluralize(count.into(), "read");
+                    format!("misses {key} and reads it from the store, although {reason} ({reads} in flight)")
                 });
                 let done = self.forward_to_next_tier(job, context);
                 self.report_store_read(key, context);

@@ -142,10 +142,14 @@ impl RequestProcessor {
             self.queueing_delay = now.since(job.arrived);
             context.rule("serve", || {
                 let deadline = match time_until(now, job.due) {
-                    Span::ZERO => "although its deadline has passed".to_owned(),
+                    Span::ZERO => {
+                        let left = time_until(job.arrived, job.due).rounded();
+                        format!("although its deadline has passed (it arrived with {left} left)")
+                    }
                     left => format!("with {} left", left.rounded()),
                 };
-                format!("serves {job} after {} in the queue, {deadline}", self.queueing_delay.rounded())
+                let delay = self.queueing_delay.rounded();
+                format!("serves {job} (attempt {}) after {delay} in the queue, {deadline}", job.attempt)
             });
             self.process_for_one_time_slice(job, policy.work, context);
         }

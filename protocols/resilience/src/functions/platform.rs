@@ -204,7 +204,9 @@ impl FaasPlatform {
         context.rule("invoke", || {
             let verb = if scaled { "queues" } else { "throttles" };
             let running = self.running_instance_count();
-            format!("{verb} {}, because no instance is free ({running} running)", task.describe())
+            let silent = self.instance_slots.iter().filter(|slot| matches!(slot, Unresponsive)).count();
+            let task = task.describe();
+            format!("{verb} {task}, because no instance is free ({running} running, {silent} unresponsive)")
         });
         if !scaled {
             return Admission::Throttled;

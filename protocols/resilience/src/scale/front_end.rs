@@ -95,7 +95,7 @@ impl FrontEnd {
             self.queued_clients.push_back(client);
             context.rule("begin", || {
                 let place = self.queued_clients.len();
-                format!("queues {client}'s order at position {place}, because another order is in progress")
+                format!("queues {client}'s order at position {place} instead of beginning it, because another order is in progress")
             });
         } else {
             context.rule("begin", || {
