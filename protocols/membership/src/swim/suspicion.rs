@@ -28,6 +28,11 @@ impl Member {
         let missed = if late > slack { (late.0 / period.0).min(MAX_PERIODS_REPLAYED_AFTER_PAUSE) } else { 0 };
         for _ in 0..missed {
             self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
+            if let Some(ProbeAttempt { target, .. }) = self.current_probe {
+                context.rule("pause", || {
+                    format!("counts a missed period as a failed probe of {target}, although it sent no ping")
+                });
+            }
             self.end_period(context);
         }
         self.start_period(None, context);

@@ -307,6 +307,11 @@ impl Server {
             (it.sent_position, it.sent_commit_position) = (last.place, committed);
         }
         let after = from.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
+        if resend_unacked && after.place < last.place {
+            context.rule("replicate", || {
+                format!("resends the writes after position {} to {follower}, having no ack for them", after.place)
+            });
+        }
         let message = match self.log().entries_after(after.place) {
             Some(updates) => Message::Updates { config, after, updates, committed },
             None => self.snapshot_message(),

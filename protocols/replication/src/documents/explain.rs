@@ -38,7 +38,10 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
             let side = if spot.side == ChildSide::Left { "left" } else { "right" };
             let parent = spot.parent.and_then(|id| document.list.get(id));
             let root = if spot.parent.is_some() { "the root, because it lacks the item's parent" } else { "the root" };
- let parent = parent.map_or_else(|| root.to_owned(), |item| format!("“{}”", item.text));
+ let parent = parent.map_or_else(|| root.to_owned(), |item| {
+                let kind = if item.visible_text().is_some() { "" } else { "the tombstone " };
+                format!("{kind}“{}”", item.text)
+            });
             let order = if spot.newest_first { "newest first" } else { "by device" };
             format!("inserts “{text}” as a {side} child of {parent}, ordering siblings {order}")
         }

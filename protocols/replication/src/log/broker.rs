@@ -275,6 +275,9 @@ impl Broker {
                 replica.role = PartitionRole::Leader(Box::new(state));
                 if context.settings().potholes.join_at_watermark {
                     replica.watermark = checkpoint;
+                    context.rule("watermark", || {
+                        format!("takes p{partition}'s high watermark, {checkpoint}, from its last checkpoint")
+                    });
                 }
                 let watermark = replica.watermark;
                 context.report_fact(Fact::Leads { partition, epoch, end, watermark, role });

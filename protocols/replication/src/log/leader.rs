@@ -305,7 +305,8 @@ impl Broker {
         let needed = if lags { replica.watermark } else { replica.watermark.max(leader.epoch_start_offset) };
         if leader.proposed.is_none() && *end >= Some(needed) {
             context.rule("isr", || {
-let bar = if lags { "the high watermark" } else { "both the high watermark and the start of this epoch" };
+let is_behind = *end < Some(leader.epoch_start_offset);
+let bar = if is_behind { "the high watermark but not the start of this epoch" } else if lags { "the high watermark" } else { "both the high watermark and the start of this epoch" };
 format!("finds that {follower} can rejoin the ISR of p{partition}, because it has reached offset {needed}, which covers {bar}")
 });
             leader.proposed = Some(in_sync.into());

@@ -56,6 +56,10 @@ impl Broker {
                 if !self.try_append_transaction_state(from, begun, context) {
                     return;
                 }
+                context.rule("transaction", || {
+                    let offset = self.log_end_offset(COORDINATOR_PARTITION).saturating_sub(1);
+                    format!("appends “{from} open” to partition p0 at offset {offset}, the next one")
+                });
                 BrokerResponse::Begun { epoch }
             }
             (&End { epoch, commit }, Some(last)) if last.epoch == epoch => {
@@ -132,6 +136,11 @@ impl Broker {
                 TransactionMarker { producer, epoch: it.epoch, next: it.next_producer_epoch, committed };
             for (partition, it) in self.metadata.topic_partitions().filter(|(it, _)| !marked.contains(it)) {
                 let Some(leader) = it.leader else { continue };
+                if resend_unconfirmed {
+                    context.rule("transaction", || {
+                        format!("resends to p{partition} the marker of the last transaction that it saw {producer} end")
+                    });
+                }
                 let ask = BrokerRequest::Mark(marker);
                 context.send(leader, Message::Request { number: 0, partition, ask });
             }

@@ -476,7 +476,11 @@ impl Replica {
             let staleness = age.map_or("unknown".to_owned(), |age| age.rounded().to_string());
             let decision = if is_refused { "cannot serve" } else { "serves" };
             let limit = match any {
-                true => "it checks no bound".to_owned(),
+                true => format!(
+                    "it checks no bound; its commit position is {}, and its log ends at {}",
+                    self.commit_position,
+                    self.log_end()
+                ),
                 false => format!("the bound, allowing for clock drift, is {bound}"),
             };
             format!("{decision} {client}'s read locally: its staleness is {staleness}, and {limit}")
