@@ -251,6 +251,11 @@ impl Requests for LockClient {
             }
             (pass, _) => pass.clone(),
         };
+        if is_retry && self.step == WritingList {
+            let lease =
+                if self.lease_outlasts(Span::ZERO, context) { "" } else { " after its lease expired" };
+            context.rule("write", || format!("resends its unacknowledged write{lease}"));
+        }
         open.node = Settings::STORE_NODE;
         context.send(open.node, Message::Request { number: self.store_request_number, pass, ask });
         Some(context.settings().timeout)

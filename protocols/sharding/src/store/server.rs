@@ -43,6 +43,13 @@ impl Server {
         let state = &server.state_including_unsynced;
         let (shards, epoch) = (state.serving_shards().count() as u64, state.max_served_epoch());
         context.report_fact(Fact::Serves { shards, epoch, handing: state.pending_handoff_count() > 0 });
+        if context.settings().potholes.handover_before_fsync && shards > 0 {
+            let name = |it: &StoredShard| context.settings().range_name(it.low_position, it.high_position);
+            let ranges = join_as_prose_list(state.serving_shards().map(name));
+            context.rule("handoff", || {
+                format!("finds no handoff record for {ranges} on its disk, so it starts serving")
+            });
+        }
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
         server
     }
@@ -145,9 +152,10 @@ impl Server {
             });
         }
         context.report_fact(Fact::Serving { client, text, position, again: last == request_id });
-        context.rule("serve", || match (unchecked && epoch != mine, last == request_id) {
-            (true, _) => format!(
-                "serves “{ask}” without comparing the request's epoch ({epoch}) with its own ({mine})"
+        let stale = (unchecked && epoch != mine).then(|| self.shard_id_with_range(shard, context));
+        context.rule("serve", || match (stale, last == request_id) {
+            (Some(keys), _) => format!(
+                "serves “{ask}” from shard {keys} without comparing the request's epoch ({epoch}) with its own ({mine})"
             ),
             (_, true) => format!("acknowledges “{ask}” without applying it again, because it is a retry"),
             _ => format!("serves “{ask}”, because it owns shard {shard} in the request's epoch, {epoch}"),

@@ -109,7 +109,7 @@ impl ReplicaCore {
             for account in accounts.iter() {
                 context.report_fact(Fact::Shows { account: *account, client, at });
             }
-            context.rule("read", || format!("serves the read from {client}, because its timestamp ({at}) is not after the safe time ({safe})"));
+            context.rule("read", || format!("serves {client}'s read of {}, because its timestamp ({at}) is not after the safe time ({safe})", join_as_prose_list(accounts.iter())));
             let answer = AttemptResponse::Seen { cells: self.disk.store.snapshot_at(at, &accounts) };
             context.send(client, Message::Reply { number, answer });
         }

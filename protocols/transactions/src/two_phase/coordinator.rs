@@ -312,9 +312,11 @@ impl Coordinator {
         let all = open.shares.len();
         let (yes, read) = (open.voters_for(Vote::Yes).count(), open.voters_for(Vote::ReadOnly).count());
         context.rule("decide", || {
+            let missing = open.shares.iter().find(|(_, share)| share.vote.is_none() && vote != Vote::No);
+            let wait = missing.map_or(String::new(), |(shard, _)| format!(" and waits for {shard}'s vote"));
             format!(
                 "counts {from}'s {vote} vote on transaction {id} ({yes} yes and {read} read-only so far, \
-             out of {all})"
+             out of {all}){wait}"
             )
         });
         match vote {
