@@ -309,7 +309,10 @@ impl Server {
         let after = from.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
         if resend_unacked && after.place < last.place {
             context.rule("replicate", || {
-                format!("resends the writes after position {} to {follower}, having no ack for them", after.place)
+                format!(
+                    "resends the writes after position {} to {follower}, having no ack for them",
+                    after.place
+                )
             });
         }
         let message = match self.log().entries_after(after.place) {
