@@ -115,6 +115,9 @@ impl Miner {
                 }
             }
             Blocks(blocks) if self.admit_peer(from, 0, context) => self.on_blocks(from, &blocks, context),
+            Blocks(_) => context.rule("peers", || {
+                format!("ignores new blocks from {from}, because {from} is not in its peer table")
+            }),
             _ => {}
         }
     }
@@ -151,9 +154,15 @@ impl Miner {
         let block =
             self.chain.build_next_block(context.me(), context.wall_clock().to_virtual(), payments, interval);
         let id = block.id;
+        let adjusts = context.settings().retarget;
         context.rule("mine", || {
+            let difficulty =
+                if adjusts { format!(" at the adjusted difficulty {}", block.work) } else { String::new() };
             let (height, payments) = (id.height, pluralize(block.payments.len() as u64, "payment"));
-            format!("mines block {height} with {payments}, which brings its chain's work to {}", block.total)
+            let total = block.total;
+            format!(
+                "mines block {height} with {payments}{difficulty}, which brings its chain's work to {total}"
+            )
         });
         context.report_fact(Fact::Finds { height: id.height });
         self.chain.insert(Arc::new(block));
@@ -266,7 +275,11 @@ impl Miner {
             }
             if miner_has_one_payment_limit(context) && payments > 1 {
                 context.rule("validate", || {
-                    format!("rejects block {height}, because it has {payments} payments and this miner allows only one")
+                    let work = blocks.last().map_or(0, |tip| tip.total);
+                    format!(
+                        "rejects block {height}, and with it a branch whose total work is {work}, because the block has \
+                         {payments} payments and this miner allows only one"
+                    )
                 });
                 context.report_fact(Fact::Refuses { height, miner: block.miner });
                 break;

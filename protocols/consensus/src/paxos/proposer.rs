@@ -217,6 +217,11 @@ impl PaxosNode {
         let next = found.last_key_value().map_or(from, |(last, _)| last.next());
         self.role = ProposerRole::Leading(LeaderState { ballot, next, open: SortedMap::new() });
         context.report_fact(Fact::Leads { ballot });
+        if next.0 < from.0 {
+            context.rule("adopt", || {
+                format!("moves its next free slot back from {from} to {next}, because a stale promise reports only earlier slots")
+            });
+        }
         for slot in (from.0..next.0).map(Slot) {
             match found.get(&slot) {
                 Some(vote) if vote.chosen => self.learn(slot, vote, false, context),

@@ -124,6 +124,12 @@ impl Replica {
             let valid =
                 |vote: &Vote| (unsigned && settings.is_member(vote.by)) || settings.is_signed_by_member(vote);
             let (valid, forged): (Vec<Vote>, Vec<Vote>) = votes.cloned().partition(valid);
+            let is_forged = |vote: &&Vote| {
+                let is_relabelled = vote.signature.scheme() != settings.signers.scheme();
+                (unsigned && !settings.is_signed_by_member(vote))
+                    || (settings.potholes.scheme_from_message && is_relabelled && vote.by != from)
+            };
+            let accepted_forgeries = valid.iter().filter(is_forged).count();
             if let Some(vote) = forged.first() {
                 Self::report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
             }
@@ -134,7 +140,11 @@ impl Replica {
                 context.rule("relay", || {
                     let how = if unsigned { "without checking" } else { "after checking" };
                     let votes = pluralize(valid.len() as u64, "vote");
-                    format!("accepts {votes} for sequence number {number} from {from} {how} each signature")
+                    let forgeries = match accepted_forgeries {
+                        0 => String::new(),
+                        count => format!(", including {count} forged in other replicas' names"),
+                    };
+                    format!("accepts {votes} for sequence number {number} from {from} {how} each signature{forgeries}")
                 });
             }
             self.record_resent_votes(*number, &valid, context);

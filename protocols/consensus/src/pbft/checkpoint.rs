@@ -165,9 +165,11 @@ impl Replica {
         }
         context.rule("state-transfer", || {
             let how = if unchecked { "without checking" } else { "after checking" };
-            format!(
-                "installs {from}'s state at sequence number {number} {how} the proof for its digest, {digest}"
-            )
+            let contents = match snapshot.store.values().next() {
+                Some((key, value)) if unchecked => format!(", in which {key} is “{value}”,"),
+                _ => String::new(),
+            };
+            format!("installs {from}'s state at sequence number {number}{contents} {how} the proof for its digest, {digest}")
         });
         self.last_executed = number;
         self.store = snapshot.store.clone();

@@ -166,7 +166,11 @@ impl Replica {
             order.next = number.next();
             order.proposed.insert(client, request.timestamp);
         }
-        context.rule("pre-prepare", || format!("assigns sequence number {number} to {client}'s request"));
+        let censors = context.byzantine_behaviour() == Some("ignore");
+        context.rule("pre-prepare", || {
+            let censorship = if censors { ", while it ignores another client's requests" } else { "" };
+            format!("assigns sequence number {number} to {client}'s request{censorship}")
+        });
         let vote = self.sign_vote(VotePhase::PrePrepare, number, request.digest(), context);
         self.accept_pre_prepare(&vote, &request, context);
         self.broadcast(&Message::PrePrepare { vote, request }, context);
@@ -290,10 +294,17 @@ impl Replica {
             && let Some((view, digest)) = self.find_commit_quorum(number, context)
             && let Some(slot) = self.votes_by_slot.get_mut(&number)
         {
+            let weak_quorums = context.settings().potholes.weak_quorums;
+            let disk = &self.durable_state;
             context.rule("execute", || {
                 let matching = slot.commits.values().filter(|it| (it.view, it.digest) == (view, digest));
                 let commits = pluralize(matching.count() as u64, "matching commit");
-                format!("treats sequence number {number} as committed after {commits}")
+                let request = if weak_quorums {
+                    format!(" for {}", super::fact::describe_request(&disk.request_label(digest), digest))
+                } else {
+                    String::new()
+                };
+                format!("treats sequence number {number} as committed after {commits}{request}")
             });
             slot.committed = Some((view, digest));
             let text = self.durable_state.request_label(digest);
@@ -321,9 +332,14 @@ impl Replica {
             return;
         }
         let Vote { view, digest, .. } = order;
+        let three_f = context.settings().potholes.three_f;
         context.rule("commit", || {
             let prepares = pluralize(needed as u64, "matching prepare");
-            format!("is prepared at sequence number {number}, because it has the pre-prepare and {prepares}")
+            let source = match disk.request_with_digest(digest) {
+                Some(request) if three_f => format!(" from {} for {}'s request", order.by, request.client),
+                _ => String::new(),
+            };
+            format!("is prepared at sequence number {number}, because it has the pre-prepare{source} and {prepares}")
         });
         let certificate = PreparedCertificate { pre_prepare: order, prepares };
         self.persist(DiskRecord::Prepared(Arc::new(certificate)), context);
@@ -373,6 +389,12 @@ impl Replica {
             if let (Some(request), Some(ExecutionResult { response, .. })) = (request, done)
                 && response != Response::Superseded
             {
+                if context.settings().potholes.first_reply {
+                    context.rule("execute", || {
+                        let result = quote_client_result(&response.detail());
+                        format!("computes the correct result for {}: {result}", request.client)
+                    });
+                }
                 self.reply(&request, response, None, context);
             }
             let potholes = context.settings().potholes;

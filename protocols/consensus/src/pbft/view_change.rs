@@ -190,8 +190,14 @@ impl Replica {
             return Self::report_invalid_message(what, from, by, context);
         }
         context.rule("enter-view", || {
-            let how = if unchecked { "without checking" } else { "after checking" };
-            format!("enters view {view} {how} that {by}'s pre-prepares follow from the VIEW-CHANGE messages")
+            if unchecked {
+                let carried = new_view.proposals.iter().filter(|vote| vote.digest != Digest::NULL);
+                let requests = pluralize(carried.count() as u64, "request");
+                return format!(
+                    "enters view {view} without checking {by}'s NEW-VIEW, which carries over {requests}"
+                );
+            }
+            format!("enters view {view} after checking that {by}'s pre-prepares follow from the VIEW-CHANGE messages")
         });
         self.enter_view(new_view, context);
         let stable = self.stable_checkpoint();

@@ -390,9 +390,18 @@ impl RaftNode {
             });
             context.report_fact(Fact::Deduplicated { client, late: *response == Response::Superseded });
         }
+        let is_duplicate = cached.is_some();
         let response = cached.unwrap_or_else(|| self.store.apply(command));
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(waiting) = leader.waiting.remove(&entry.index) else { return };
+        let Some(waiting) = leader.waiting.remove(&entry.index) else {
+            if !is_duplicate && response == Response::Done {
+                context.rule("apply", || {
+                    let write = command.operation.short_label();
+                    format!("applies {}, so {client}'s write “{write}” takes effect", describe_entry(entry))
+                });
+            }
+            return;
+        };
         let client = waiting.client;
         leader.acknowledged = leader.acknowledged.max(entry.index);
         context.rule("apply", || format!("applies {} and responds to {client}", describe_entry(entry)));
