@@ -37,6 +37,8 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "pov=",
     "panel=",
     "range=",
+    "lanes=",
+    "picture=",
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
 /// surrounding text.

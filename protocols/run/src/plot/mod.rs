@@ -168,7 +168,7 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
             "latency",
             "Latency",
             "ms",
-            "The median and 99th percentile latency of the requests that got a response.",
+            "The median and 99th percentile latency of the requests that succeeded.",
             &[("median", percentile(5_000)), ("p99", percentile(9_900))],
         ),
     ];
