@@ -61,6 +61,8 @@ pub mod models;
 pub mod names;
 pub mod proof;
 pub mod read;
+#[doc(hidden)]
+pub mod sorting;
 mod txn;
 pub mod value;
 pub mod write;

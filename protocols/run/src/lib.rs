@@ -63,7 +63,7 @@ pub mod randomize;
 pub mod report;
 pub mod run;
 #[doc(hidden)]
-pub mod sorting;
+pub use check::sorting;
 #[doc(hidden)]
 pub mod story;
 pub mod sweep;

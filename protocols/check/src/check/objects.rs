@@ -11,6 +11,7 @@ use crate::models::{Model, RegisterCall, SingleValueModel};
 use crate::names::{DataModelName, Guarantee};
 use crate::proof::ViolationProof;
 use crate::read::{HistoryContents, ImportedHistory};
+use crate::sorting::SharedSort;
 use crate::value::Value;
 
 use super::drains::expand_drains_into_dequeues;
@@ -230,7 +231,7 @@ pub(super) fn complete_proof_with_append_readers(history: &History, proof: &mut 
     let more: Vec<Operation> = more.into_iter().cloned().collect();
     proof.operations.retain(|one| more.iter().all(|other| other.id != one.id));
     proof.operations.extend(more);
-    proof.operations.sort_by_key(|one| one.invoked);
+    proof.operations.order_by(|one| one.invoked);
     added
 }
 

@@ -5,6 +5,7 @@
 //! search needs only real-time order, so it takes over when the isolation checker leaves levels undecided. An order
 //! that it finds implies every other level.
 
+use crate::sorting::SharedSort;
 use std::sync::Arc;
 
 use smallvec::smallvec;
@@ -132,7 +133,7 @@ impl RealTimeOrderCheckJob {
     ) -> Option<Self> {
         let mut operations: Vec<Operation> =
             (0..history.len()).map(|op_index| transaction_as_operation(history, op_index)).collect();
-        operations.sort_by_key(|operation| operation.invoked);
+        operations.order_by(|operation| operation.invoked);
         let rewritten = History::from_operations(operations).ok()?;
         let registers = Any::Registers(MultiRegisterModel { initial: history.conventions().initial.clone() });
         let checker = new_linearizability_checker(

@@ -13,6 +13,7 @@
 //! A read is also ambiguous if its value has one write so far but is written again later, because it may have
 //! observed either. Only the later writes of its own session can be ruled out.
 
+use crate::sorting::SharedSort;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::sync::Arc;
@@ -363,6 +364,6 @@ fn rebuild_history_in_event_order(history: &History, events: &[(u32, bool)]) -> 
             Some(operation)
         })
         .collect();
-    operations.sort_by_key(|operation| operation.invoked);
+    operations.order_by(|operation| operation.invoked);
     History::from_operations(operations).ok()
 }

@@ -5,6 +5,7 @@ use crate::history::{Operation, Outcome};
 use crate::models::{LockCall, LockModel, to_call_unless_failed};
 use crate::names::DataModelName;
 use crate::proof::OrderingConstraintReason;
+use crate::sorting::SharedSort;
 use crate::value::{Value, Values};
 
 /// A short description of an operation: `enqueue a`, `dequeue: a`, `read: [a b]`.
@@ -149,7 +150,7 @@ impl ViolationExplainer<'_> {
             .copied()
             .filter(|operation| operation.precedes_in_real_time(last))
             .collect();
-        before.sort_by_key(|operation| operation.completed);
+        before.order_by(|operation| operation.completed);
         let just_succeeded =
             |operation: &Operation| operation.outcome == Outcome::Ok && operation.output.is_empty();
         let earlier_results = match before[..] {

@@ -6,6 +6,7 @@ use crate::history::{Operation, Outcome};
 use crate::isolation::lattice::{Model, guarantee_name_in_prose};
 use crate::models::{BankModel, SetCall, SetModel, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
+use crate::sorting::SharedSort;
 use crate::value::Value;
 
 /// Formats a duration, which is in nanoseconds if `is_nanos` and otherwise a number of events.
@@ -350,7 +351,7 @@ impl<'a> ViolationExplainer<'a> {
             .copied()
             .filter(|one| self.written_value(one).is_none() && self.observed_value(one).is_some())
             .collect();
-        reads.sort_by_key(|one| one.completed);
+        reads.order_by(|one| one.completed);
         match reads.as_slice() {
             [.., one, other] => {
                 let then = self.describe_what_client_observed(other);

@@ -5,6 +5,7 @@
 //! weak levels, and [`super::search`] for the strong ones. The strongest go first, because a model that holds decides
 //! all weaker ones. A task that uses up its share of the budget leaves its model undecided.
 
+use crate::sorting::SharedSort;
 use std::fmt;
 use std::sync::Arc;
 
@@ -553,7 +554,7 @@ impl IsolationCheck {
         };
         let mut tasks: Vec<ModelCheckTask> =
             ModelCheckTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
-        tasks.sort_by_key(|task| task.checked_model().all_implied_models().count());
+        tasks.order_by(|task| task.checked_model().all_implied_models().count());
         self.pending_tasks = tasks.into();
     }
 

@@ -20,6 +20,7 @@
 
 mod linearizability;
 
+use crate::sorting::SharedSort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
@@ -155,7 +156,7 @@ impl ProofShrinker {
     pub(crate) fn new(is_kept: Vec<bool>, is_read_only: impl Fn(usize) -> bool) -> Self {
         let mut removal_order: Vec<u32> =
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
-        removal_order.sort_by_cached_key(|op_index| (!is_read_only(*op_index as usize), *op_index));
+        removal_order.order_by(|op_index| (!is_read_only(*op_index as usize), *op_index));
         let second_pass_initial_ops =
             (3..=MAX_OPS_FOR_SECOND_PASS).contains(&removal_order.len()).then(|| is_kept.clone());
         let ops_removed_per_trial = removal_order.len().div_ceil(2);

@@ -5,6 +5,7 @@
 //! vertex towards its neighbours, and the arrangement with the fewest crossings is kept. Coordinates are in
 //! thousandths of the drawing's width and height, so the UI can scale it freely.
 
+use crate::sorting::SharedSort;
 use std::collections::BTreeMap;
 
 use super::{Model, ModelSet};
@@ -212,7 +213,7 @@ impl LayeredLayout {
                     }
                 };
                 let mut order = self.vertices_by_layer[row].clone();
-                order.sort_by_key(mean);
+                order.order_by(mean);
                 self.vertices_by_layer[row] = order;
             }
             let crossings = self.crossing_count();
