@@ -1,17 +1,17 @@
-//! The area under the canvas: the lab's strip (or overview, rules or charts) and the timeline. This module builds their
+//! The views that go with the cluster: the lab's overview (or strip, rules or charts) and the timeline. This module builds their
 //! inputs from the app's state and reports their preferred heights.
 
 use eframe::egui::Ui;
 use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
 
-use crate::action::{RULES_TAB_ID, UiAction};
+use crate::action::{OVERVIEW_TAB_ID, RULES_TAB_ID, UiAction};
 use crate::panels::rules::RulesTab;
 use crate::plot::time_series::{self, TimeSeriesPanel};
 use crate::state::State;
 use crate::strip::{self, LabViewPanel};
 use crate::timeline::{self, Timeline};
-use crate::whiteboard::{self, OverviewTab};
+use crate::whiteboard::{self, OverviewTab, Presentation};
 
 /// The state of the widgets under the canvas.
 #[derive(Default)]
@@ -21,6 +21,8 @@ pub struct WidgetsBelowCanvas {
     rules_tab: RulesTab,
     time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
+    /// The lab to which the overview's list of titles belongs.
+    titled_lab_id: &'static str,
 }
 
 impl WidgetsBelowCanvas {
@@ -34,9 +36,28 @@ impl WidgetsBelowCanvas {
         &self.overview_tab
     }
 
+    /// The IDs for the menu of views. Outside a lesson, each of the overview's pictures is a view of its own.
+    pub(crate) fn view_menu_ids(&mut self, state: &State) -> Vec<String> {
+        let (lab_id, titles) = (state.lab().about().id, &mut self.overview_tab.panel_titles);
+        // Drawing the overview in every frame only for its titles would be slow.
+        if std::mem::replace(&mut self.titled_lab_id, lab_id) != lab_id {
+            let panels = state.playback.overview_diagrams().into_iter().flat_map(|it| &it.panels);
+            *titles = panels.map(|panel| panel.title.clone()).collect();
+        }
+        let mut ids: Vec<String> = state.view_tab_ids().into_iter().map(str::to_owned).collect();
+        if state.lesson.is_none() && !titles.is_empty() {
+            ids.retain(|id| id != OVERVIEW_TAB_ID);
+            for (index, title) in titles.iter().enumerate() {
+                ids.insert(index, format!("{OVERVIEW_TAB_ID}/{index}/{title}"));
+            }
+        }
+        ids
+    }
+
     /// Resets the timeline to its default view, for use when a different run is opened.
     pub fn reset_timeline(&mut self) {
         self.timeline = Timeline::default();
+        self.overview_tab.needed_width = 0.0;
     }
 
     /// Synchronises the timeline's visible time range with shareable URLs. A range from a newly opened URL is applied to this
@@ -97,20 +118,47 @@ pub fn lab_view_ui(
     is_timeline_visible: bool,
     actions: &mut Vec<UiAction>,
 ) {
-    let tabs = state.view_tab_ids();
+    let ids = widgets.view_menu_ids(state);
+    let tabs: Vec<&str> = ids.iter().map(String::as_str).collect();
+    view_with_tabs_ui(ui, widgets, state, (&tabs, is_timeline_visible), actions);
+}
+
+/// Like [`lab_view_ui`], for a phone, whose sheet has the only row of tabs.
+pub(crate) fn untabbed_lab_view_ui(
+    ui: &mut Ui,
+    widgets: &mut WidgetsBelowCanvas,
+    state: &State,
+    actions: &mut Vec<UiAction>,
+) {
+    view_with_tabs_ui(ui, widgets, state, (&[], false), actions);
+}
+
+fn view_with_tabs_ui(
+    ui: &mut Ui,
+    widgets: &mut WidgetsBelowCanvas,
+    state: &State,
+    (tabs, is_timeline_visible): (&[&str], bool),
+    actions: &mut Vec<UiAction>,
+) {
     widgets.lab_view_panel.set_display_names(state.lab().names());
     if let Some(strip) = state.active_lab_view() {
         let version_word = state.lab().about().version;
         let shown = strip::LabViewPanelInputs {
-            tabs: &tabs,
+            tabs,
             ..strip::LabViewPanelInputs::without_tabs(strip, &state.selection, version_word)
         };
         actions.extend(widgets.lab_view_panel.show(ui, shown));
     } else if state.is_overview_shown() {
+        widgets.overview_tab.presentation = Presentation {
+            // A lesson's text may refer to any of the pictures.
+            has_one_panel: state.lesson.is_none(),
+            chosen_panel: state.chosen_picture(),
+            hides_violation_notes: !tabs.is_empty() && state.is_story_beside_picture(),
+        };
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
-        actions.extend(widgets.overview_tab.show(ui, &state.playback, &tabs, &state.selection));
+        actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
     } else if state.active_view_id() == RULES_TAB_ID {
-        widgets.rules_tab.show(ui, state, &tabs, actions);
+        widgets.rules_tab.show(ui, state, tabs, actions);
     } else if state.is_charts_tab_shown() {
         widgets.timeline.set_displayed_run(
             &state.playback,
@@ -121,7 +169,7 @@ pub fn lab_view_ui(
         let shown = time_series::TimeSeriesInputs {
             playback: &state.playback,
             chosen: &chosen,
-            tabs: &tabs,
+            tabs,
             time: open_run_timeline_inputs(state),
             seconds_in_sight: is_timeline_visible,
         };
@@ -138,6 +186,7 @@ pub(crate) fn overview_ui(
     playback: &Playback,
     actions: &mut Vec<UiAction>,
 ) {
+    widgets.overview_tab.presentation = Presentation::default();
     actions.extend(widgets.overview_tab.show(ui, playback, &[], &state.selection));
 }
 
@@ -149,6 +198,18 @@ pub fn timeline_ui(
     actions: &mut Vec<UiAction>,
 ) {
     playback_timeline_ui(ui, widgets, state, &state.playback, actions);
+}
+
+/// Shows the open run's timeline with its lanes closed.
+pub(crate) fn time_axis_ui(
+    ui: &mut Ui,
+    widgets: &mut WidgetsBelowCanvas,
+    state: &State,
+    actions: &mut Vec<UiAction>,
+) {
+    widgets.timeline.set_display_names(state.lab().names());
+    let markers = state.analysis_timeline_markers();
+    actions.extend(widgets.timeline.show_as_bar(ui, timeline_inputs_for(state, &state.playback, &markers)));
 }
 
 /// Shows the timeline of `playback`, which is either the open run (`state.playback`) or one that it is compared with.

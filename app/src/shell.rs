@@ -1,15 +1,16 @@
 //! The application shell. It chooses a layout from the window's size relative to the text size, passes the state to each panel
 //! and applies the actions that the panels return. It is the only layer that both changes [`State`] and draws the screen.
 
-mod center_column;
 mod cluster_pane;
 mod editor_column;
 mod keyboard;
 mod phone_layout;
 mod presentation;
 mod screenshot;
+mod selection_card;
 mod side_by_side;
 mod side_panel;
+mod stage;
 
 pub use screenshot::SCREENSHOT_SETTLE_FRAMES;
 
@@ -19,7 +20,7 @@ use eframe::egui::{
     self, Align, CentralPanel, Context, Frame, Layout, Margin, Panel, Rect, Ui, UiBuilder, Vec2,
 };
 
-use crate::action::{SidePanelTab, UiAction, WindowLayoutMode};
+use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction, WindowLayoutMode};
 use crate::below_canvas::WidgetsBelowCanvas;
 use crate::canvas::Canvas;
 use crate::command;
@@ -52,12 +53,11 @@ use side_panel::scrollable_tab_ui;
 pub enum WidthClass {
     /// A phone, or very large text: one column, a tabbed sheet and controls at the bottom.
     Phone,
-    /// A window from 45 to 70 ems wide, in which the lab-specific view (such as Raft's logs) and the timeline are tabs in one
-    /// pane.
+    /// A window from 45 to 70 ems wide, in which the lab's picture is usually below the cluster.
     Narrow,
-    /// A window from 70 to 100 ems wide, in which the inspector panel is a drawer that can be closed.
+    /// A window from 70 to 100 ems wide, in which the program editor is closed until the user asks for it.
     Medium,
-    /// All panels are visible side by side.
+    /// A wider window.
     Wide,
 }
 
@@ -90,11 +90,14 @@ struct PanelStates {
     commands_panel: CommandListPanel,
     settings_panel: SettingsPanel,
     request_form: ClientRequestForm,
+    card_request_form: ClientRequestForm,
     code_editor: ProgramPanel,
     language_reference: LanguageReferencePage,
     /// The value of [`State::run_navigation_index`] when the Rhai language reference was opened, or `None` while it is closed.
     /// Opening another run changes that value, which closes the reference.
     language_reference_opened_in_run: Option<u32>,
+    /// The width to which the user has dragged the picture beside the cluster.
+    picture_width: Option<f32>,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
     run_until_dialog: RunUntilDialog,
@@ -110,7 +113,6 @@ struct PanelStates {
     /// The value of [`State::run_navigation_index`] in the last painted frame. A different value means that another run has been
     /// opened.
     last_painted_navigation_index: u32,
-    divider_offsets: center_column::PaneDividerOffsets,
     /// Whether everything that names the lab or gives away the verdict is hidden, as in a picture for a quiz.
     hides_spoilers: bool,
 }
@@ -146,6 +148,8 @@ pub struct App {
 /// the duration of two frames, to allow for slow frames.
 const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
 
+/// The width of the side column on a laptop or a larger screen, in points.
+const WIDE_COLUMN_WIDTH: f32 = 320.0;
 /// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
 /// The height of the playback bar at the bottom of the phone layout, in points.
@@ -281,6 +285,9 @@ impl App {
         self.advance_playback_and_timers(&context);
         let mut actions = Vec::new();
         self.paint_window(ui, &mut actions);
+        context.accesskit_node_builder(egui::accesskit_root_id(), |root| {
+            root.set_label(self.state.window_title())
+        });
         self.apply_actions(&context, actions);
     }
 
@@ -415,8 +422,7 @@ impl App {
             && self.state.stage == WindowLayoutMode::AllPanels;
         let shows_run =
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
-        let shows_editor =
-            is_desk && shows_run && self.has_editor_column() && self.state.is_inspector_shown();
+        let shows_editor = is_desk && shows_run && self.state.has_editor() && self.state.is_inspector_shown();
         if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
@@ -438,15 +444,14 @@ impl App {
         }
         self.panel_states.home_page.reset_search_and_scroll();
         if self.panel_states.hides_spoilers {
-            let frame = theme::canvas_background_frame(ui);
-            CentralPanel::default()
-                .frame(frame)
-                .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
+            let bar = self.reserve_time_bar(ui);
+            self.central_stage_ui(ui, false, actions);
+            self.time_bar_ui(ui, bar, actions);
             return;
         }
         if self.state.stage != WindowLayoutMode::AllPanels {
             self.embedded_or_presentation_ui(ui, actions);
-            return self.overlays_ui(ui, 0.0, actions);
+            return self.overlays_ui(ui, presentation::BOTTOM_BAR_HEIGHT, actions);
         }
         let bottom_bar_height = match (self.state.is_welcome_screen(), width_class) {
             (true, _) => {
@@ -454,17 +459,14 @@ impl App {
                 0.0
             }
             (false, _) if is_short_landscape(size) => {
-                self.landscape_layout_ui(ui, touch, actions);
+                self.landscape_layout_ui(ui, actions);
                 0.0
             }
             (false, WidthClass::Phone) => {
                 self.phone_layout_ui(ui, actions);
                 PHONE_BOTTOM_BAR_HEIGHT
             }
-            (false, _) => {
-                self.desktop_layout_ui(ui, width_class, actions);
-                0.0
-            }
+            (false, _) => self.desktop_layout_ui(ui, actions),
         };
         self.overlays_ui(ui, bottom_bar_height, actions);
     }
@@ -522,54 +524,63 @@ impl App {
         });
     }
 
-    fn desktop_layout_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<UiAction>) {
+    /// Shows the top bar, at most one column of text, the stage and the time bar. Returns the time bar's height.
+    fn desktop_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
         self.top_bar_ui(ui, false, actions);
-        let inspector = self.state.is_inspector_shown();
-        let workbench = self.has_editor_column();
-        let is_wide_enough = if workbench {
-            ui.available_width() >= editor_column::LESSON_COLUMN_WIDTH_BREAKPOINT
-        } else {
-            width_class >= WidthClass::Medium
-        };
-        let lesson_fits = is_wide_enough || !inspector;
+        let (is_open, has_editor) = (self.state.is_inspector_shown(), self.state.has_editor());
         let has_lesson = self.state.lesson.is_some() || self.state.visible_summary().is_some();
+        let lesson_fits =
+            !(is_open && has_editor) || ui.available_width() >= editor_column::LESSON_COLUMN_WIDTH_BREAKPOINT;
+        let has_details = is_open && !has_editor;
+        // A failure's story, and the search for one, go beside the picture that they refer to. The inspector goes beside the rules,
+        // because they mark the rule that it shows. Two runs have no room for any panel.
+        let goes_beside =
+            matches!(self.state.saved.layout.tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch)
+                || self.state.active_view_id() == RULES_TAB_ID;
+        let wants_column = has_details && (self.state.beside.is_some() || !has_lesson && goes_beside);
+        let width = match ui.available_width() {
+            ..760.0 => 240.0,
+            ..1_300.0 => spacing::TEXT_COLUMN_WIDTH,
+            _ => WIDE_COLUMN_WIDTH,
+        };
+        let top = if ui.available_height() < 440.0 || wants_column && !has_lesson { 8 } else { 20 };
+        let frame = theme::panel_frame(ui).inner_margin(Margin { left: 20, right: 16, top, bottom: 8 });
+        let column = |panel: Panel| panel.exact_size(width).resizable(false).frame(frame);
         if has_lesson && lesson_fits {
-            let width = if ui.available_width() < 760.0 { 240.0 } else { spacing::TEXT_COLUMN_WIDTH };
-            let top = if ui.available_height() < 440.0 { 8 } else { 20 };
-            let frame = theme::panel_frame(ui).inner_margin(Margin { left: 20, right: 16, top, bottom: 8 });
-            Panel::left("lesson").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
-                match (&self.state.lesson, self.state.visible_summary()) {
-                    (Some(open), _) => lesson::show_lesson_panel(ui, &self.state, open, actions),
-                    (None, Some(telling)) => {
-                        scrollable_tab_ui(
-                            ui,
-                            (SidePanelTab::Lesson, self.state.run_navigation_index()),
-                            |ui| {
-                                run_summary::show_run_summary_panel(ui, &self.state, telling, actions);
-                            },
-                        );
-                    }
-                    (None, None) => {}
-                }
+            column(Panel::left("lesson")).show(ui, |ui| self.lesson_column_ui(ui, actions));
+        }
+        if wants_column {
+            let panel = if has_lesson { Panel::right("details") } else { Panel::left("details") };
+            column(panel).show(ui, |ui| self.side_panel_ui(ui, width, actions));
+        }
+        let bar = if has_editor && is_open {
+            self.editor_layout_ui(ui, has_lesson && !lesson_fits, actions)
+        } else {
+            if has_editor {
+                Self::collapsed_editor_ui(ui, actions);
+            }
+            let bar = self.reserve_time_bar(ui);
+            self.central_stage_ui(ui, has_details && !wants_column, actions);
+            bar
+        };
+        self.time_bar_ui(ui, bar, actions);
+        bar.height()
+    }
+
+    fn central_stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<UiAction>) {
+        let frame = theme::canvas_background_frame(ui);
+        CentralPanel::default().frame(frame).show(ui, |ui| self.stage_ui(ui, has_details, actions));
+    }
+
+    /// Shows the open lesson or, failing that, the story of the link that opened the run.
+    fn lesson_column_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        if let Some(open) = &self.state.lesson {
+            lesson::show_lesson_panel(ui, &self.state, open, actions);
+        } else if let Some(summary) = self.state.visible_summary() {
+            scrollable_tab_ui(ui, (SidePanelTab::Lesson, self.state.run_navigation_index()), |ui| {
+                run_summary::show_run_summary_panel(ui, &self.state, summary, actions);
             });
         }
-        if workbench && inspector {
-            return self.editor_layout_ui(ui, width_class, has_lesson && !lesson_fits, actions);
-        }
-        if workbench {
-            Self::collapsed_editor_ui(ui, actions);
-        }
-        if inspector {
-            let frame =
-                theme::panel_frame(ui).inner_margin(Margin { left: 16, right: 12, top: 20, bottom: 8 });
-            let width = spacing::INSPECTOR_WIDTH;
-            Panel::right("inspector").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
-                self.side_panel_ui(ui, width_class, actions);
-            });
-        }
-        CentralPanel::default()
-            .frame(theme::canvas_background_frame(ui))
-            .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
     }
 }
 

@@ -310,8 +310,9 @@ fn no_labels_overlap_on_the_timeline() {
         for &ms in pick_by_test_depth(&[2_350][..], &[900, 2_350, 12_000, 2_300]) {
             window.app.state_mut().playback.jump_to(RunPosition::end_of(Time::millis(ms)));
             for text in [1.0, 2.0] {
-                for size in LOOKED_AT {
-                    window.app.state_mut().saved.layout.sheet = SidePanelTab::Timeline;
+                let tabs = [SidePanelTab::Timeline, SidePanelTab::Cluster];
+                for (size, tab) in LOOKED_AT.into_iter().flat_map(|size| tabs.map(|tab| (size, tab))) {
+                    window.app.state_mut().apply_action(UiAction::ShowTab(tab));
                     window.frame(size, text);
                     let things = window.app.timeline().painted_elements();
                     let pairs = overlap::overlapping_pairs(things);
@@ -339,6 +340,7 @@ fn the_marker_stays_where_it_is_dropped() {
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), saved);
     state.playback.jump_to(RunPosition::end_of(Time::millis(3_500)));
+    state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
     let whole = state.playback.run().end;
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
@@ -386,9 +388,7 @@ fn the_lab_menu_fits_or_scrolls() {
         };
         let mut window = egui_kittest::Harness::builder().with_size(size).build_eframe(build);
         window.run_steps(4);
-        let picker =
-            window.query_by_label("Raft, replicated key-value store").or(window.query_by_label("Raft"));
-        picker.unwrap().click();
+        window.get_by_label("Raft").click();
         window.run_steps(4);
         let inside = Rect::from_min_size(Pos2::ZERO, size);
         let last =

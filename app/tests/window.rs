@@ -1,5 +1,9 @@
 //! UI tests of the whole window. They find widgets by their accessible names, act on them and check the resulting state.
 
+#[path = "window/budgets.rs"]
+mod budgets;
+#[path = "window/cards.rs"]
+mod cards;
 #[path = "window/instruments.rs"]
 mod instruments;
 #[path = "window/layout.rs"]
@@ -55,6 +59,14 @@ fn status(window: &Harness<'_, App>, node: u16) -> ActorStatus {
 /// Runs a fixed number of frames without waiting for the UI to become idle.
 fn pass(window: &mut Harness<'_, App>, frames: usize) {
     window.run_steps(frames);
+}
+
+/// Opens a menu and picks one of its entries.
+fn choose(window: &mut Harness<'_, App>, menu: &str, entry: &str) {
+    for label in [menu, entry] {
+        window.get_by_role_and_label(Role::Button, label).click();
+        window.run();
+    }
 }
 
 #[test]
@@ -319,7 +331,7 @@ fn a_phone_has_its_controls_under_the_thumb() {
     window.run();
     let play = window.get_by_label("Play").rect();
     assert!(play.center().y > PHONE.y - 64.0 && play.height() >= 40.0, "{play:?}");
-    window.get_by_label("Verdict").click();
+    window.get_by_label_contains("so far").click();
     window.run();
     assert_eq!(window.state().state().saved.layout.sheet, SidePanelTab::Verdict);
 }
@@ -438,8 +450,7 @@ fn a_violation_pauses_the_run_once() {
 fn figures_stand_beside_the_logs_and_share_the_time_line_s_moment() {
     let mut window = harness(DESK, lab());
     window.run();
-    window.get_by_role_and_label(Role::Tab, "Charts").click();
-    window.run();
+    choose(&mut window, "View: Replicated log", "Charts");
     assert!(window.state().state().is_charts_tab_shown());
     let plot = window.get_by_label("Operations per second").rect();
     let at = eframe::egui::pos2(plot.left() + 0.3 * plot.width(), plot.center().y);
@@ -461,13 +472,9 @@ fn figures_stand_beside_the_logs_and_share_the_time_line_s_moment() {
 fn a_phone_names_its_tab_after_the_strip() {
     let mut window = harness(PHONE, lab());
     window.run();
-    window.get_by_role_and_label(Role::Tab, "Logs").click();
-    window.run();
-    window.get_by_role_and_label(Role::Tab, "Charts").click();
-    window.run();
+    choose(&mut window, "More views", "Charts");
     assert!(window.state().state().is_charts_tab_shown());
     window.get_by_label("Latency");
-    // The sheet's tab. Beside the charts' buttons, the strip's own tabs become a menu.
     window.get_by_role_and_label(Role::Tab, "Charts");
     assert!(window.query_by_role_and_label(Role::Tab, "Overview").is_none());
 }

@@ -570,7 +570,7 @@ pub struct ScreenshotArgs {
     /// Select this node or client, such as n1.
     #[arg(long, value_name = "NODE")]
     pub select: Option<String>,
-    /// The title of the tab to open below the cluster diagram, such as Charts.
+    /// The title of the view to open beside the cluster, such as Charts.
     #[arg(long, value_name = "TITLE")]
     pub strip: Option<String>,
     /// Hide the lab's title, the verdict, the planted bugs and the story, for quizzes and slides.

@@ -77,6 +77,9 @@ use overlap::PaintedElement;
 use partition::ActorPair;
 use text_layout::{PlacedCanvasTexts, TextLayoutInputs};
 
+/// With more actors than this, a link is drawn only if it carries a message, has a fault or touches the selection.
+const MAX_ACTORS_WITH_IDLE_LINKS: usize = 8;
+
 /// The inputs for one frame of the canvas.
 #[derive(Clone, Copy)]
 pub struct CanvasInputs<'a> {
@@ -267,7 +270,12 @@ impl Canvas {
         brush.dim = self.messages_dimmed_by_filter(&inputs);
         sites::paint_region_backgrounds(&mut brush, &geometry.regions);
         let crossed = self.links_crossed_by_drag(&geometry, to_screen);
-        for link in &geometry.links {
+        // The links of a large cluster would hide its actors. They all appear while the user draws a line across them.
+        let shows_all = count <= MAX_ACTORS_WITH_IDLE_LINKS || self.drag.is_some();
+        let matters = |link: &&network_geometry::DrawnLink| {
+            shows_all || link.busy || link.selected || link.trouble.is_some() || link.cut.contains(&true)
+        };
+        for link in geometry.links.iter().filter(matters) {
             brush.paint_link(link, crossed.contains(&link.pair));
         }
         brush.flush_shapes();
@@ -448,8 +456,7 @@ impl Canvas {
         painter: &Painter,
     ) {
         let font = match area.size() {
-            size if size.x < 500.0 => 11.0,
-            size if size.y < 300.0 => 12.0,
+            size if size.x < 720.0 || size.y < 300.0 => 12.0,
             _ => 13.5,
         };
         let mut measure = |style, text: &str| self.label_cache.cached_galley(painter, style, text).size();

@@ -638,6 +638,10 @@ impl NetworkGeometryInputs<'_> {
             {
                 continue;
             }
+            // A spare that has never started is not a fault.
+            if self.view.actor(arrow.to).is_some_and(|actor| actor.status == ActorStatus::NotStarted) {
+                continue;
+            }
             // A cross on a healed link would suggest that it is still partitioned.
             let still_cut =
                 || self.frontiers.iter().any(|frontier| frontier.blocks_messages(arrow.from, arrow.to));

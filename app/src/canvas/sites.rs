@@ -22,6 +22,8 @@ pub struct SiteGroup {
     actors: Vec<ActorId>,
 }
 
+/// The size that a site needs for its actors' names. Sites that would be narrower are stacked, if they then get this height.
+const MIN_SITE_SIZE: Vec2 = Vec2::new(290.0, 140.0);
 /// The height reserved for a site's title above its actors, in points.
 const SITE_TITLE_HEIGHT: f32 = 20.0;
 /// The gap between the regions of adjacent sites on the canvas, in points.
@@ -82,7 +84,9 @@ pub fn arrange_by_site(
     let top = reserved_top.min(canvas_size.y / 3.0);
     let area = Rect::from_min_max(pos2(0.0, top), pos2(canvas_size.x.max(80.0), canvas_size.y.max(60.0)));
     let area = area.shrink(SITE_GAP / 2.0);
-    let side_by_side = area.width() >= area.height();
+    let each = area.size() / parts.len().max(1) as f32;
+    let side_by_side =
+        area.width() >= area.height() && (each.x >= MIN_SITE_SIZE.x || each.y < MIN_SITE_SIZE.y);
     let mut whole = ActorLayout::new(&[], canvas_size, reserved_top);
     let mut from = 0.0;
     for (place, (label, members)) in parts.iter().enumerate() {

@@ -65,14 +65,14 @@ impl AssignmentForm {
              replays their solution.",
         ));
         ui.add_space(spacing::STANDARD_GAP);
-        ui.label(theme::heading_text("Task"));
+        widgets::heading(ui, 3, theme::heading_text("Task"));
         widgets::text_field(
             ui,
             &mut self.task_description,
             "Cause a stale read with one fault",
             "Task description",
         );
-        ui.label(theme::heading_text("Success condition"));
+        widgets::heading(ui, 3, theme::heading_text("Success condition"));
         widgets::text_field(
             ui,
             &mut self.success_condition,
@@ -87,7 +87,7 @@ impl AssignmentForm {
                 }
             }
         });
-        ui.label(theme::heading_text("Maximum number of faults"));
+        widgets::heading(ui, 3, theme::heading_text("Maximum number of faults"));
         let names = ["no limit", "1", "2", "3", "4", "5"];
         if let Some(at) = widgets::responsive_option_picker(ui, &names, self.max_faults as usize) {
             self.max_faults = at as u32;

@@ -38,7 +38,7 @@ impl BranchMenu {
         let popup = Popup::menu(&button).close_behavior(PopupCloseBehavior::CloseOnClickOutside);
         popup.show(|ui| {
             ui.set_max_width(340.0);
-            ui.label(theme::heading_text("Branches of this run"));
+            widgets::heading(ui, 3, theme::heading_text("Branches of this run"));
             ScrollArea::vertical().id_salt("branches").max_height(320.0).show(ui, |ui| {
                 for index in 0..branches.len() {
                     self.show_branch_row(ui, state, index, actions);

@@ -1,9 +1,9 @@
 //! The "Send a request" panel, where the learner picks a client and an operation and sends a request manually.
 
-use eframe::egui::{Key, Ui};
+use eframe::egui::{Key, Popup, Ui};
+use sim::ActorId;
 use sim::kit::capitalized;
 use sim::names::NameKind;
-use sim::{ActorId, Command};
 
 use crate::action::UiAction;
 use crate::state::State;
@@ -18,6 +18,20 @@ pub struct ClientRequestForm {
     arguments: String,
     error: Option<String>,
     wants_focus: bool,
+    /// The actor and the request whose example is in `arguments`, if a card put it there.
+    example_of: Option<(ActorId, &'static str)>,
+}
+
+/// The arguments of the example in a request's `usage`, such as `put c1 list=milk [to n1]`, without the optional ones. If
+/// `node` is given, the request goes to that node, and the result is `None` if it cannot name one.
+fn example_arguments(usage: &str, node: Option<ActorId>) -> Option<String> {
+    let arguments = usage.splitn(3, ' ').nth(2).unwrap_or_default();
+    let required = arguments.split('[').next().unwrap_or_default().trim();
+    let Some(node) = node else { return Some(required.to_owned()) };
+    let (start, last) = arguments.trim_end_matches(']').rsplit_once(' ')?;
+    let (start, preposition) = start.rsplit_once([' ', '[']).unwrap_or(("", start));
+    let required = start.split('[').next().unwrap_or_default().trim();
+    last.parse::<ActorId>().ok().map(|_| format!("{required} {preposition} {node}").trim().to_owned())
 }
 
 impl ClientRequestForm {
@@ -28,8 +42,8 @@ impl ClientRequestForm {
 
     /// Shows the "Send a request" form, in which the learner picks a client and an operation to send.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let Self { client_index, operation_type_index, arguments, error, wants_focus } = self;
-        ui.label(theme::title_text("Send a request"));
+        let Self { client_index, operation_type_index, arguments, error, wants_focus, .. } = self;
+        widgets::heading(ui, 2, theme::title_text("Send a request"));
         ui.label(theme::secondary_text(ui, "Act as a client and send a request at the current time."));
         ui.add_space(spacing::STANDARD_GAP);
         let actors = &state.playback.view().actors;
@@ -73,26 +87,90 @@ impl ClientRequestForm {
         // During a lesson, only the lesson's own button is primary.
         let send = if state.lesson.is_some() { Button::secondary("Send") } else { Button::primary("Send") };
         if send.tooltip("Send the request at the current time").full_width().show(ui).clicked() || entered {
-            let text = format!("{} {} {}", chosen.name, clients[*client_index], arguments.trim());
-            *error = match parse_command(state, text.trim()) {
-                Ok(command) => {
-                    actions.push(UiAction::Do(command));
-                    None
-                }
-                Err(error) => Some(error),
-            };
+            *error = send_request(state, (chosen.name, clients[*client_index], arguments), actions).err();
         }
         if let Some(error) = error {
             ui.label(theme::body_text(error.as_str()));
         }
     }
+
+    /// Shows the short form on an actor's card, filled in with an example. A client sends the request, and a node receives it.
+    pub(super) fn show_for_actor(
+        &mut self,
+        ui: &mut Ui,
+        state: &State,
+        actor: ActorId,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let example = |usage| example_arguments(usage, Some(actor).filter(|it| it.is_node()));
+        let verbs: Vec<_> =
+            state.lab().verbs().iter().filter(|it| it.client && example(it.usage).is_some()).collect();
+        let known = self.example_of.and_then(|(_, name)| verbs.iter().find(|it| it.name == name));
+        let Some(mut verb) = known.or(verbs.first()).copied() else { return };
+        widgets::full_width_separator(ui);
+        let title = |name| capitalized(&state.lab().names().title(NameKind::LabCommand, name));
+        ui.horizontal(|ui| {
+            ui.label(theme::secondary_text(ui, "Send a request"));
+            Popup::menu(&widgets::dropdown_button(ui, &title(verb.name), "")).show(|ui| {
+                for other in &verbs {
+                    if ui.button(title(other.name)).on_hover_text(other.doc).clicked() {
+                        verb = other;
+                    }
+                }
+            });
+        });
+        if self.example_of.replace((actor, verb.name)) != Some((actor, verb.name)) {
+            (self.arguments, self.error) = (example(verb.usage).unwrap_or_default(), None);
+        }
+        ui.horizontal(|ui| {
+            let field = ui.scope(|ui| {
+                ui.set_max_width(ui.available_width() - SEND_BUTTON_WIDTH);
+                widgets::text_field(ui, &mut self.arguments, "", "Request arguments")
+            });
+            let entered = field.inner.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
+            if Button::secondary("Send").show(ui).clicked() || entered {
+                // A busy client would hold the request back.
+                let clients = state.playback.view().actors.iter().filter(|it| it.id.is_client());
+                let sender = clients.min_by_key(|it| (it.id != actor, it.waiting.is_some()));
+                let sender = sender.map_or(ActorId::client(1), |it| it.id);
+                self.error = send_request(state, (verb.name, sender, &self.arguments), actions).err();
+            }
+        });
+        if let Some(error) = &self.error {
+            ui.label(theme::body_text(error.as_str()));
+        }
+    }
 }
 
-fn parse_command(state: &State, text: &str) -> Result<Command, String> {
-    let mut command = sim::command::parse_command(text).map_err(|error| error.to_string())?;
+/// The width that a card's form leaves for its button, in points.
+const SEND_BUTTON_WIDTH: f32 = 84.0;
+
+fn send_request(
+    state: &State,
+    (verb, client, arguments): (&str, ActorId, &str),
+    actions: &mut Vec<UiAction>,
+) -> Result<(), String> {
+    let text = format!("{verb} {client} {}", arguments.trim());
+    let mut command = sim::command::parse_command(text.trim()).map_err(|error| error.to_string())?;
     state.lab().names().resolve_aliases(&mut command);
     state.playback.validate_command(&command).map_err(|error| error.to_string())?;
-    Ok(command)
+    actions.push(UiAction::Do(command));
+    Ok(())
 }
 
 crate::deprecated::aliases!(panels::client);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_example_is_sent_to_the_selected_node_if_it_can_name_one() {
+        let to_n3 = |usage| example_arguments(usage, Some(ActorId::node(3)));
+        assert_eq!(to_n3("put c1 list=milk [to n1]").as_deref(), Some("list=milk to n3"));
+        assert_eq!(to_n3("get c1 [list] [to n1]").as_deref(), Some("to n3"));
+        assert_eq!(to_n3("work c1 at n2").as_deref(), Some("at n3"));
+        assert_eq!((to_n3("send c1 milk [to p1]"), to_n3("read c1")), (None, None));
+        assert_eq!(example_arguments("add c1 milk [top]", None).as_deref(), Some("milk"));
+    }
+}

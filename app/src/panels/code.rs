@@ -120,7 +120,7 @@ impl ProgramPanel {
             return;
         };
         if let Some(description) = running.strip_prefix(sim::code::EXTERNAL_PROGRAM_HEADER) {
-            ui.label(theme::heading_text("Your program"));
+            widgets::heading(ui, 3, theme::heading_text("Your program"));
             ui.label("The nodes run an external program. The log shows its standard error.");
             ui.label(theme::muted_text(ui, description.replace("// ", "").trim()));
             if let Some(reason) = state.playback.stop_reason() {
@@ -209,7 +209,7 @@ impl ProgramPanel {
 
     fn show_title_row(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
         ui.horizontal(|ui| {
-            ui.label(theme::heading_text("Your program"));
+            widgets::heading(ui, 3, theme::heading_text("Your program"));
             ui.label(theme::secondary_text(ui, "in Rhai"));
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if !is_phone_layout
@@ -292,7 +292,12 @@ impl ProgramPanel {
                 });
             }
             if !status.is_empty() {
-                ui.label(status);
+                let label = ui.label(status);
+                if error.is_some() {
+                    ui.ctx().accesskit_node_builder(label.id, |node| {
+                        node.set_live(eframe::egui::accesskit::Live::Polite)
+                    });
+                }
             }
         });
     }

@@ -23,7 +23,7 @@ pub struct CommandListPanel {
 impl CommandListPanel {
     /// Shows the editable list of the run's timed commands.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        ui.label(theme::title_text("Commands"));
+        widgets::heading(ui, 2, theme::title_text("Commands"));
         ui.label(theme::secondary_text(ui, "The faults and requests in this run, in chronological order."));
         ui.add_space(spacing::STANDARD_GAP);
         let commands = &state.playback.run().commands;

@@ -26,7 +26,7 @@ pub struct ComparisonPanel {
 impl ComparisonPanel {
     /// Shows the "Side by side" panel, which chooses a second run and compares it with the open one.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        ui.label(theme::title_text("Side by side"));
+        widgets::heading(ui, 2, theme::title_text("Side by side"));
         ui.label(theme::secondary_text(
             ui,
             "Compare this run with a second one that has the same seed and faults but differs in one respect. \
@@ -42,7 +42,7 @@ impl ComparisonPanel {
 
     fn show_comparison_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let mut compare = |change| actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
-        ui.label(theme::heading_text("Change one setting in the second run"));
+        widgets::heading(ui, 3, theme::heading_text("Change one setting in the second run"));
         let picker = widgets::dropdown_button(ui, "Toggle a planted bug", "");
         Popup::menu(&picker).show(|ui| {
             for pothole in state.lab().potholes() {
@@ -64,7 +64,7 @@ impl ComparisonPanel {
             compare(ComparisonVariation::Setting(self.setting_override_input.trim().to_owned()));
         }
         ui.add_space(spacing::STANDARD_GAP);
-        ui.label(theme::heading_text("Compare with another lab"));
+        widgets::heading(ui, 3, theme::heading_text("Compare with another lab"));
         let field = widgets::text_field(ui, &mut self.lab_search_query, "Find a lab", "Find a lab");
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
         if field.changed() {

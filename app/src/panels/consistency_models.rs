@@ -458,7 +458,7 @@ fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&Consiste
         ));
         return;
     };
-    ui.label(theme::title_text(node.title.as_str()));
+    widgets::heading(ui, 2, theme::title_text(node.title.as_str()));
     let of = if state.history.is_some() { "history" } else { "run" };
     let line = match node.standing {
         ModelStatus::Holds => format!("Holds in this {of}"),
@@ -470,7 +470,7 @@ fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&Consiste
     ui.add_space(spacing::TIGHT_GAP);
     ui.label(theme::muted_text(ui, availability_description(node.availability)));
     ui.add_space(spacing::TIGHT_GAP);
-    ui.label(theme::heading_text("Why?"));
+    widgets::heading(ui, 3, theme::heading_text("Why?"));
     let evidence = node.evidence.as_ref();
     // For a directly checked model, the reason repeats the proof's first sentence, which is shown below.
     if evidence.is_none_or(|evidence| evidence.sentence != node.reason) {

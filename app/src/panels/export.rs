@@ -63,11 +63,11 @@ impl ExportDialog {
         let mut done = false;
         let modal = Modal::new(Id::unique("export")).show(ui.ctx(), |ui| {
             ui.set_max_width(480.0_f32.min(ui.content_rect().width() - 2.0 * spacing::WIDE_GAP));
-            ui.label(theme::title_text("Export"));
+            widgets::heading(ui, 2, theme::title_text("Export"));
             self.show_format_choices(ui, state);
             self.show_time_range_field(ui, state);
             ui.add_space(spacing::TIGHT_GAP);
-            ui.label(theme::heading_text("File"));
+            widgets::heading(ui, 3, theme::heading_text("File"));
             let field = widgets::text_field(ui, &mut self.file_name, "raft.svg", "File");
             let entered = field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
             if let Some(error) = &self.error {
@@ -104,7 +104,7 @@ impl ExportDialog {
 
     fn show_time_range_field(&mut self, ui: &mut Ui, state: &State) {
         ui.add_space(spacing::TIGHT_GAP);
-        ui.label(theme::heading_text("Time range"));
+        widgets::heading(ui, 3, theme::heading_text("Time range"));
         widgets::text_field(ui, &mut self.time_range_text, "1s..2.5s", "Time range");
         ui.horizontal_wrapped(|ui| {
             let playback = &state.playback;

@@ -35,7 +35,7 @@ pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: 
     };
     let analysis = futures.forecaster();
     widgets::full_width_separator(ui);
-    ui.label(theme::heading_text("Point of no return"));
+    widgets::heading(ui, 3, theme::heading_text("Point of no return"));
     if !state.forecast_matches_current_run() {
         ui.label(theme::secondary_text(ui, "These results are for another branch."));
         if Button::secondary("Switch to that branch").full_width().show(ui).clicked() {

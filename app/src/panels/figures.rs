@@ -344,8 +344,27 @@ fn show_compute_buttons(
                 (false, runs) => format!("based on {} runs each", format_number(runs as f64)),
             };
             ui.add(Label::new(theme::secondary_text(ui, told)).extend());
+            if widgets::text_link(ui, "Save as CSV").clicked() {
+                actions.push(UiAction::Save(
+                    "figure.csv".to_owned(),
+                    curves_as_csv(&computed.curves).into_bytes(),
+                ));
+            }
         }
     });
+}
+
+/// A table with a row for each point of each curve.
+fn curves_as_csv(curves: &[run::figure::SimulatedCurve]) -> String {
+    let mut csv = "curve,x,y\n".to_owned();
+    for curve in curves {
+        // A spreadsheet would take a leading sign for the start of a formula.
+        let guard = if curve.name.starts_with(['=', '+', '-', '@']) { "'" } else { "" };
+        for (x, y) in &curve.points {
+            csv += &format!("\"{guard}{}\",{x},{y}\n", curve.name.replace('"', "\"\""));
+        }
+    }
+    csv
 }
 
 /// Shows the form that defines a custom figure, which plots a measure over many runs of the open scenario.
@@ -561,6 +580,17 @@ mod tests {
         let shot =
             ScreenshotOptions { size: Vec2::new(390.0, 844.0), theme: Theme::Light, scale: 1.0, frames: 6 };
         assert_matches_snapshot("figures-published", &take_screenshot(shot, |ui| app.run_frame(ui)));
+    }
+
+    #[test]
+    fn a_figure_is_saved_with_a_row_for_each_point() {
+        let mut state = state();
+        state.apply_action(UiAction::Figures(FiguresAction::Compute(Some(1))));
+        state.figures.finish_all_computations();
+        let mut curve = state.figures.selected_result(state.lab()).unwrap().curves[0].clone();
+        (curve.name, curve.points) = ("=\"a\", b".to_owned(), vec![(1.0, 0.5), (2.0, 1.0)]);
+        let name = "\"'=\"\"a\"\", b\"";
+        assert_eq!(curves_as_csv(&[curve]), format!("curve,x,y\n{name},1,0.5\n{name},2,1\n"));
     }
 
     #[test]

@@ -176,7 +176,7 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
             return;
         }
         let Some(judged) = history.consistency_check() else { return };
-        ui.label(theme::title_text("Guarantees"));
+        widgets::heading(ui, 2, theme::title_text("Guarantees"));
         if !judged.is_done() {
             ui.label(theme::secondary_text(
                 ui,
@@ -246,7 +246,7 @@ fn show_selected_operation(ui: &mut Ui, history: &ImportedHistorySession) {
     let operations = &history.timeline_data().operations;
     let Some(operation) = usize::try_from(id.0).ok().and_then(|at| operations.get(at)) else { return };
     let lane = history.timeline_data().lane(operation.client).map_or("", |lane| &*lane.name);
-    ui.label(theme::title_text(operation.result_label()));
+    widgets::heading(ui, 2, theme::title_text(operation.result_label()));
     let told = match operation.completed {
         Some(at) => format!("{lane} sent the request at {} and got a response at {at}.", operation.invoked),
         None => format!("{lane} sent the request at {}. The file contains no response.", operation.invoked),

@@ -1,4 +1,4 @@
-//! The inspector: details of the selection, the faults that apply to it and its causes, followed by the verdict.
+//! The inspector: details of the selection, the faults that apply to it and its causes.
 
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Response, Sense, Stroke, Ui, UiBuilder, vec2};
 use sim::kit::capitalized;
@@ -33,17 +33,13 @@ pub struct Inspector {
 type CausalChainCacheKey = (EventId, RunPosition);
 
 impl Inspector {
-    /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, shows the
-    /// run's verdict and an overview of the lab and the cluster.
+    /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, describes the
+    /// lab and lists its actors.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         match &state.selection {
             Selection::None if state.why.is_some() => {}
             Selection::None => {
-                verdict::show_verdict_and_counterexample(ui, state, actions);
-                widgets::full_width_separator(ui);
                 show_lab_summary(ui, state, actions);
-                guarantees::show_guarantee_list(ui, &state.playback, actions);
-                widgets::full_width_separator(ui);
                 show_cluster_table(ui, state, actions);
                 return;
             }
@@ -60,10 +56,6 @@ impl Inspector {
         }
         rules::show_fired_rules(ui, state, &mut self.fired_rules, actions);
         self.show_causal_chain(ui, state, actions);
-        if state.saved.layout.verdict {
-            widgets::full_width_separator(ui);
-            verdict::show_verdict_summary(ui, state);
-        }
     }
 
     /// Shows the chain of causes that led to an event: the one in `state.why` or, failing that, the selected one. For a selected
@@ -268,7 +260,7 @@ fn role_for_styling(actor: &ActorView) -> NodeRole {
 
 /// Returns the lab's one-line summary of an actor's state, such as `Leader of term 1`. Without one, returns the title of the
 /// actor's role if the actor is up.
-fn actor_state_summary(state: &State, actor: &ActorView) -> Option<String> {
+pub(super) fn actor_state_summary(state: &State, actor: &ActorView) -> Option<String> {
     if !actor.headline.is_empty() {
         return Some(actor.headline.clone());
     }
@@ -285,7 +277,7 @@ fn show_actor_details(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         ui.label(theme::body_text(format!("This node shut itself down: {}", aborted.reason)));
     }
     // The available faults depend on the actor's true state, even when viewing from another node's point of view.
-    show_fault_buttons(ui, state, state.playback.view().actor(actor.id).unwrap_or(actor), actions);
+    show_fault_buttons(ui, state, state.playback.view().actor(actor.id).unwrap_or(actor), false, actions);
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);
@@ -322,8 +314,14 @@ const FAULT_BUTTON_COMMANDS: &[Key] = &[
 /// The minimum panel width, in points, at which three fault buttons fit in a row without truncating a label such as "Reconnect".
 const MIN_WIDTH_FOR_THREE_COLUMNS: f32 = 380.0;
 
-/// Shows the fault buttons with their shortcuts, two or three per row.
-fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
+/// Shows the fault buttons, two or three per row. If `is_compact` is set, there are three, and no shortcuts.
+pub(super) fn show_fault_buttons(
+    ui: &mut Ui,
+    state: &State,
+    actor: &ActorView,
+    is_compact: bool,
+    actions: &mut Vec<UiAction>,
+) {
     let lab = state.lab();
     let gap = spacing::STANDARD_GAP;
     let keys: Vec<Key> = FAULT_BUTTON_COMMANDS
@@ -331,7 +329,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         .copied()
         .filter(|key| fault_command_for_shortcut(*key, state, actor).is_some())
         .collect();
-    let columns = if ui.available_width() < MIN_WIDTH_FOR_THREE_COLUMNS { 2 } else { 3 };
+    let columns = if ui.available_width() < MIN_WIDTH_FOR_THREE_COLUMNS && !is_compact { 2 } else { 3 };
     let width = ((ui.available_width() - gap * (columns - 1) as f32) / columns as f32).floor();
     for row in keys.chunks(columns) {
         ui.horizontal(|ui| {
@@ -340,7 +338,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
                 let size = vec2(width, theme::control_height(ui));
                 let inner = ui.allocate_ui_with_layout(size, Layout::top_down(Align::Min), |ui| {
                     ui.set_width(width);
-                    show_fault_button(ui, state, actor, *key, actions)
+                    show_fault_button(ui, state, actor, (*key, is_compact), actions)
                 });
                 match key {
                     Key::InjectClockFault => {
@@ -370,7 +368,7 @@ fn show_fault_button(
     ui: &mut Ui,
     state: &State,
     actor: &ActorView,
-    key: Key,
+    (key, is_compact): (Key, bool),
     actions: &mut Vec<UiAction>,
 ) -> Response {
     let command = fault_command_for_shortcut(key, state, actor);
@@ -379,7 +377,10 @@ fn show_fault_button(
     let shown_key =
         if state.saved.preferences.letter_keys { key.shortcut_label(ui.ctx()) } else { String::new() };
     let opens_menu = matches!(key, Key::InjectClockFault | Key::InjectDiskFault);
-    let response = widgets::shortcut_button(ui, label, &shown_key, key.entry().tooltip);
+    let response = match is_compact {
+        true => Button::secondary(label).tooltip(key.entry().tooltip).full_width().show(ui),
+        false => widgets::shortcut_button(ui, label, &shown_key, key.entry().tooltip),
+    };
     if let (Some(command), false) = (command, opens_menu) {
         if response.clicked() {
             actions.push(UiAction::Do(command));
@@ -480,14 +481,14 @@ fn clock_error_text(actor: &ActorView) -> Option<String> {
     (!words.is_empty()).then(|| words.join(", "))
 }
 
-fn show_multi_selection(
+pub(super) fn show_multi_selection(
     ui: &mut Ui,
     state: &State,
     selected_actors: &[ActorId],
     actions: &mut Vec<UiAction>,
 ) {
     let names: Vec<String> = selected_actors.iter().map(|actor| state.actor_display_name(*actor)).collect();
-    ui.label(theme::title_text(names.join(", ")));
+    widgets::heading(ui, 2, theme::title_text(names.join(", ")));
     ui.label(theme::secondary_text(ui, "These actions apply to all the selected nodes."));
     ui.add_space(spacing::STANDARD_GAP);
     for key in [Key::PartitionNodes, Key::CrashNode, Key::PauseNode, Key::SlowDownNode] {
@@ -510,12 +511,22 @@ fn show_multi_selection(
     show_fault_preview(ui, state);
 }
 
-fn show_link_details(ui: &mut Ui, state: &State, from: ActorId, to: ActorId, actions: &mut Vec<UiAction>) {
-    ui.label(theme::title_text(format!(
-        "Link between {} and {}",
-        state.actor_display_name(from),
-        state.actor_display_name(to)
-    )));
+pub(super) fn show_link_details(
+    ui: &mut Ui,
+    state: &State,
+    from: ActorId,
+    to: ActorId,
+    actions: &mut Vec<UiAction>,
+) {
+    widgets::heading(
+        ui,
+        2,
+        theme::title_text(format!(
+            "Link between {} and {}",
+            state.actor_display_name(from),
+            state.actor_display_name(to)
+        )),
+    );
     let between = |a: ActorId, b: ActorId| (a, b) == (from, to) || (b, a) == (from, to);
     let flights: Vec<_> =
         state.playback.view().flights.iter().filter(|flight| between(flight.from, flight.to)).collect();
@@ -560,10 +571,10 @@ fn show_command_buttons(
     }
 }
 
-fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut Vec<UiAction>) {
+pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut Vec<UiAction>) {
     let story = state.playback.timeline();
     if let Some(flight) = state.playback.view().flights.iter().find(|flight| flight.id == id) {
-        ui.label(theme::title_text(flight.label.as_str()));
+        widgets::heading(ui, 2, theme::title_text(flight.label.as_str()));
         let held = if flight.held { ", held on the link" } else { "" };
         ui.label(theme::secondary_text(
             ui,
@@ -578,7 +589,11 @@ fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut
     }
     let Some(arrow) = story.arrow(id) else { return show_missing_selection_notice(ui) };
     let kind = story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or("message");
-    ui.label(theme::title_text(capitalized(&state.lab().names().title(NameKind::Message, kind))));
+    widgets::heading(
+        ui,
+        2,
+        theme::title_text(capitalized(&state.lab().names().title(NameKind::Message, kind))),
+    );
     ui.label(theme::secondary_text(ui, format!("From {} to {}", arrow.from, arrow.to)));
     ui.add_space(spacing::STANDARD_GAP);
     show_message_timing(ui, state, &arrow, actions);
@@ -608,7 +623,7 @@ fn show_event_details(ui: &mut Ui, state: &State, event: EventId) {
     let trace = state.playback.trace();
     let Some(record) = trace.event(event) else { return show_missing_selection_notice(ui) };
     let who = record.actor.map_or_else(|| "Cluster".to_owned(), |actor| state.actor_display_name(actor));
-    ui.label(theme::title_text(format!("{who} at {}", record.at)));
+    widgets::heading(ui, 2, theme::title_text(format!("{who} at {}", record.at)));
     for fact in trace.facts.iter_for_event(event) {
         ui.label(theme::body_text(fact.sentence.to_string()));
     }
@@ -643,7 +658,7 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
 fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let summary = state.lab().about().summary;
     if state.lesson.is_none() && !summary.is_empty() {
-        ui.label(theme::heading_text("About this lab"));
+        widgets::heading(ui, 3, theme::heading_text("About this lab"));
         ui.label(theme::secondary_text(ui, summary));
         rules::show_protocol_rules_links(ui, state, actions);
         widgets::full_width_separator(ui);
@@ -655,7 +670,7 @@ const NAME_COLUMN_WIDTH: f32 = 56.0;
 
 /// Lists every actor in a table, as an accessible alternative to the canvas. Clicking a name selects the actor.
 pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    ui.label(theme::heading_text("Nodes and clients"));
+    widgets::heading(ui, 3, theme::heading_text("Nodes and clients"));
     for actor in &state.displayed_view().actors {
         let name = state.actor_display_name(actor.id);
         let told = match &actor.waiting {

@@ -162,7 +162,7 @@ impl LessonStepRenderer<'_> {
             if !place.is_empty() {
                 ui.label(theme::uppercase_label_text(ui, &place));
             }
-            ui.label(theme::title_text(lesson.title.as_str()));
+            widgets::heading(ui, 2, theme::title_text(lesson.title.as_str()));
             widgets::step_progress_dots(ui, active_lesson.step_index(), lesson.steps.len());
             ui.add_space(spacing::STANDARD_GAP);
             return;
@@ -188,11 +188,19 @@ impl LessonStepRenderer<'_> {
                 && active_lesson.session().current_step_status_message().is_none();
         // When space is short, the question matters more than the title.
         if !(is_compact && phase == StepPhase::AwaitingPrediction) {
-            ui.label(theme::heading_text(active_lesson.current_step().title.as_str()));
+            let title = &active_lesson.current_step().title;
+            let heading = widgets::heading(ui, 3, theme::heading_text(title));
+            let (number, count) = (active_lesson.step_index() + 1, active_lesson.lesson().steps.len());
+            ui.ctx().accesskit_node_builder(heading.id, |node| {
+                node.set_description(format!("Step {number} of {count}"));
+                node.set_live(Live::Polite);
+            });
         }
         if told {
             for paragraph in active_lesson.session().render_intro(&state.playback) {
-                show_paragraph(ui, &paragraph);
+                if let Some(label) = show_paragraph(ui, &paragraph) {
+                    ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
+                }
             }
         }
         match phase {
@@ -212,7 +220,8 @@ impl LessonStepRenderer<'_> {
         let active_lesson = self.active_lesson;
         let Some(prediction) = &active_lesson.current_step().predict else { return };
         let rows = |ui: &mut Ui, actions: &mut Vec<UiAction>| {
-            ui.label(theme::heading_text(prediction.question.as_str()));
+            let question = ui.label(theme::heading_text(prediction.question.as_str()));
+            ui.ctx().accesskit_node_builder(question.id, |node| node.set_live(Live::Polite));
             let mut order = lessons::guessability::choice_display_order(
                 active_lesson.lesson(),
                 active_lesson.current_step(),

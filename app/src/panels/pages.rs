@@ -44,7 +44,7 @@ pub fn show_current_modal_page(
         };
         ui.set_width((room.x - 4.0 * spacing::WIDE_GAP).within(200.0, widest));
         ui.horizontal(|ui| {
-            ui.label(theme::title_text(page_title(page)));
+            widgets::heading(ui, 2, theme::title_text(page_title(page)));
             ui.with_layout(eframe::egui::Layout::right_to_left(eframe::egui::Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Close, "Close", "Esc").clicked() {
                     actions.push(UiAction::Open(None));
@@ -135,7 +135,7 @@ fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<U
     if state.aside.is_none() {
         return;
     }
-    ui.label(theme::heading_text("Backup of your previous session"));
+    widgets::heading(ui, 3, theme::heading_text("Backup of your previous session"));
     ui.label(theme::muted_text(
         ui,
         "Your previous session was not restored, because it crashed Potholes or could not be read.",
@@ -163,12 +163,12 @@ const TEXT_SCALE_CHOICES: &[(f32, &str)] =
 fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
     let names: Vec<&str> = THEME_CHOICES.iter().map(|(_, name)| *name).collect();
     let chosen = THEME_CHOICES.iter().position(|(choice, _)| *choice == preferences.theme).unwrap_or(0);
-    ui.label(theme::heading_text("Theme"));
+    widgets::heading(ui, 3, theme::heading_text("Theme"));
     if let Some(index) = widgets::segmented_control(ui, &names, chosen) {
         preferences.theme = THEME_CHOICES[index].0;
     }
     ui.add_space(spacing::TIGHT_GAP);
-    ui.label(theme::heading_text("Text size"));
+    widgets::heading(ui, 3, theme::heading_text("Text size"));
     let names: Vec<&str> = TEXT_SCALE_CHOICES.iter().map(|(_, name)| *name).collect();
     let chosen =
         TEXT_SCALE_CHOICES.iter().position(|(scale, _)| (*scale - preferences.text_scale).abs() < 0.01);

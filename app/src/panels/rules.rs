@@ -89,13 +89,7 @@ impl RulesTab {
             view_ids: tabs,
             active_view_id: RULES_TAB_ID,
         };
-        tabs.show(
-            ui,
-            &mut self.label_cache,
-            head,
-            "Select an event, or step through the run, to see which rule fires.",
-            actions,
-        );
+        tabs.show(ui, head, "Select an event, or step through the run, to see which rule fires.", actions);
         let body = rect.with_min_y(head.bottom()).shrink2(vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP));
         if !body.is_positive() {
             return;
@@ -267,7 +261,7 @@ pub fn show_fired_rules(
         return;
     }
     widgets::full_width_separator(ui);
-    ui.label(theme::heading_text("Rules that fired"));
+    widgets::heading(ui, 3, theme::heading_text("Rules that fired"));
     let Some(card) = load_rule_card_showing_status(ui, state) else { return };
     for rule in card.rules.iter().filter(|rule| fired.firings.iter().any(|firing| firing.rule_id == rule.id))
     {

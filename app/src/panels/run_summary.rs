@@ -38,7 +38,7 @@ pub fn show_run_summary_panel(
     if summary.writes {
         show_summary_editor(ui, summary, actions);
     } else {
-        ui.label(theme::title_text(summary.headline()));
+        widgets::heading(ui, 2, theme::title_text(summary.headline()));
     }
     ui.add_space(spacing::STANDARD_GAP);
     if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
@@ -101,7 +101,7 @@ fn show_prevent_failure_challenge(
 ) {
     if summary.is_summary_of(state.playback.run()) {
         show_steps_to_failure(ui, state, summary, actions);
-        ui.label(theme::heading_text("Your turn: what would have prevented this?"));
+        widgets::heading(ui, 3, theme::heading_text("Your turn: what would have prevented this?"));
         for (index, other) in summary.what_if_alternatives().into_iter().enumerate() {
             if Button::secondary(&other.words).full_width().show(ui).clicked() {
                 actions.push(UiAction::Tale(RunSummaryAction::Otherwise(index)));
@@ -112,7 +112,7 @@ fn show_prevent_failure_challenge(
         ui.label(theme::muted_text(ui, text));
         return;
     }
-    ui.label(theme::heading_text("With your change"));
+    widgets::heading(ui, 3, theme::heading_text("With your change"));
     match summary.outcome_of_edited_run(&state.playback) {
         EditedRunOutcome::Pending => {
             drop(ui.label(theme::muted_text(ui, "Resume the run to see whether the failure happens again.")))

@@ -30,7 +30,7 @@ impl RunUntilDialog {
         let mut done = false;
         let modal = Modal::new(Id::unique("run until")).show(ui.ctx(), |ui| {
             ui.set_max_width(440.0_f32.min(ui.content_rect().width() - 2.0 * spacing::WIDE_GAP));
-            ui.label(theme::title_text("Run until"));
+            widgets::heading(ui, 2, theme::title_text("Run until"));
             ui.label(theme::secondary_text(ui, "Play the run until this condition is true or the run ends."));
             ui.add_space(spacing::TIGHT_GAP);
             let field = widgets::text_field(

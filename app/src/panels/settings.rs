@@ -33,7 +33,7 @@ const CHAOS_LEVELS: &[(ChaosLevel, &str)] = &[
 impl SettingsPanel {
     /// Shows the panel in which the user edits the open lab's settings and toggles its potholes.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        ui.label(theme::title_text("Settings and planted bugs"));
+        widgets::heading(ui, 2, theme::title_text("Settings and planted bugs"));
         ui.label(theme::secondary_text(ui, "A pothole is a classic bug, planted on purpose."));
         ui.add_space(spacing::STANDARD_GAP);
         for note in run::warnings::setting_warnings(state.playback.run()) {
@@ -42,7 +42,7 @@ impl SettingsPanel {
         }
         show_pothole_toggles(ui, state, actions);
         widgets::full_width_separator(ui);
-        ui.label(theme::heading_text("Settings"));
+        widgets::heading(ui, 3, theme::heading_text("Settings"));
         for parameter in state.lab().parameters().iter().filter(|parameter| !parameter.pothole) {
             self.show_setting(ui, state, parameter, actions);
         }
@@ -123,7 +123,7 @@ impl SettingsPanel {
 
     fn show_run_options(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let shown = state.playback.run();
-        ui.label(theme::heading_text("This run"));
+        widgets::heading(ui, 3, theme::heading_text("This run"));
         ui.label(theme::body_text("Seed")).on_hover_text(
             "The seed determines every random choice, so the same seed always produces the same run.",
         );
@@ -162,7 +162,7 @@ fn show_run_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         return;
     }
     ui.add_space(spacing::STANDARD_GAP);
-    ui.label(theme::heading_text("Branches"));
+    widgets::heading(ui, 3, theme::heading_text("Branches"));
     for (index, branch) in branches.iter().enumerate() {
         ui.horizontal(|ui| {
             if widgets::text_link(ui, &branch.name).clicked() {

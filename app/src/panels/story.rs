@@ -8,6 +8,9 @@ use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
+/// A longer step shows only its first sentence, unless it is the current one.
+const MAX_BRIEF_STEP_BYTES: usize = 140;
+
 /// The window has no style for inline code.
 fn plain(text: &str) -> String {
     text.replace('`', "")
@@ -25,7 +28,19 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     let shown = state.playback.shown_moment();
     let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
     for (index, step) in story.steps.iter().enumerate() {
-        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
+        let (text, is_current) = (plain(&step.text), current == Some(index));
+        // The steps of a smaller rerun cannot become current here, so they are shown whole.
+        let brief = text
+            .split_once(". ")
+            .into_iter()
+            .chain(text.split_once(".\n"))
+            .min()
+            .filter(|_| !is_current && text.len() > MAX_BRIEF_STEP_BYTES);
+        let brief = brief.filter(|_| story.smaller_run.is_none()).map(|(first, _)| format!("{first}. …"));
+        let row = widgets::numbered_step_row(ui, index + 1, is_current, brief.as_ref().unwrap_or(&text));
+        if brief.is_some() {
+            ui.ctx().accesskit_node_builder(row.id, |node| node.set_label(format!("{}. {text}", index + 1)));
+        }
         let names = state.lab().names();
         let commands = step
             .faults

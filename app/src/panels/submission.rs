@@ -19,13 +19,13 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         show_paragraph(ui, &paragraph.render(&state.playback, ConditionEventWindow::default()));
     }
     ui.add_space(spacing::TIGHT_GAP);
-    ui.label(theme::heading_text("Requirements"));
+    widgets::heading(ui, 3, theme::heading_text("Requirements"));
     for asked in open.definition().describe_requirements() {
         ui.label(theme::body_text(asked));
     }
     if !open.unmet_requirements().is_empty() {
         ui.add_space(spacing::TIGHT_GAP);
-        ui.label(theme::heading_text("Not met yet"));
+        widgets::heading(ui, 3, theme::heading_text("Not met yet"));
         for missing in open.unmet_requirements() {
             ui.label(theme::body_text(missing.as_str()));
         }
@@ -53,7 +53,7 @@ impl SubmissionPage {
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let link = state.full_url_for_link(&state.submission_link());
         if state.collects {
-            ui.label(theme::heading_text("Your name"));
+            widgets::heading(ui, 3, theme::heading_text("Your name"));
             widgets::text_field(
                 ui,
                 &mut self.student_name,

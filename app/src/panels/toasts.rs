@@ -1,7 +1,7 @@
-//! Toast notifications, shown at an edge of the window where they do not cover the timeline.
+//! Toast notifications, shown above the time bar.
 
 use eframe::egui::accesskit::Live;
-use eframe::egui::{Align2, Area, Frame, Id, Label, Ui, Vec2, vec2};
+use eframe::egui::{Align2, Area, Frame, Id, Label, Ui, vec2};
 use sim::kit::capitalized;
 
 use crate::action::UiAction;
@@ -24,9 +24,9 @@ pub fn show_toasts(
     if shown.is_empty() {
         return None;
     }
-    let (anchor, offset, max_width) = toast_placement(state, bottom_inset);
-    let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, max_width);
-    let area = Area::new(Id::unique("toasts")).anchor(anchor, offset);
+    let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, 460.0);
+    let offset = vec2(0.0, -bottom_inset - spacing::WIDE_GAP);
+    let area = Area::new(Id::unique("toasts")).anchor(Align2::CENTER_BOTTOM, offset);
     area.show(ui.ctx(), |ui| {
         for (index, toast) in shown.iter().enumerate() {
             Frame::popup(ui.style()).show(ui, |ui| {
@@ -59,24 +59,6 @@ pub fn show_toasts(
         }
     });
     dismissed
-}
-
-/// Returns `(anchor, offset, maximum width)` for the toasts, with lengths in points. They normally go at the bottom centre of the
-/// window, `bottom_inset` points higher than usual. If that would cover the desktop layout's timeline, they go at the bottom of
-/// the inspector, or below the top bar if the inspector is hidden.
-fn toast_placement(state: &State, bottom_inset: f32) -> (Align2, Vec2, f32) {
-    let layout = &state.saved.layout;
-    if bottom_inset > 0.0 || !layout.time || state.home.is_some() || state.is_welcome_screen() {
-        (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), 460.0)
-    } else if state.is_inspector_shown() {
-        (
-            Align2::RIGHT_BOTTOM,
-            Vec2::splat(-spacing::STANDARD_GAP),
-            spacing::INSPECTOR_WIDTH - 2.5 * spacing::WIDE_GAP,
-        )
-    } else {
-        (Align2::CENTER_TOP, vec2(0.0, spacing::TOP_BAR_HEIGHT + spacing::TIGHT_GAP), 460.0)
-    }
 }
 
 crate::deprecated::aliases!(panels::toasts);

@@ -1,64 +1,27 @@
-//! The top bar: the lab menu, playback controls, clock, verdict badges and search.
+//! The top bar: the lab menu, the verdict, search and sharing. It also has the playback controls, which other bars use.
 
 use eframe::egui::{
     Align, Label, Layout, Popup, Response, RichText, ScrollArea, TextStyle, TextWrapMode, Ui, WidgetText,
     vec2,
 };
 
-use super::guarantees::{self, GuaranteeCounts};
 use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::icons::{self, Icon};
 use crate::state::State;
-use crate::state::playback_speed::{PlaybackDirection, SPEED_FACTORS};
-use crate::text_format::format_count_with_noun;
 use crate::theme::{self, TextSize, Verdict, spacing};
 use crate::widgets;
 
-/// The combined width of the verdict badge and the guarantee count badge with their full labels, in points.
-const FULL_VERDICT_BADGES_WIDTH: f32 = 344.0;
-/// How many points wider the verdict badge and the guarantee count badge are together with full labels than with short ones.
-const EXTRA_WIDTH_FOR_FULL_BADGES: f32 = 130.0;
-/// The minimum width of the desktop top bar, in points. It fits the logo, the playback controls, the clock, the badges with their
-/// short labels, and the icon buttons.
+/// The minimum width of the desktop top bar, in points, at which no label is shortened.
 pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
-/// The width of the verdict badge with its short label when nothing is violated, in points.
-const SHORT_VERDICT_BADGE_WIDTH: f32 = 124.0;
-/// The minimum width of the top bar at which the speed slider is shown, in points.
-const MIN_WIDTH_FOR_SPEED_SLIDER: f32 = 820.0;
-/// The width reserved for the speed slider and its label, in points.
-const SPEED_SLIDER_WIDTH: f32 = 165.0;
-/// The width needed to the right of the speed slider for the clock, the short badges and the icon buttons, in points. The slider
-/// is hidden if less would remain.
-const MIN_SPACE_AFTER_SPEED_SLIDER: f32 = 470.0;
 /// The minimum width of the top bar at which the search button has a text label, in points.
-const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 1180.0;
-/// The width that the text label adds to the search button, in points.
-const SEARCH_BUTTON_LABEL_WIDTH: f32 = 80.0;
-
+const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 760.0;
 /// The minimum width of the top bar at which the app's name appears beside the logo, in points.
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
-/// The minimum width of the top bar at which the theme and link buttons appear, in points. Both are also in the lab's menu.
-const MIN_WIDTH_FOR_ICON_BUTTONS: f32 = 760.0;
-/// The width reserved to the right of the lab's title for the playback controls, the clock, one badge and the icon buttons, in
-/// points. The title is truncated to leave this much.
-const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
+/// The width reserved to the right of the lab's title for the verdict and the buttons, in points.
+const WIDTH_RIGHT_OF_TITLE: f32 = 260.0;
 /// The minimum width, in points, that the top bar allows for the button that opens the lab menu.
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
-
-/// The widths of the "Go to latest" button, in points: with its full label, and with the short label "Latest".
-const GO_TO_LATEST_FULL_AND_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
-
-/// The width of the "Go to latest" button with its full label, in points, or zero if the button is hidden.
-fn go_to_latest_button_width(state: &State) -> f32 {
-    if state.playback.is_showing_past() { GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[0] } else { 0.0 }
-}
-
-/// Returns the extra width that the verdict badge needs beyond [`SHORT_VERDICT_BADGE_WIDTH`], in points, or zero if it needs
-/// none. The badge's short label can be longer than usual when it reports a violation.
-fn verdict_badge_width_above_minimum(ui: &Ui, state: &State) -> f32 {
-    (widgets::verdict_badge_width(ui, &state.verdict_headline().short) - SHORT_VERDICT_BADGE_WIDTH).max(0.0)
-}
 
 /// Shows the top bar of the desktop layout.
 pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
@@ -94,25 +57,11 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             return;
         }
         show_lab_picker(ui, state, bar_width, actions);
-        ui.add_space(if bar_width > 1100.0 { spacing::STANDARD_GAP } else { 0.0 });
-        show_playback_controls(ui, state, actions);
-        // A long lab title or a long verdict displaces the speed slider.
-        let beside = MIN_SPACE_AFTER_SPEED_SLIDER
-            + go_to_latest_button_width(state)
-            + verdict_badge_width_above_minimum(ui, state);
-        if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER && ui.available_width() > SPEED_SLIDER_WIDTH + beside {
-            show_speed_slider(ui, state, actions);
-        }
-        ui.add_space(spacing::STANDARD_GAP);
-        show_clock(ui, state, actions);
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
-                let is_wide = ui.available_width()
-                    > FULL_VERDICT_BADGES_WIDTH + verdict_badge_width_above_minimum(ui, state);
-                show_guarantee_count_badge(ui, state, is_wide, actions);
-                show_verdict_badge(ui, state, is_wide, actions);
+                show_verdict_badge(ui, state, ui.available_width() > 300.0, actions);
             }
         });
     });
@@ -298,35 +247,20 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
     ui.add_space(spacing::STANDARD_GAP);
 }
 
-/// Shows the button that opens the lab menu, labelled with the lab's title and, if it fits, its subtitle. Its width depends
-/// only on the lab and the window, so that the playback buttons after it stay in place while the verdict and the clock change.
+/// Shows the button that opens the lab menu, labelled with the lab's title.
 fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
     let about = state.lab().about();
-    let pace = if bar_width > MIN_WIDTH_FOR_SPEED_SLIDER { SPEED_SLIDER_WIDTH } else { 0.0 };
-    let search = if bar_width > MIN_WIDTH_FOR_SEARCH_LABEL { SEARCH_BUTTON_LABEL_WIDTH } else { 0.0 };
-    // The badges' full wording matters more than the subtitle.
-    let left = bar_width
-        - MIN_TOP_BAR_WIDTH
-        - pace
-        - search
-        - GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[0]
-        - EXTRA_WIDTH_FOR_FULL_BADGES;
-    let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
-    let max_width = (ui.available_width()
-        - WIDTH_RESERVED_RIGHT_OF_TITLE
-        - search
-        - GO_TO_LATEST_FULL_AND_SHORT_WIDTHS[1])
-        .max(MIN_LAB_PICKER_WIDTH);
+    let max_width = (ui.available_width() - WIDTH_RIGHT_OF_TITLE).max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
             ui.set_max_width(max_width);
-            widgets::dropdown_button(ui, about.title, if whole <= left { about.subtitle } else { "" })
+            widgets::dropdown_button(ui, about.title, "")
         })
         .inner;
     Popup::menu(&picker).show(|ui| {
         show_scrollable_menu(ui, &picker, |ui| {
             let row = theme::control_height(ui) + ui.spacing().item_spacing.y;
-            let rows = ((max_menu_height(ui, &picker) / row) as usize).max(1);
+            let rows = ((max_menu_height(ui, &picker) / row) as usize).saturating_sub(1).max(1);
             let columns = MENU_COMMANDS.len().div_ceil(rows);
             // The labs go on the left and the commands on the right, or below the labs in a narrow window.
             let left = bar_width - (MENU_COLUMN_WIDTH + MENU_COLUMN_GAP) * columns as f32 - MENU_MARGIN;
@@ -336,13 +270,14 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
                 ui.set_width(widest.min(bar_width - MENU_MARGIN));
                 show_lab_entries(ui, actions);
                 ui.separator();
+                show_about_entry(ui, actions);
                 MENU_COMMANDS.iter().for_each(|key| show_menu_entry(ui, *key, actions));
                 return;
             }
             ui.horizontal_top(|ui| {
                 ui.spacing_mut().item_spacing.x = 0.0;
                 show_menu_column(ui, widest.min(left), |ui| show_lab_entries(ui, actions));
-                for part in MENU_COMMANDS.chunks(MENU_COMMANDS.len().div_ceil(columns)) {
+                for (index, part) in MENU_COMMANDS.chunks(MENU_COMMANDS.len().div_ceil(columns)).enumerate() {
                     // The line keeps one column's shortcuts apart from the next column's labels. A separator would be as
                     // tall as a menu may be, and the menu with it.
                     let stroke = ui.visuals().widgets.noninteractive.bg_stroke;
@@ -353,12 +288,23 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
                     );
                     ui.add_space(MENU_COLUMN_GAP);
                     show_menu_column(ui, MENU_COLUMN_WIDTH, |ui| {
+                        if index == 0 {
+                            show_about_entry(ui, actions);
+                        }
                         part.iter().for_each(|key| show_menu_entry(ui, *key, actions))
                     });
                 }
             });
         });
     });
+}
+
+/// With nothing selected, the inspector describes the lab.
+fn show_about_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    if ui.button("About this lab").clicked() {
+        actions.extend([UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)]);
+        ui.close();
+    }
 }
 
 fn show_menu_column(ui: &mut Ui, width: f32, add_contents: impl FnOnce(&mut Ui)) {
@@ -427,49 +373,25 @@ pub fn command_icon_button(ui: &mut Ui, key: Key) -> Response {
     widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &key.shortcut_label(ui.ctx()))
 }
 
-fn show_speed_slider(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let words = if state.pace.motion == PlaybackDirection::Backwards {
-        "reverse".to_owned()
-    } else {
-        state.pace.speed_label()
-    };
-    let size = vec2(78.0, theme::control_height(ui));
-    ui.allocate_ui_with_layout(size, Layout::right_to_left(Align::Center), |ui| {
-        ui.set_min_width(size.x);
-        ui.label(theme::secondary_text(ui, words));
-    });
-    let mut at =
-        SPEED_FACTORS.iter().position(|factor| *factor >= state.pace.factor * 0.99).unwrap_or(4) as f32;
-    let last = (SPEED_FACTORS.len() - 1) as f32;
-    let slider = widgets::slider(ui, &mut at, 0.0..=last, 1.0, 72.0, "Speed");
-    let keys =
-        format!("{} {}", Key::PlaySlower.shortcut_label(ui.ctx()), Key::PlayFaster.shortcut_label(ui.ctx()));
-    if widgets::with_tooltip(slider, "Playback speed", &keys).changed() {
-        let factor = SPEED_FACTORS.get(at.round() as usize).copied().unwrap_or(1.0);
-        actions.push(UiAction::Pace(factor));
-    }
-}
-
 /// Shows the current simulated time and, when viewing the past, the "Go to latest" button.
 pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let now = state.playback.shown_moment().at.to_string();
     let text = RichText::new(now.clone()).font(theme::mono_medium_font(TextSize::Subtitle));
     let clock = ui.label(text);
     ui.ctx().accesskit_node_builder(clock.id, |node| node.set_description("Current simulated time"));
-    if state.playback.is_showing_past() && !state.is_beginner_mode() {
+    if let Some(share) = state.working {
+        ui.label(theme::secondary_text(ui, format!("{:.0} %", share * 100.0)));
+    } else if state.playback.is_showing_past() && !state.is_beginner_mode() {
         let frontier = state.playback.latest_simulated_moment().at;
         let meaning = format!(
             "You are viewing the past, so any action here starts a new branch. Jump to {frontier}, the latest \
              point played."
         );
-        let words = if ui.available_width() < 420.0 { "Latest" } else { "Go to latest" };
-        let back = widgets::Button::secondary(words).tooltip(&meaning).show(ui);
-        if back.clicked() {
+        let back = widgets::text_link(ui, "Latest");
+        widgets::set_accessible_name(ui, &back, eframe::egui::Role::Button, "Go to latest");
+        if back.on_hover_text(meaning).clicked() {
             actions.push(UiAction::Window(Key::GoToEnd));
         }
-    }
-    if let Some(share) = state.working {
-        ui.label(theme::secondary_text(ui, format!("{:.0} %", share * 100.0)));
     }
 }
 
@@ -489,66 +411,12 @@ pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &m
     }
 }
 
-/// Shows a badge with how many of the run's guarantees hold or are violated. Clicking it opens the list of guarantees, which
-/// has the same counts.
-fn show_guarantee_count_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &mut Vec<UiAction>) {
-    let GuaranteeCounts { total_count, satisfied_count, violated_count, first_violation } =
-        GuaranteeCounts::from_rows(&guarantees::guarantee_rows(&state.playback));
-    if total_count == 0 {
-        return;
-    }
-    // Green would contradict the anomaly that the other badge reports.
-    let has_anomaly = state.playback.harm().is_some_and(|harm| harm.guarantee().is_some());
-    let verdict = match violated_count {
-        1.. => Verdict::Violated,
-        _ if has_anomaly => Verdict::NotGuaranteed,
-        _ if satisfied_count < total_count => Verdict::Undecided,
-        _ => Verdict::Holds,
-    };
-    let words = match (violated_count, is_wide) {
-        (0, _) if has_anomaly => "Not promised".to_owned(),
-        (0, true) => {
-            format!("{satisfied_count} of {}", format_count_with_noun(total_count as u64, "guarantee"))
-        }
-        (0, false) => format!("{satisfied_count} of {total_count} hold"),
-        _ => format!("{violated_count} of {total_count} violated"),
-    };
-    // The verdict's own badge matters more, and opens the same list.
-    let needed = widgets::verdict_badge_width(ui, &words)
-        + spacing::STANDARD_GAP
-        + SHORT_VERDICT_BADGE_WIDTH
-        + verdict_badge_width_above_minimum(ui, state);
-    if ui.available_width() < needed {
-        return;
-    }
-    let badge = widgets::verdict_badge(ui, verdict, &words).on_hover_text("Show which guarantees hold");
-    if badge.clicked() {
-        let violations = &state.playback.trace().violations;
-        let first = violations.iter().position(|violation| Some(violation.event) == first_violation);
-        actions.push(UiAction::ShowTab(SidePanelTab::Verdict));
-        actions.push(UiAction::Select(first.map_or(Selection::None, Selection::Violation)));
-    }
-}
-
 fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
-    let has_icons =
-        bar_width > MIN_WIDTH_FOR_ICON_BUTTONS || state.is_welcome_screen() || state.is_beginner_mode();
-    for key in [Key::ToggleTheme, Key::CopyLink].into_iter().filter(|_| has_icons) {
+    // Where the lab menu is shown, it has the theme.
+    let has_menu = !state.is_welcome_screen() && !state.is_beginner_mode();
+    for key in [Key::ToggleTheme, Key::CopyLink].into_iter().skip(usize::from(has_menu)) {
         if command_icon_button(ui, key).clicked() {
             actions.push(UiAction::Window(key));
-        }
-    }
-    if state.saved.layout.logs && !state.is_inspector_shown() {
-        // This button reopens a hidden inspector.
-        if widgets::icon_button(
-            ui,
-            Icon::ChevronLeft,
-            "Inspector",
-            &Key::ToggleInspector.shortcut_label(ui.ctx()),
-        )
-        .clicked()
-        {
-            actions.push(UiAction::Window(Key::ToggleInspector));
         }
     }
     let key = Key::OpenCommandPalette.shortcut_label(ui.ctx());

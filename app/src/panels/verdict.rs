@@ -368,7 +368,7 @@ pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actio
         ui.label(theme::muted_text(ui, "This operation does not occur on this branch."));
         return;
     };
-    ui.label(theme::title_text(operation.result_label()));
+    widgets::heading(ui, 2, theme::title_text(operation.result_label()));
     let explanation = match (operation.completed, operation.answered_by) {
         (Some(at), Some(by)) => {
             format!(

@@ -22,7 +22,7 @@ use crate::widgets::{self, Button};
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
 /// search for a violation. It also shows the search's progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    ui.label(theme::title_text("Break something"));
+    widgets::heading(ui, 2, theme::title_text("Break something"));
     let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
     let by_hand =
         format!("Drag a line across links to partition the network. {press} a node to crash or pause it.");
@@ -128,7 +128,7 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
     let run = run_with_current_settings(state);
     let chosen = state.search.selected_goal(state.lab());
     let (chosen_title, _) = goal_title_and_definition(state.lab(), chosen);
-    ui.label(theme::heading_text("Search for a failure"));
+    widgets::heading(ui, 3, theme::heading_text("Search for a failure"));
     let text = "The search tries this scenario with different seeds and faults until a guarantee is violated. Choose the \
          guarantee to target.";
     ui.label(theme::secondary_text(ui, text));
@@ -181,7 +181,7 @@ fn try_show_pothole_suggestions(
         return false;
     }
     ui.add_space(spacing::STANDARD_GAP);
-    ui.label(theme::heading_text("A violation is unlikely with these settings"));
+    widgets::heading(ui, 3, theme::heading_text("A violation is unlikely with these settings"));
     ui.label(theme::secondary_text(ui, "Turn on one of these planted bugs to find a violation quickly:"));
     for pothole in known {
         if widgets::checkbox_row(ui, false, pothole.title)
@@ -275,7 +275,7 @@ fn show_failing_run(
             "No commands are needed. This seed triggers the failure by itself.",
         ));
     } else {
-        ui.label(theme::heading_text("Steps to reproduce"));
+        widgets::heading(ui, 3, theme::heading_text("Steps to reproduce"));
         if shrink_stats.before > run.commands.len() {
             let text = format!(
                 "The failing run was shrunk from {} to {}.",

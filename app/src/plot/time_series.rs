@@ -288,7 +288,7 @@ impl TimeSeriesPanel {
             view_ids: inputs.tabs,
             active_view_id: CHARTS_TAB_ID,
         };
-        tabs.show(ui, &mut self.label_cache, tabs_rect, "", &mut actions);
+        tabs.show(ui, tabs_rect, "", &mut actions);
         show_header_links(ui, buttons_rect, &inputs, &mut actions);
 
         let foot = if inputs.seconds_in_sight { 0.0 } else { TIME_LABEL_HEIGHT };

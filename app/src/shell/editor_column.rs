@@ -6,18 +6,16 @@ use eframe::egui::{
     Vec2, pos2, vec2,
 };
 
-use super::{App, WidthClass, scrollable_tab_ui, with_clipped_ui};
+use super::stage::TimeBar;
+use super::{App, scrollable_tab_ui, with_clipped_ui};
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command::Command;
 use crate::icons::Icon;
 use crate::theme::{self, spacing};
 use crate::widgets;
-use crate::within::Within;
 
-/// The editor column's default width, as a fraction of the width that the lesson column leaves.
-const EDITOR_WIDTH_FRACTION: f32 = 0.56;
-/// The lower and upper limit of the editor column's default width, in points.
-const DEFAULT_EDITOR_WIDTH_RANGE: [f32; 2] = [spacing::MIN_EDITOR_WIDTH, 700.0];
+/// The editor column's default share of the window's width. Beside a lesson, it gets at most the second share of what is left.
+const EDITOR_WIDTH_FRACTIONS: [f32; 2] = [0.5, 0.58];
 /// The minimum width of the editor column, in points, however far its edge is dragged.
 const MIN_EDITOR_WIDTH: f32 = 300.0;
 /// The width, in points, that widening the editor column must leave for the cluster diagram.
@@ -27,7 +25,9 @@ const MIN_CENTER_WIDTH: f32 = 220.0;
 pub(super) const LESSON_COLUMN_WIDTH_BREAKPOINT: f32 = 1_000.0;
 /// The default height of the pane below the editor, as a fraction of the column's height: first when it shows the log, then when
 /// it shows any other tab.
-const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
+const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
+/// The width that the playback controls and a short time axis need, in points.
+const MIN_TIME_BAR_WIDTH: f32 = 430.0;
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 /// How far from the editor column's divider, in points, a drag still grabs it. The margin prevents accidents: a drag that starts
 /// on the adjacent cluster diagram partitions the network.
@@ -42,40 +42,37 @@ pub(super) struct EditorColumnSizes {
     /// The heights, in points, to which the user has dragged the pane below the editor: `[for the Log tab, for any other tab]`.
     /// `None` means the default height.
     lower_pane_heights: [Option<f32>; 2],
+    /// Whether the user has unfolded the log.
+    is_log_open: bool,
 }
 
 impl App {
-    /// Whether the right side of the desktop layout is the editor's column. A lesson may introduce the editor in a later step.
-    pub(super) fn has_editor_column(&self) -> bool {
-        self.state.program_text().is_some()
-            && (self.state.lesson_allows_ui_element("program")
-                || self.state.saved.layout.tab == SidePanelTab::CodeEditor)
-    }
-
-    /// Shows the editor column on the right and the centre column beside it. If `has_lesson_tab` is true, the lesson appears as a
+    /// Shows the editor column on the right and the stage beside it. If `has_lesson_tab` is true, the lesson appears as a
     /// tab below the editor because it has no column of its own.
     pub(super) fn editor_layout_ui(
         &mut self,
         ui: &mut Ui,
-        width_class: WidthClass,
         has_lesson_tab: bool,
         actions: &mut Vec<UiAction>,
-    ) {
+    ) -> TimeBar {
         let available = ui.available_rect_before_wrap();
-        let default = (available.width() * EDITOR_WIDTH_FRACTION)
-            .within(DEFAULT_EDITOR_WIDTH_RANGE[0], DEFAULT_EDITOR_WIDTH_RANGE[1]);
+        let [of_window, of_rest] = EDITOR_WIDTH_FRACTIONS;
+        let default = (ui.ctx().content_rect().width() * of_window).min(available.width() * of_rest);
+        let default = default.max(spacing::MIN_EDITOR_WIDTH);
         let width = self.panel_states.editor_column_sizes.width.unwrap_or(default);
         let width = width.min(available.width() - MIN_CENTER_WIDTH).max(MIN_EDITOR_WIDTH).round();
+        // The editor has the full height, unless the time bar needs the room below it.
+        let bar = (available.width() - width < MIN_TIME_BAR_WIDTH).then(|| self.reserve_time_bar(ui));
+        let available = ui.available_rect_before_wrap();
         let frame = Frame::new().fill(theme::palette(ui).panel);
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             self.editor_column_ui(ui, has_lesson_tab, actions);
         });
+        let bar = bar.unwrap_or_else(|| self.reserve_time_bar(ui));
         if self.panel_states.language_reference_opened_in_run.is_some() {
             self.language_reference_ui(ui);
         } else {
-            CentralPanel::default()
-                .frame(theme::canvas_background_frame(ui))
-                .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
+            self.central_stage_ui(ui, false, actions);
         }
         // The divider comes last, so that it lies above the canvas.
         let edge = available.right() - width;
@@ -87,6 +84,7 @@ impl App {
             width,
             &mut self.panel_states.editor_column_sizes.width,
         );
+        bar
     }
 
     /// Shows the narrow bar that replaces a hidden editor, with a button that reopens it.
@@ -106,13 +104,21 @@ impl App {
         let layout = &self.state.saved.layout;
         let active_tab = if has_lesson_tab && layout.sheet == SidePanelTab::Lesson {
             SidePanelTab::Lesson
+        } else if layout.tab == SidePanelTab::Inspector && !layout.drawer {
+            SidePanelTab::CodeEditor
         } else {
             layout.tab
         };
         let kind = usize::from(active_tab != SidePanelTab::CodeEditor);
         let header = theme::control_height(ui) + spacing::STANDARD_GAP;
-        let height = self.panel_states.editor_column_sizes.lower_pane_heights[kind]
-            .unwrap_or(whole.height() * DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS[kind]);
+        let sizes = &self.panel_states.editor_column_sizes;
+        let share = match active_tab {
+            // An external program has no text to edit.
+            _ if self.state.playback.run().has_external_program() => 1.0,
+            SidePanelTab::CodeEditor if !sizes.is_log_open => 0.0,
+            _ => DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS[kind],
+        };
+        let height = sizes.lower_pane_heights[kind].unwrap_or(whole.height() * share);
         let height = height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round();
         let (upper, lower) = whole.split_top_bottom_at_y(whole.bottom() - height);
         let margin = vec2(12.0, 0.0);
@@ -150,7 +156,7 @@ impl App {
     }
 
     fn lower_pane_tabs_ui(
-        &self,
+        &mut self,
         ui: &mut Ui,
         active_tab: SidePanelTab,
         has_lesson_tab: bool,
@@ -172,6 +178,11 @@ impl App {
         let names: Vec<&str> = tabs.iter().map(|(_, name, _)| *name).collect();
         let current = tabs.iter().position(|(tab, ..)| *tab == active_tab).unwrap_or(0);
         if let Some(pressed) = widgets::tab_bar(ui, &names, current) {
+            if tabs[pressed].0 == SidePanelTab::CodeEditor {
+                let sizes = &mut self.panel_states.editor_column_sizes;
+                (sizes.is_log_open, sizes.lower_pane_heights[0]) =
+                    (!sizes.is_log_open || pressed != current, None);
+            }
             actions.push(UiAction::ShowTab(tabs[pressed].0));
         }
     }
@@ -226,7 +237,13 @@ impl App {
 
 /// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `pane_size`. Dragging
 /// it or pressing the arrow keys sets `chosen_size`, and a double click resets it. `label` is its name for screen readers.
-fn resize_handle_ui(ui: &Ui, label: &str, line: Rect, pane_size: f32, chosen_size: &mut Option<f32>) {
+pub(super) fn resize_handle_ui(
+    ui: &Ui,
+    label: &str,
+    line: Rect,
+    pane_size: f32,
+    chosen_size: &mut Option<f32>,
+) {
     let (axis, cursor, [grow, shrink]) = if line.width() == 0.0 {
         (Vec2::X, CursorIcon::ResizeHorizontal, [Key::ArrowLeft, Key::ArrowRight])
     } else {

@@ -7,11 +7,13 @@ use eframe::egui::{
 use super::{
     App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui,
 };
-use crate::action::{RULES_TAB_ID, Selection, SidePanelTab, UiAction};
-use crate::below_canvas::{lab_view_ui, preferred_timeline_height, timeline_ui};
+use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction};
+use crate::below_canvas::{preferred_timeline_height, timeline_ui, untabbed_lab_view_ui};
 use crate::command;
-use crate::panels::{lesson, top_bar};
+use crate::icons::Icon;
+use crate::panels::{lesson, time_controls, top_bar};
 use crate::state::State;
+use crate::strip::ViewTabs;
 use crate::theme::{self, spacing};
 use crate::timeline;
 use crate::widgets;
@@ -37,8 +39,6 @@ const MIN_CLUSTER_HEIGHT_WITH_TIMELINE: f32 = 250.0;
 const MIN_TIMELINE_HEIGHT: f32 = 110.0;
 /// The available height, in points, above which the cluster diagram gets its own pane on a phone instead of a tab.
 const CLUSTER_PANE_HEIGHT_BREAKPOINT: f32 = 260.0;
-/// The available height, in points, above which the timeline gets its own pane on a phone instead of a tab.
-const TIMELINE_PANE_HEIGHT_BREAKPOINT: f32 = 640.0;
 /// The cluster's share of the width in landscape.
 const LANDSCAPE_CLUSTER_WIDTH_FRACTION: f32 = 0.54;
 
@@ -56,15 +56,13 @@ impl App {
         }
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
-            // The timeline stays a tab while that tab is open, and beside a comparison, which has no room for it.
-            let is_tab =
-                self.state.saved.layout.sheet == SidePanelTab::Timeline || self.state.beside.is_some();
             // The editor takes the whole screen, and the cluster becomes a tab.
             let is_editing = self.state.saved.layout.sheet == SidePanelTab::CodeEditor
                 && self.state.program_text().is_some();
             let areas = PanesOutsideBottomSheet {
                 has_cluster_pane: whole.height() > CLUSTER_PANE_HEIGHT_BREAKPOINT && !is_editing,
-                has_timeline_pane: whole.height() > TIMELINE_PANE_HEIGHT_BREAKPOINT && !is_tab && !is_editing,
+                // A newcomer's lesson has no tabs.
+                has_timeline_pane: plain && self.state.beside.is_none() && !is_editing,
             };
             if self.state.beside.is_some() && self.is_overview_in_bottom_sheet(areas) {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
@@ -73,19 +71,14 @@ impl App {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
             let sheet = self.bottom_sheet_height(ui, whole.height(), areas);
-            let time = if self.state.saved.layout.time
-                && (areas.has_timeline_pane || plain)
-                && !self.is_run_summary_in_sheet()
-            {
+            let time = if self.state.saved.layout.time && areas.has_timeline_pane {
                 let available_height = whole.height() - sheet - MIN_CLUSTER_HEIGHT_WITH_TIMELINE;
                 let all = timeline::min_height(self.state.playback.timeline());
                 let time = (whole.height() * 0.27)
                     .min(preferred_timeline_height(&self.state))
                     .max(all)
                     .min(available_height);
-                // A timeline that cannot show most of its lanes works better as a tab, if the layout has tabs.
-                let least = if plain { MIN_TIMELINE_HEIGHT } else { MIN_TIMELINE_HEIGHT.max(all * 0.8) };
-                if time < least { 0.0 } else { time }
+                if time < MIN_TIMELINE_HEIGHT { 0.0 } else { time }
             } else {
                 0.0
             };
@@ -113,15 +106,10 @@ impl App {
     }
 
     /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
-    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, is_touch: bool, actions: &mut Vec<UiAction>) {
-        if is_touch || ui.available_width() < top_bar::MIN_TOP_BAR_WIDTH {
-            let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
-            let state = &self.state;
-            let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
-            line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, state, actions));
-        } else {
-            self.top_bar_ui(ui, false, actions);
-        }
+    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
+        let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
+        line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, &self.state, actions));
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let (left, right) = ui.max_rect().split_left_right_at_fraction(LANDSCAPE_CLUSTER_WIDTH_FRACTION);
             // A plain lesson has no tabs, so its timeline goes below the cluster, except during a question.
@@ -169,14 +157,7 @@ impl App {
         {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }
-        // A read-only tab leaves more height for the timeline, if that has its own area.
-        let is_read = matches!(
-            tab,
-            Some(SidePanelTab::Inspector | SidePanelTab::Verdict | SidePanelTab::LabSpecificViews)
-        );
-        let is_read = is_read && self.state.selection == Selection::None;
-        let part = if areas.has_timeline_pane && is_read { 0.3 } else { 0.36 };
-        let usual = (available_height * part).max(190.0).min(available_height * 0.42);
+        let usual = available_height * 0.42;
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.
             let all = timeline::min_height(self.state.playback.timeline())
@@ -225,6 +206,9 @@ impl App {
         }
         let head =
             Rect::from_min_size(rect.min, vec2(rect.width(), SHEET_TAB_ROW_HEIGHT)).shrink2(vec2(12.0, 0.0));
+        let has_menu = self.state.view_tab_ids().len() > 1 && self.state.saved.layout.logs;
+        let (head, menu) =
+            head.split_left_right_at_x(head.right() - if has_menu { theme::control_height(ui) } else { 0.0 });
         with_clipped_ui(ui, head, "sheet tabs", |ui| {
             ScrollArea::horizontal().id_salt("sheet tabs").auto_shrink([false, false]).show(ui, |ui| {
                 if let Some(pressed) = widgets::tab_bar(ui, &names, index) {
@@ -232,6 +216,19 @@ impl App {
                 }
             });
         });
+        if has_menu {
+            with_clipped_ui(ui, menu, "views", |ui| {
+                egui::Popup::menu(&widgets::icon_button(ui, Icon::More, "More views", "")).show(|ui| {
+                    let ids = self.panel_states.lower_panes.view_menu_ids(&self.state);
+                    let view_ids: &[&str] = &ids.iter().map(String::as_str).collect::<Vec<_>>();
+                    let (count, lab_display_names) = (actions.len(), self.state.lab().names());
+                    ViewTabs { lab_display_names, view_ids, active_view_id: "" }.show_entries(ui, actions);
+                    if actions.len() > count {
+                        actions.push(UiAction::ShowTab(SidePanelTab::LabSpecificViews));
+                    }
+                });
+            });
+        }
         let body = Rect::from_min_max(pos2(rect.left(), head.bottom()), rect.max);
         let Some((tab, _)) = tabs.get(index).copied() else { return };
         if tab == SidePanelTab::Cluster {
@@ -267,7 +264,7 @@ impl App {
             let frame = Frame::new().inner_margin(Margin { left: 16, right: 16, top: 6, bottom: 0 });
             frame.show(ui, |ui| ui.label(theme::heading_text(summary.headline())));
         }
-        lab_view_ui(ui, &mut self.panel_states.lower_panes, &self.state, false, actions);
+        untabbed_lab_view_ui(ui, &mut self.panel_states.lower_panes, &self.state, actions);
     }
 
     /// The tab to show: the selected one if it is in `tabs`, or else the first.
@@ -302,7 +299,8 @@ impl App {
             let index = if early { usize::from(self.state.visible_summary().is_some()) } else { tabs.len() };
             tabs.insert(index, (SidePanelTab::LabSpecificViews, self.state.view_title(strip)));
         }
-        if layout.verdict {
+        // The badge in the top bar opens the verdict.
+        if layout.sheet == SidePanelTab::Verdict {
             tabs.push((SidePanelTab::Verdict, "Verdict"));
         }
         let extra = match layout.sheet {
@@ -318,8 +316,8 @@ impl App {
             && !areas.has_cluster_pane
             && self.state.program_text().is_some()
         {
-            // Six tabs do not fit on a phone. These two come back when the editor is left.
-            tabs.retain(|(tab, _)| !matches!(tab, SidePanelTab::Timeline | SidePanelTab::Verdict));
+            // Five tabs do not fit on a phone. This one comes back when the editor is left.
+            tabs.retain(|(tab, _)| *tab != SidePanelTab::Timeline);
         }
         tabs
     }
@@ -350,18 +348,7 @@ fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             return;
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-            let pace = widgets::Button::secondary(&state.pace.short_speed_label())
-                .tooltip("Playback speed")
-                .show(ui);
-            egui::Popup::menu(&pace).show(|ui| {
-                for factor in crate::state::playback_speed::SPEED_FACTORS {
-                    let words = crate::state::playback_speed::PlaybackSpeed::new(*factor).speed_label();
-                    if ui.button(words).clicked() {
-                        actions.push(UiAction::Pace(*factor));
-                        ui.close();
-                    }
-                }
-            });
+            time_controls::show_speed_menu(ui, state, actions)
         });
     });
 }

@@ -1,11 +1,10 @@
 //! The layouts without side panels: a run embedded in an article, and presentation mode.
 
 use eframe::egui::{
-    Align, CentralPanel, Context, Frame, Key, Label, Layout, Margin, Modifiers, Panel, Rect, RichText, Ui,
-    pos2, vec2,
+    Align, CentralPanel, Context, Frame, Key, Label, Layout, Margin, Modifiers, Panel, RichText, Ui,
 };
 
-use super::center_column::pane_heights_for;
+use super::stage::{paint_divider, split_stage};
 use super::{App, canvas_ui, with_clipped_ui};
 use crate::action::{LectureAction, UiAction, WindowLayoutMode};
 use crate::below_canvas::{lab_view_ui, preferred_timeline_height, timeline_ui};
@@ -19,7 +18,7 @@ use crate::widgets;
 /// The zoom factor in presentation mode.
 pub(super) const PRESENTATION_ZOOM: f32 = 1.5;
 /// The height of the bottom bar, which holds the controls or the narration.
-const BOTTOM_BAR_HEIGHT: f32 = 52.0;
+pub(super) const BOTTOM_BAR_HEIGHT: f32 = 52.0;
 /// The timeline's height limits, as fractions of the available height: `[usual, absolute]`. The timeline exceeds the usual limit
 /// only as far as it must to show every lane.
 const TIMELINE_HEIGHT_FRACTION_RANGE: [f32; 2] = [0.42, 0.55];
@@ -56,31 +55,23 @@ impl App {
             let [usual, most] = TIMELINE_HEIGHT_FRACTION_RANGE.map(|share| share * whole.height());
             let least = timeline::min_height(self.state.playback.timeline()).ceil();
             let wanted = preferred_timeline_height(&self.state);
-            let (strip, time) = match (has_strip, has_time) {
-                (false, false) => (0.0, 0.0),
-                (false, true) => (0.0, wanted.min(usual).max(least.min(most))),
-                (true, _) => {
-                    let all = pane_heights_for(&self.state, whole.height(), true, has_time);
-                    (all.lab_view, all.timeline)
-                }
-            };
-            let cluster = Rect::from_min_size(whole.min, vec2(whole.width(), whole.height() - strip - time));
+            let time = if has_time { wanted.min(usual).max(least.min(most)) } else { 0.0 };
+            let (stage, lanes) = whole.split_top_bottom_at_y(whole.bottom() - time);
+            let needed = self.panel_states.lower_panes.overview_tab().needed_width;
+            let (cluster, picture) = if has_strip { split_stage(stage, needed) } else { (stage, stage) };
             let Self { state, panel_states, .. } = self;
             with_clipped_ui(ui, cluster, "canvas", |ui| {
                 canvas_ui(ui, &mut panel_states.canvas, state, true, [0.0; 2], actions)
             });
-            let (below, above_time) = (cluster.left_bottom(), whole.bottom() - time);
             if has_strip {
-                let rect = Rect::from_min_max(below, pos2(whole.right(), above_time));
-                ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
-                with_clipped_ui(ui, rect, "strip", |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_panes, state, has_time, actions)
+                paint_divider(ui, cluster, picture);
+                with_clipped_ui(ui, picture, "strip", |ui| {
+                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
                 });
             }
             if has_time {
-                let rect = Rect::from_min_max(pos2(whole.left(), above_time), whole.max);
-                ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
-                with_clipped_ui(ui, rect, "time", |ui| {
+                ui.painter().hline(lanes.x_range(), lanes.top(), theme::divider_stroke(ui));
+                with_clipped_ui(ui, lanes, "time", |ui| {
                     timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
                 });
             }

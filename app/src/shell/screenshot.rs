@@ -2,8 +2,8 @@
 
 use eframe::egui::{ColorImage, Theme, vec2};
 
-use super::App;
 use super::presentation::PRESENTATION_ZOOM;
+use super::{App, PanelStates};
 use crate::action::WindowLayoutMode;
 use crate::raster::{self, ScreenshotOptions};
 use crate::state::State;
@@ -22,10 +22,16 @@ impl App {
     /// Renders a screenshot of the window for `state`, with playback paused. If `show_captions` is false, the image has only the
     /// cluster diagram, the lab's own view and the timeline.
     pub(crate) fn render_screenshot_with_captions(
-        mut state: State,
+        state: State,
         shot: ScreenshotOptions,
         show_captions: bool,
     ) -> ColorImage {
+        App::from_state(state).take_screenshot(shot, show_captions)
+    }
+
+    /// Like [`App::render_screenshot_with_captions`], for an app that is used again afterwards.
+    pub(crate) fn take_screenshot(&mut self, shot: ScreenshotOptions, show_captions: bool) -> ColorImage {
+        let state = &mut self.state;
         state.pause_playback();
         // The live app finds a violation's cause in the background. A screenshot has to wait for it.
         state.finish_story();
@@ -35,9 +41,9 @@ impl App {
             // A screenshot does not need the enlarged text of a presentation.
             state.saved.preferences.text_scale /= PRESENTATION_ZOOM;
         }
-        let mut app = App::from_state(state);
-        app.panel_states.hides_spoilers = !show_captions;
-        raster::take_screenshot(shot, |ui| app.run_frame(ui))
+        // The panels' cached text belongs to the previous screenshot's fonts.
+        self.panel_states = PanelStates { hides_spoilers: !show_captions, ..PanelStates::default() };
+        raster::take_screenshot(shot, |ui| self.run_frame(ui))
     }
 
     /// Saves a PNG file of the two compared runs, drawn in `theme` as they appear in presentation mode. The image includes the

@@ -4,7 +4,7 @@ use eframe::egui::{Rect, Ui, pos2, vec2};
 use run::Playback;
 
 use super::{App, fault_status_row_height, with_clipped_ui};
-use crate::action::{Selection, UiAction};
+use crate::action::{Selection, UiAction, WindowLayoutMode};
 use crate::below_canvas;
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::panels::comparison;
@@ -13,8 +13,8 @@ use crate::state::State;
 use crate::theme;
 
 impl App {
-    /// Shows two runs side by side, each with its name, verdict, cluster and timeline. On a narrow screen they are stacked and
-    /// have no timelines.
+    /// Shows two runs side by side, each with its name, verdict, cluster and picture, and its lanes if those are open. On a narrow
+    /// screen, only the clusters are shown, one above the other.
     pub(super) fn side_by_side_ui(&mut self, ui: &mut Ui, area: Rect, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         let Some(comparison) = &state.beside else { return };
@@ -39,7 +39,7 @@ impl App {
                 !narrow && state.shows_overview_diagrams_in_comparison() && playback.lab().has_whiteboard();
             let picture = if pictured { (rect.height() * 0.46).floor() } else { 0.0 };
             let share = if pictured { 0.24 } else { 0.45 };
-            let time = if narrow {
+            let time = if narrow || !state.are_lanes_shown() && state.stage == WindowLayoutMode::AllPanels {
                 0.0
             } else {
                 below_canvas::timeline_height_for(playback).min(rect.height() * share)

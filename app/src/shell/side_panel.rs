@@ -1,10 +1,12 @@
-//! The panel on the right, which shows the inspector or another tab.
+//! The panels that the user opens on demand, such as the inspector, the verdict and the settings.
 
 use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 
-use super::{App, WidthClass};
+use super::App;
 use crate::action::{SidePanelTab, UiAction};
-use crate::below_canvas::{lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui};
+use crate::below_canvas::{
+    preferred_lab_view_height, preferred_timeline_height, timeline_ui, untabbed_lab_view_ui,
+};
 use crate::command;
 use crate::panels::{lesson, run_summary, verdict, violation_search};
 use crate::widgets;
@@ -13,34 +15,16 @@ use crate::widgets;
 const SCROLL_BAR_MARGIN_OVERLAP: f32 = 9.0;
 
 impl App {
-    /// Shows the right panel: the inspector, or another tab that the user has opened.
-    pub(super) fn side_panel_ui(
-        &mut self,
-        ui: &mut Ui,
-        width_class: WidthClass,
-        actions: &mut Vec<UiAction>,
-    ) {
+    /// Shows the open panel, at most `max_width` points wide, below a button that closes it.
+    pub(super) fn side_panel_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<UiAction>) {
         let tab = self.state.saved.layout.tab;
-        let other = !matches!(
-            tab,
-            SidePanelTab::Inspector
-                | SidePanelTab::Lesson
-                | SidePanelTab::LabSpecificViews
-                | SidePanelTab::Timeline
-        );
-        if other || width_class != WidthClass::Wide {
-            ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
-                if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
-                    let close = if other {
-                        UiAction::ShowTab(SidePanelTab::Inspector)
-                    } else {
-                        UiAction::Window(command::Command::ToggleInspector)
-                    };
-                    actions.push(close);
-                }
-            });
-        }
+        ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
+            if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
+                actions.push(UiAction::Window(command::Command::ToggleInspector));
+            }
+        });
         scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
+            ui.set_max_width(ui.available_width().min(max_width));
             self.side_panel_tab_ui(ui, tab, actions)
         });
     }
@@ -70,7 +54,7 @@ impl App {
             SidePanelTab::LabSpecificViews => {
                 let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
                 ui.allocate_ui(size, |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
+                    untabbed_lab_view_ui(ui, &mut panel_states.lower_panes, state, actions)
                 });
             }
             SidePanelTab::Timeline => {

@@ -100,13 +100,25 @@ impl State {
     }
 
     fn select(&mut self, selection: Selection) {
-        // Selecting something does not open the inspector before the lesson has introduced it.
-        if selection != Selection::None && self.lesson_allows_ui_element("inspector") {
-            self.saved.layout.inspector = !self.is_welcome_screen();
-            self.saved.layout.drawer = true;
-            self.saved.layout.tab = SidePanelTab::Inspector;
-            self.saved.layout.sheet = SidePanelTab::Inspector;
+        let has_card = match &selection {
+            Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) => self.beside.is_none(),
+            Selection::Message(id) => {
+                self.beside.is_none() && self.playback.view().flights.iter().any(|flight| flight.id == *id)
+            }
+            _ => false,
+        };
+        let (has_editor, is_allowed) = (self.has_editor(), self.lesson_allows_ui_element("inspector"));
+        let layout = &mut self.saved.layout;
+        match selection {
+            Selection::None if layout.tab != SidePanelTab::Inspector => {}
+            Selection::None if has_editor => layout.tab = SidePanelTab::CodeEditor,
+            Selection::None => layout.drawer = false,
+            // Selecting something does not open the inspector before the lesson has introduced it.
+            _ if !is_allowed => {}
+            _ if has_card || layout.first => layout.sheet = SidePanelTab::Inspector,
+            _ => layout.show_tab(SidePanelTab::Inspector),
         }
+        self.is_selected_by_user = has_card;
         if selection != self.selection || selection == Selection::None {
             self.why = None;
         }
@@ -172,7 +184,8 @@ impl State {
 
     fn show_event_causes(&mut self, event: sim::EventId) {
         self.why = Some(event);
-        self.saved.layout.time = true;
+        // The lanes highlight the event's causes.
+        (self.saved.layout.time, self.are_lanes_open) = (true, true);
         self.saved.layout.show_tab(SidePanelTab::Inspector);
     }
 
@@ -210,9 +223,12 @@ impl State {
 
     pub(super) fn show_tab(&mut self, tab: SidePanelTab) {
         self.saved.layout.show_tab(tab);
-        if tab == SidePanelTab::Verdict {
-            self.selection = Selection::None;
-            self.why = None;
+        match tab {
+            SidePanelTab::Verdict => (self.selection, self.why) = (Selection::None, None),
+            SidePanelTab::Timeline => self.are_lanes_open = true,
+            SidePanelTab::Cluster => self.are_lanes_open = false,
+            // The card would cover the panel.
+            _ => self.is_selected_by_user = false,
         }
     }
 

@@ -10,62 +10,108 @@
 //! |-|-|
 //! | `apply`, `ui_commands` | dispatch actions and window commands |
 //! | `frame` | advances playback and background work |
-//! | `startup`, `opening` | restore the last visit; open labs, links and files |
-//! | `lesson_control` | lets the open lesson drive the window |
+//! | `opening` | opens labs, links and files |
+//!
+//! Most other files are in a folder for their topic. Their module paths are public API, and do not include the folder.
+//!
+//! | folder | topic |
+//! |-|-|
+//! | `failures` | verdicts, stories, searches and comparisons |
+//! | `learning` | lessons, assignments and lectures |
+//! | `programs` | the learner's program and its drafts |
+//! | `links` | what a link or the page's JSON says about the state |
+//! | `storage` | what is saved, restored or downloaded |
+//! | `pages` | the home page, the gallery and other pages that cover the run |
 
+#[path = "failures/alerts.rs"]
 mod alerts;
+#[path = "failures/alternative_runs.rs"]
 pub mod alternative_runs;
 mod apply;
+#[path = "learning/assignment.rs"]
 pub mod assignment;
+#[path = "storage/backup.rs"]
 pub mod backup;
+#[path = "learning/challenge.rs"]
 mod challenge;
+#[path = "programs/code.rs"]
 mod code;
+#[path = "failures/comparison.rs"]
 pub mod comparison;
 pub mod condition;
+#[path = "pages/consistency_models.rs"]
 pub mod consistency_models;
+#[path = "links/crash_link.rs"]
 mod crash_link;
+#[path = "storage/deferred.rs"]
 pub mod deferred;
+#[path = "programs/drafts.rs"]
 mod drafts;
+#[path = "programs/external_program.rs"]
 mod external_program;
 pub mod faults;
+#[path = "pages/figures.rs"]
 pub mod figures;
 mod focus;
 mod frame;
+#[path = "pages/gallery.rs"]
 pub mod gallery;
+#[path = "failures/headline.rs"]
 pub mod headline;
+#[path = "failures/highlight.rs"]
 mod highlight;
 pub mod history;
+#[path = "pages/history_check.rs"]
 pub mod history_check;
+#[path = "pages/home.rs"]
 pub mod home;
+#[path = "links/json.rs"]
 mod json;
+#[path = "learning/lecture.rs"]
 pub mod lecture;
+#[path = "learning/lesson.rs"]
 pub mod lesson;
+#[path = "learning/lesson_control.rs"]
 mod lesson_control;
+#[path = "learning/lesson_pauses.rs"]
 mod lesson_pauses;
+#[path = "links/link_params.rs"]
 pub mod link_params;
+#[path = "learning/narration.rs"]
 mod narration;
 mod opening;
 pub mod palette_search;
+#[path = "links/percent_encoding.rs"]
 mod percent_encoding;
 pub mod playback_speed;
+#[path = "pages/pothole_demos.rs"]
 pub mod pothole_demos;
+#[path = "storage/run_navigation.rs"]
 pub mod run_navigation;
+#[path = "failures/run_summary.rs"]
 pub mod run_summary;
+#[path = "storage/saved_state.rs"]
 pub mod saved_state;
+#[path = "failures/search.rs"]
 pub mod search;
+#[path = "learning/shopping_lists.rs"]
 pub mod shopping_lists;
+#[path = "storage/startup.rs"]
 mod startup;
+#[path = "failures/story.rs"]
 mod story;
 pub mod toast;
 mod ui_commands;
+#[path = "learning/user_lessons.rs"]
 pub mod user_lessons;
+#[path = "links/view_params.rs"]
 mod view_params;
 pub mod view_tabs;
 
 use run::Playback;
 use sim::{Command, EventId, Lab};
 
-use crate::action::{AppPage, ExportRequest, Selection, WindowLayoutMode};
+use crate::action::{AppPage, ExportRequest, Selection, SidePanelTab, WindowLayoutMode};
 pub use crash_link::crash_recovery_link;
 use figures::FiguresPageState;
 use lesson::ActiveLesson;
@@ -173,8 +219,12 @@ pub struct State {
     pub working: Option<f32>,
     /// Requests that the UI layer has yet to carry out, such as copying to the clipboard, oldest first.
     pub requests: Vec<AppShellRequest>,
-    /// Whether the window is wide enough to dock the inspector at its side.
+    /// Whether the window is wide enough for the program editor to be open by default.
     pub wide: bool,
+    /// Whether the user has expanded the time bar into a lane for each actor.
+    are_lanes_open: bool,
+    /// Whether the user made the selection, and has not moved on. Otherwise it is only a highlight, and has no card.
+    is_selected_by_user: bool,
     /// The violations that have already paused playback and the warnings that have already been shown, so that each is reported
     /// only once.
     shown_alerts: alerts::AlertsAlreadyShown,
@@ -201,7 +251,6 @@ impl State {
             home: None,
             page: None,
             lesson: None,
-            saved,
             figures: FiguresPageState::default(),
             search: SearchPanelState::default(),
             models: consistency_models::ConsistencyModelsPage::default(),
@@ -221,6 +270,9 @@ impl State {
             working: None,
             requests: vec![AppShellRequest::ApplyPreferences],
             wide: false,
+            are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
+            is_selected_by_user: false,
+            saved,
             shown_alerts: alerts::AlertsAlreadyShown::default(),
             recovery_link_refresh_timer: crash_link::CrashRecoveryLinkTimer::default(),
         }
@@ -231,14 +283,44 @@ impl State {
         self.playback.lab()
     }
 
+    /// The title of the page or the window: the lesson or lab that is shown, then the app's name.
+    pub(crate) fn window_title(&self) -> String {
+        let subject = match &self.lesson {
+            _ if self.is_welcome_screen() || self.home.is_some() || self.history.is_some() => {
+                return "Potholes".to_owned();
+            }
+            Some(course) => &course.lesson().title,
+            None => self.lab().about().title,
+        };
+        format!("{subject} · Potholes")
+    }
+
     /// Whether the window shows the welcome screen.
     pub fn is_welcome_screen(&self) -> bool {
         self.saved.layout.first
     }
 
-    /// Whether the inspector is visible, either docked or as a drawer.
+    /// Whether the program editor or a panel such as the inspector is open. `PanelLayout::tab` says which.
     pub fn is_inspector_shown(&self) -> bool {
-        self.saved.layout.inspector && (self.wide || self.saved.layout.drawer)
+        self.saved.layout.inspector && (self.saved.layout.drawer || self.wide && self.has_editor())
+    }
+
+    /// Whether the nodes run a program that the user may edit. A lesson may introduce the editor in a later step.
+    pub(crate) fn has_editor(&self) -> bool {
+        self.program_text().is_some()
+            && (self.lesson_allows_ui_element("program") || self.saved.layout.tab == SidePanelTab::CodeEditor)
+    }
+
+    /// Whether the time bar is expanded into lanes. A newcomer's lesson has no button for that, and always shows them.
+    pub(crate) fn are_lanes_shown(&self) -> bool {
+        self.saved.layout.time && (self.are_lanes_open || self.is_beginner_mode())
+    }
+
+    /// Whether the selection has a card beside it. The inspector replaces the card.
+    pub(crate) fn is_selection_card_shown(&self) -> bool {
+        let layout = &self.saved.layout;
+        let is_inspected = layout.inspector && layout.drawer && layout.tab == SidePanelTab::Inspector;
+        self.is_selected_by_user && !is_inspected && self.lesson_allows_ui_element("inspector")
     }
 }
 

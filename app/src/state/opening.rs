@@ -21,6 +21,10 @@ impl State {
         self.reset_for_new_run();
         self.saved.layout.reveal_all_panels();
         self.bring_overview_to_front();
+        // A lab opens on its picture, and on its program if it has one.
+        let has_editor = self.has_editor();
+        let tab = if has_editor { SidePanelTab::CodeEditor } else { SidePanelTab::Inspector };
+        (self.saved.layout.drawer, self.saved.layout.tab) = (has_editor, tab);
         self.pace.motion = PlaybackDirection::Forwards;
     }
 

@@ -1,4 +1,4 @@
-//! The tabs below the canvas: the lab's picture, its own views (strips), the charts and the rule card. The user's choice is saved
+//! The views beside the cluster: the lab's picture, its own views (strips), the charts and the rule card. The user's choice is saved
 //! for each lab.
 
 use run::plot::{self, Plot};
@@ -34,14 +34,23 @@ impl State {
     /// The ID of the tab that is shown, or an empty string if there are no tabs.
     pub fn active_view_id(&self) -> &'static str {
         let tabs = self.view_tab_ids();
-        let chosen =
-            self.saved.layout.chosen_tab_for_lab(self.lab()).map_or("", |shelf| shelf.strip.as_str());
-        let chosen = self.lecture_view_id().unwrap_or(chosen);
+        let chosen = self.chosen_view().split('/').next().unwrap_or_default();
         // A lesson that names no view describes the lab's first strip.
         let default = tabs
             .iter()
             .find(|title| self.lesson.is_none() || ![OVERVIEW_TAB_ID, RULES_TAB_ID].contains(title));
         tabs.iter().find(|title| **title == chosen).or(default).or(tabs.first()).copied().unwrap_or_default()
+    }
+
+    /// The view that the user or the lecture has chosen. For one of the overview's pictures, it starts with `Overview/INDEX`.
+    fn chosen_view(&self) -> &str {
+        let saved = self.saved.layout.chosen_tab_for_lab(self.lab()).map_or("", |shelf| shelf.strip.as_str());
+        self.lecture_view_id().unwrap_or(saved)
+    }
+
+    /// The index of the overview's picture that the user has chosen, if any.
+    pub(crate) fn chosen_picture(&self) -> Option<usize> {
+        self.chosen_view().split('/').nth(1)?.parse().ok()
     }
 
     /// The title that users see for the view with this ID.

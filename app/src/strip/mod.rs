@@ -123,7 +123,7 @@ fn paint_scroll_hint(paint: &mut ChartPainter<'_>, tip: Pos2, direction: Vec2) {
 
 /// The height of the panel's header in points. On a touch screen, a header with two or more tabs is as tall as a touch target.
 pub fn header_height(ui: &Ui, tab_count: usize) -> f32 {
-    if theme::is_touch_mode(ui) && tab_count > 1 { spacing::TOUCH_CONTROL_HEIGHT } else { HEADER_HEIGHT }
+    if tab_count > 1 { theme::control_height(ui) + 12.0 } else { HEADER_HEIGHT }
 }
 
 impl LabViewPanel {
@@ -166,7 +166,7 @@ impl LabViewPanel {
             view_ids: inputs.tabs,
             active_view_id: inputs.strip.title,
         };
-        tabs.show(ui, &mut self.label_cache, header_rect, inputs.strip.legend, &mut actions);
+        tabs.show(ui, header_rect, inputs.strip.legend, &mut actions);
         if let StatePanelBody::Cells(rows) = &inputs.strip.body {
             self.log_grid_view.lab_display_names = self.lab_display_names;
             self.log_grid_view.show(ui, &mut self.label_cache, body, &response, rows, &inputs, &mut actions);
@@ -255,7 +255,7 @@ impl LabViewPanel {
 /// Clicking a tab appends an action to `actions`.
 pub fn show_header(
     ui: &mut Ui,
-    labels: &mut LabelCache,
+    _labels: &mut LabelCache,
     header_rect: Rect,
     title: &str,
     legend: &str,
@@ -267,7 +267,7 @@ pub fn show_header(
         view_ids: tabs,
         active_view_id: title,
     }
-    .show(ui, labels, header_rect, legend, actions);
+    .show(ui, header_rect, legend, actions);
 }
 
 crate::deprecated::aliases!(strip);

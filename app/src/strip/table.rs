@@ -387,7 +387,7 @@ mod tests {
     fn columns_are_as_wide_as_their_content() {
         let strip = strips::keys();
         let told = TableLayout::new(RECT, table(&strip), Vec2::ZERO, false).to_string();
-        assert!(told.starts_with("column list at 64 wide 55\ncolumn eggs at 123 wide 52\n"), "{told}");
+        assert!(told.starts_with("column list at 64 wide 57\ncolumn eggs at 125 wide 52\n"), "{told}");
         assert!(told.contains("row n1 at 64\nrow n2 at 87\n") && told.ends_with("more 0 0\n"), "{told}");
     }
 

@@ -117,7 +117,7 @@ fn a_tap_toggles_the_tooltip_of_an_entry() {
 }
 
 #[test]
-fn a_tab_shows_its_title_and_reports_its_id() {
+fn the_menu_opens_by_key_and_shows_titles_but_reports_ids() {
     const NAMES: &[sim::names::Name] = &[
         sim::names::Name::state_panel("Ring", "Hash ring"),
         sim::names::Name::state_panel("Keys", "Replicas"),
@@ -126,29 +126,11 @@ fn a_tab_shows_its_title_and_reports_its_id() {
     h.state_mut().panel.set_display_names(sim::names::DisplayNames::new(NAMES));
     h.run();
     h.get_by_label("Replicas, row n1");
-    h.get_by_role_and_label(accesskit::Role::Tab, "Hash ring").click();
-    h.run();
-    assert_eq!(h.state().actions, [UiAction::ShowStrip("Ring".to_owned())]);
-}
-
-#[test]
-fn tabs_without_room_become_a_menu() {
-    let tabs = ["Keys", "Consumer group", "Committed offsets", "Figures"];
-    let mut h = window(strips::keys(), &tabs, [240.0, 260.0]);
-    assert!(h.query_by_role(accesskit::Role::Tab).is_none());
-    h.get_by_role_and_label(accesskit::Role::Button, "Keys").click();
-    h.run();
-    h.get_by_label("Charts").click();
-    h.run();
-    assert_eq!(h.state().actions, [UiAction::ShowStrip("Figures".to_owned())]);
-}
-
-#[test]
-fn tabs_are_reached_by_keys() {
-    let mut h = window(strips::keys(), &["Keys", "Ring", "Figures"], [703.0, 160.0]);
-    h.get_by_role_and_label(accesskit::Role::Tab, "Ring").focus();
+    h.get_by_label("View: Replicas").focus();
     h.run();
     h.key_press(Key::Space);
+    h.run();
+    h.get_by_label("Hash ring").click();
     h.run();
     assert_eq!(h.state().actions, [UiAction::ShowStrip("Ring".to_owned())]);
 }

@@ -18,9 +18,9 @@ use super::palette;
 /// The text sizes of the UI, from smallest to largest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TextSize {
-    /// The 10.5-point size, for axis labels, message labels and keyboard shortcut hints.
+    /// 12 points on a tight line, for axis labels, message labels and keyboard shortcut hints.
     Small,
-    /// The 11.5-point size, for a node's term number, log entries and uppercase labels.
+    /// 12 points, for a node's term number, log entries and uppercase labels.
     Label,
     /// 12.5 points: secondary text.
     Secondary,
@@ -38,8 +38,7 @@ impl TextSize {
     /// The size in points.
     pub const fn points(self) -> f32 {
         match self {
-            Self::Small => 10.5,
-            Self::Label => 11.5,
+            Self::Small | Self::Label => 12.0,
             Self::Secondary => 12.5,
             Self::Body => 13.5,
             Self::Subtitle => 15.0,
@@ -235,8 +234,8 @@ mod tests {
 
     #[test]
     fn nothing_is_smaller_than_small() {
-        assert_eq!(TextSize::Small.points(), 10.5);
-        assert_eq!(text_font_sized(3.0, FontWeight::Medium).size, 10.5);
+        assert_eq!(TextSize::Small.points(), 12.0);
+        assert_eq!(text_font_sized(3.0, FontWeight::Medium).size, 12.0);
         assert_eq!(mono_font_sized(14.0).size, 14.0);
     }
 

@@ -97,18 +97,14 @@ pub(super) fn paint_timeline(
             diamonds = milestones.paint(painter);
         }
     });
-    let place = |mark| story.marks.iter().position(|other| std::ptr::eq(other, mark));
-    let executed_command_flag_rects =
-        flags.into_iter().filter_map(|(rect, mark)| Some((rect, place(mark)?))).collect();
     painter.paint_time_marker_captions(inputs.notches, bottom);
     if !inputs.bare {
         painter.paint_playhead(marker, rect.top() + 22.0, bottom + 4.0);
     }
     TimelineHitAreas {
-        arrow_filter: drawn,
         operation_rects,
-        executed_command_flag_rects,
         milestone_rects: diamonds,
+        ..TimelineHitAreas::of_flags(drawn, &story.marks, flags)
     }
 }
 

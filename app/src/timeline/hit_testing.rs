@@ -43,6 +43,23 @@ pub(super) struct TimelineHitAreas {
 }
 
 impl TimelineHitAreas {
+    /// The areas of a frame that has only `flags`, each of which is one of `marks`.
+    pub(super) fn of_flags(
+        arrow_filter: ArrowFilter,
+        marks: &[sim::timeline_data::ExecutedCommand],
+        flags: Vec<(Rect, &sim::timeline_data::ExecutedCommand)>,
+    ) -> Self {
+        let place = |mark| marks.iter().position(|other| std::ptr::eq(other, mark));
+        let executed_command_flag_rects =
+            flags.into_iter().filter_map(|(rect, mark)| Some((rect, place(mark)?))).collect();
+        Self {
+            arrow_filter,
+            operation_rects: Vec::new(),
+            executed_command_flag_rects,
+            milestone_rects: Vec::new(),
+        }
+    }
+
     pub(super) fn target_at(&self, pointer: Pos2) -> Option<HoverTarget> {
         let mark = self
             .executed_command_flag_rects

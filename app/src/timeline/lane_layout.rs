@@ -26,7 +26,7 @@ pub struct LaneLayout {
 }
 
 /// The minimum and maximum height of a node's lane.
-const NODE_LANE_HEIGHT_RANGE: [f32; 2] = [17.0, 28.0];
+const NODE_LANE_HEIGHT_RANGE: [f32; 2] = [22.0, 28.0];
 /// The preferred height of a node's lane.
 const PREFERRED_NODE_LANE_HEIGHT: f32 = 26.0;
 /// The height of a client's lane relative to a node's. Client lanes are taller to fit labels above their operation boxes.
@@ -35,7 +35,7 @@ const CLIENT_TO_NODE_HEIGHT_RATIO: f32 = 1.32;
 const MIN_CLIENT_LANE_HEIGHT: f32 = 29.0;
 /// The smallest heights, in points, to which lanes shrink to avoid scrolling: `[node lane, client lane]`. Lanes that are
 /// collapsed to a thin line may be thinner.
-const COMPACT_HEIGHT_BY_LANE_KIND: [f32; 2] = [14.0, 17.0];
+const COMPACT_HEIGHT_BY_LANE_KIND: [f32; 2] = [22.0, 22.0];
 /// The minimum height, in points, of a lane that is collapsed to a thin line. If the lanes do not fit even at this height, they
 /// scroll instead of collapsing.
 const MIN_COLLAPSED_LANE_HEIGHT: f32 = 2.5;
@@ -194,10 +194,10 @@ mod tests {
     #[test]
     fn compact_lanes_fit_into_less_room_and_any_lane_can_be_revealed() {
         let story = sample::desk_story();
-        let room = min_height_of_lanes(&story) - 25.0;
+        let room = min_height_of_lanes(&story) - 10.0;
         assert!(LaneLayout::with_lanes_squeezed_to_fit(&story, room, &[]).height <= room + 0.5);
-        let folded = LaneLayout::with_lanes_squeezed_to_fit(&story, 70.0, &[n(2), n(3), n(4), n(5)]);
-        assert!(folded.height <= 70.5 && folded.nodes_with_collapsed_lanes.len() == 4, "{folded:?}");
+        let folded = LaneLayout::with_lanes_squeezed_to_fit(&story, 90.0, &[n(2), n(3), n(4), n(5)]);
+        assert!(folded.height <= 90.5 && folded.nodes_with_collapsed_lanes.len() == 4, "{folded:?}");
         let rows = LaneLayout::with_lanes_squeezed_to_fit(&story, 50.0, &[]);
         for (actor, y) in &rows.lanes {
             for scroll in [0.0, rows.height - 50.0] {
@@ -225,7 +225,7 @@ mod tests {
         assert_eq!(narrow.snap_viewport_to_lanes(0.0, 50.0), (0.0, 2.0 * node));
         assert_eq!(narrow.snap_viewport_to_lanes(3.0, 50.0), (node, 2.0 * node));
         let (first, height) = narrow.snap_viewport_to_lanes(narrow.height - 50.0, 50.0);
-        assert_eq!((first + height, height), (narrow.height, client));
+        assert!(first + height == narrow.height && (height - client).abs() < 0.1);
         assert_eq!(wide.snap_viewport_to_lanes(0.0, 200.0), (0.0, 200.0));
         assert_eq!(LaneLayout::new(&TimelineData::default(), 100.0).height, 0.0);
     }

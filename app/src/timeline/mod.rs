@@ -11,6 +11,7 @@
 //! | `milestones` | markers for important facts |
 //! | [`operations`] | the boxes for client operations |
 //! | [`paint`] | role bands, command flags, the playhead and the scrubber |
+//! | `bar` | the single axis that is shown while the lanes are closed |
 //! | `frame` | the order in which a frame is painted |
 //! | `zoom` | the visible time range |
 //! | `input` | pointer and keyboard input |
@@ -26,6 +27,7 @@
 
 pub mod arrows;
 pub mod axis;
+mod bar;
 mod frame;
 mod hit_testing;
 mod input;
@@ -134,6 +136,8 @@ pub struct Timeline {
     /// The visible range in the previous frame, and the time up to which the run had been simulated then. If that time decreases,
     /// the run has been replaced.
     previous_frame_view: Option<(VisibleRange, Time)>,
+    /// The time at which the axis ends while the lanes are closed.
+    bar_length: Time,
     lane_scroll_offset: f32,
     drag_mode: DragMode,
     label_cache: LabelCache,

@@ -31,6 +31,9 @@ const MIN_GAP_BETWEEN_LABELS: f32 = 5.0;
 /// previous one is omitted, unless there is space for its label.
 const MIN_COMMAND_MARKER_SPACING: f32 = 5.0;
 
+/// Flags name their targets if the timeline has at least this width for each command in view, in points.
+const MIN_WIDTH_PER_FLAG_WITH_TARGET: f32 = 60.0;
+
 /// The painting context for one frame of the timeline. It paints everything except message arrows.
 pub struct TimelinePainter<'a> {
     pub painter: &'a Painter,
@@ -445,6 +448,12 @@ impl<'a> TimelinePainter<'a> {
             let line = self.dim_for_causal_visibility(line, highlight);
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let word = self.lab_display_names.command_display_name(&mark.word);
+            // A flag names its target too, unless there are so many that it would crowd out others.
+            let is_target =
+                |it: &&str| it.parse::<sim::ActorId>().is_ok() || it.starts_with('@') || it.contains("->");
+            let targets = mark.text.split(' ').skip(1).take_while(is_target).take(3);
+            let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
+            let word = &[word].into_iter().chain(targets.filter(|_| has_room)).collect::<Vec<_>>().join(" ");
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
             let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;

@@ -190,8 +190,16 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
 
     /// Draws an item as a box with its label in the middle.
     pub fn draw_labelled_box(&mut self, rect: Rect, item: &'a DiagramItem) {
+        self.draw_cell(rect, item, true);
+        self.interactive_item_rects.push((rect, item));
+    }
+
+    /// Like [`DiagramPainter::draw_labelled_box`], but not interactive, and with the label's second line only if `has_caption`
+    /// is set.
+    pub fn draw_cell(&mut self, rect: Rect, item: &'a DiagramItem, has_caption: bool) {
         self.draw_box(rect, item.style);
-        let inside = rect.shrink2(vec2(2.0, 0.0));
+        let height = if has_caption { rect.height() } else { LABEL_LINE_HEIGHT };
+        let inside = Rect::from_center_size(rect.center(), vec2(rect.width() - 4.0, height));
         self.draw_item_label(
             inside,
             Align2::CENTER_CENTER,
@@ -199,7 +207,6 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             item,
             self.text_colour_in_box(item.style),
         );
-        self.interactive_item_rects.push((rect, item));
     }
 
     /// Draws a label at the first candidate position that overlaps nothing, after shifting it sideways into `bounds`. Returns

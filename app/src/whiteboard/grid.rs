@@ -14,6 +14,9 @@ const COLUMN_WIDTH_RANGE: [f32; 2] = [26.0, 132.0];
 /// The minimum number of columns shown by a grid with a focused column, such as a log, provided that the view is wide enough.
 const MIN_VISIBLE_COLUMNS: usize = 4;
 
+/// This many equal cells in a row of a table are drawn as one.
+const MIN_MERGED_CELLS: usize = 4;
+
 /// The sizes of a grid diagram's headings, columns and rows, in points. None of them depends on the height available to the grid.
 struct GridDimensions {
     row_heading_width: f32,
@@ -127,14 +130,32 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
             Rect::from_min_size(pos2(rect.left(), y), vec2(row_heading_width, row_height)),
             &row.heading,
         );
-        for index in visible_range.clone() {
-            if let Some(Some(cell)) = row.cells.get(index) {
-                pen.draw_labelled_box(
-                    Rect::from_min_size(pos2(column_left_x(index), y), vec2(column_width, row_height))
-                        .shrink(1.5),
-                    cell,
-                );
+        let cell_at = |index: usize| row.cells.get(index).and_then(Option::as_ref);
+        let place = |columns: Range<usize>| {
+            Rect::from_x_y_ranges(
+                column_left_x(columns.start)..=column_left_x(columns.end),
+                y..=y + row_height,
+            )
+            .shrink(1.5)
+        };
+        let (mut previous_caption, mut index) = (None, visible_range.start);
+        while index < visible_range.end {
+            let (cell, is_log) = (cell_at(index), grid.focused_column.is_some());
+            let caption = cell.and_then(|cell| diagram_painter::first_two_label_lines(cell).1);
+            // In a log, a run of entries with the same caption, such as their term, is labelled once.
+            let repeats = std::mem::replace(&mut previous_caption, caption) == caption && is_log;
+            // In a table, a run of equal cells is one box, so that an exception stands out. Equal entries of a log are duplicates.
+            let is_equal = |other: &usize| {
+                cell_at(*other).zip(cell).is_some_and(|(a, b)| (&a.text, a.style) == (&b.text, b.style))
+            };
+            let equal = (index..visible_range.end).take_while(is_equal).count();
+            let end = index + if equal >= MIN_MERGED_CELLS && !is_log { equal } else { 1 };
+            if let Some(cell) = cell {
+                pen.draw_cell(place(index..end), cell, !repeats);
             }
+            pen.interactive_item_rects
+                .extend((index..end).filter_map(|it| Some((place(it..it + 1), cell_at(it)?))));
+            index = end;
         }
         y += row_height;
         let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointer_labels_height(row));

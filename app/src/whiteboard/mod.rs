@@ -15,13 +15,14 @@ mod pointer;
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
 use sim::RunPosition;
+use sim::whiteboard::{Diagram, ItemStyle, Panel};
 
 use crate::action::{OVERVIEW_TAB_ID, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::chart_painter::ChartPainter;
 use crate::strip::{self, LabViewLayout as _};
 use crate::theme;
-use panel_layout::{CachedShapeLayer, LaidOutPanel};
+use panel_layout::{CachedShapeLayer, LaidOutPanel, OmittedCaptions};
 use pointer::WhiteboardInteraction;
 
 /// The preferred height, in points, of the Overview tab, including its header.
@@ -53,6 +54,28 @@ struct LayoutCacheKey {
     /// The number of guarantees known to be violated. It can change while playback is paused, because a checker may reach its
     /// verdict late.
     violation_count: usize,
+    presentation: Presentation,
+}
+
+/// Which parts of the whiteboard are shown.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(crate) struct Presentation {
+    /// Whether only one panel is shown: the chosen one, or else the most telling.
+    pub has_one_panel: bool,
+    pub chosen_panel: Option<usize>,
+    /// Whether the sentence about a violation is left out, because a story beside the picture tells it.
+    pub hides_violation_notes: bool,
+}
+
+/// The panel to show by default: the first that marks a violation, or else the first that shows the present state, since the time
+/// bar covers the past.
+fn most_telling_panel(panels: &[Panel]) -> usize {
+    let rank = |panel: &Panel| {
+        let mut items = panel.notes.iter().chain(panel.diagram.items());
+        let has_violation = items.any(|item| item.style == ItemStyle::Violation);
+        (!has_violation, !has_violation && matches!(panel.diagram, Diagram::Lanes(_) | Diagram::Chart(_)))
+    };
+    (0..panels.len()).min_by_key(|index| rank(&panels[*index])).unwrap_or(0)
 }
 
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
@@ -60,6 +83,13 @@ struct LayoutCacheKey {
 pub struct OverviewTab {
     /// The items that show one of these values are outlined.
     pub(crate) highlighted_values: Vec<String>,
+    pub(crate) presentation: Presentation,
+    /// The width that the widest diagram so far has needed to be shown whole. It never shrinks, so the panes stay in place.
+    pub(crate) needed_width: f32,
+    /// The index of the first panel that is shown.
+    shown_panel: usize,
+    /// The titles of all panels, as of the last layout.
+    pub(crate) panel_titles: Vec<String>,
     label_cache: LabelCache,
     interaction: WhiteboardInteraction,
     text_rects: Vec<Rect>,
@@ -100,19 +130,23 @@ impl OverviewTab {
         self.label_cache.begin_frame(ui.ctx());
         let height = if tabs.is_empty() { PANELS_MARGIN.y } else { strip::header_height(ui, tabs.len()) };
         let head = rect.with_max_y(rect.top() + height);
-        if !tabs.is_empty() {
-            let tabs = strip::ViewTabs {
-                lab_display_names: playback.lab().names(),
-                view_ids: tabs,
-                active_view_id: OVERVIEW_TAB_ID,
-            };
-            tabs.show(ui, &mut self.label_cache, head, "", &mut actions);
-        }
         let body = rect
             .with_min_y(head.bottom())
             .shrink2(vec2(PANELS_MARGIN.x.min(rect.width() * 0.025), PANELS_MARGIN.y));
         if body.is_positive() {
-            self.relayout_if_stale(ui, playback, body.size());
+            self.relayout_if_stale(ui, playback, body.size(), !tabs.is_empty());
+            if !tabs.is_empty() {
+                let prefix = format!("{OVERVIEW_TAB_ID}/{}/", self.shown_panel);
+                let active_view_id =
+                    tabs.iter().find(|id| id.starts_with(&prefix)).unwrap_or(&OVERVIEW_TAB_ID);
+                let lab_display_names = playback.lab().names();
+                strip::ViewTabs { lab_display_names, view_ids: tabs, active_view_id }.show(
+                    ui,
+                    head,
+                    "",
+                    &mut actions,
+                );
+            }
             let mut inside = ui.new_child(UiBuilder::new().max_rect(body).id_salt("whiteboard"));
             ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(&mut inside, |ui| {
                 let (area, _) = ui.allocate_exact_size(self.whiteboard_size, Sense::hover());
@@ -125,7 +159,7 @@ impl OverviewTab {
 
     /// Lays out the whiteboard again if its cached layout is out of date. During playback, this happens at most once per
     /// `REDRAW_INTERVAL_SECONDS`.
-    fn relayout_if_stale(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2) {
+    fn relayout_if_stale(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, has_header: bool) {
         let cache_key = LayoutCacheKey {
             view_size,
             pixels_per_point: ui.pixels_per_point(),
@@ -136,6 +170,7 @@ impl OverviewTab {
                 .iter()
                 .filter(|promise| promise.broken.is_some())
                 .count(),
+            presentation: self.presentation,
         };
         let (shown, now) = ((playback.shown_moment(), playback.trace_digest()), ui.input(|input| input.time));
         let is_moving = self.previous_frame_run_position.replace(shown) != Some(shown);
@@ -145,10 +180,26 @@ impl OverviewTab {
             Some((_, moment, _)) if *moment == shown => {}
             Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => ui.ctx().request_repaint(),
             _ => {
-                let compose =
-                    |picture| panel_layout::lay_out_panels(ui, &mut self.label_cache, picture, view_size);
+                let all = playback.overview_diagrams().map_or(&[][..], |whiteboard| &whiteboard.panels);
+                let Presentation { has_one_panel, chosen_panel, hides_violation_notes } = self.presentation;
+                let chosen = chosen_panel.filter(|index| *index < all.len());
+                self.shown_panel =
+                    if has_one_panel { chosen.unwrap_or_else(|| most_telling_panel(all)) } else { 0 };
+                let panels = if has_one_panel {
+                    &all[self.shown_panel..all.len().min(self.shown_panel + 1)]
+                } else {
+                    all
+                };
+                // The header's menu has the title of a single panel.
+                let omitted =
+                    OmittedCaptions { title: has_one_panel && has_header, violation: hides_violation_notes };
                 (self.panels, self.whiteboard_size) =
-                    playback.overview_diagrams().map(compose).unwrap_or_default();
+                    panel_layout::lay_out_panels(ui, &mut self.label_cache, (panels, omitted), view_size);
+                let cramped =
+                    self.panels.iter().filter(|it| it.diagram_size.x > it.diagram_viewport.width() + 1.0);
+                let widths = cramped.map(|it| it.diagram_size.x + 2.0 * PANELS_MARGIN.x + 2.0);
+                self.needed_width = widths.fold(self.needed_width, f32::max);
+                self.panel_titles = all.iter().map(|panel| panel.title.clone()).collect();
                 self.last_layout_stamp = Some((cache_key, shown, now));
             }
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use eframe::egui::epaint::{TessellationOptions, Tessellator};
 use eframe::egui::{Color32, Galley, Mesh, Painter, Pos2, Rect, Shape, Ui, Vec2, pos2, vec2};
 use sim::view::HashRingView;
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Panel, Whiteboard};
+use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
 use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer};
@@ -60,9 +60,21 @@ pub(super) struct LaidOutPanel {
 /// A panel's title or one of its notes: the text, already wrapped to the panel's width, and its style.
 type Caption = (Arc<Galley>, ItemStyle);
 
+/// Which of a panel's captions are shown elsewhere.
+#[derive(Clone, Copy)]
+pub(super) struct OmittedCaptions {
+    pub title: bool,
+    pub violation: bool,
+}
+
 /// Wraps a panel's title and notes to `width`. Returns `[above, below]`: the title and any violation notes go above the diagram,
 /// and the other notes below it.
-fn captions_above_and_below(ui: &Ui, panel: &Panel, width: f32) -> [Vec<Caption>; 2] {
+fn captions_above_and_below(
+    ui: &Ui,
+    panel: &Panel,
+    width: f32,
+    omitted: OmittedCaptions,
+) -> [Vec<Caption>; 2] {
     let wrap = |text: &str, size, weight| {
         // A number stays on the same line as its unit.
         let text = text
@@ -72,9 +84,11 @@ fn captions_above_and_below(ui: &Ui, panel: &Panel, width: f32) -> [Vec<Caption>
             .replace(" ms", "\u{a0}ms");
         ui.painter().layout(text, theme::text_font(size, weight), Color32::PLACEHOLDER, width)
     };
-    let (mut above, mut below) =
-        (vec![(wrap(&panel.title, TextSize::Secondary, FontWeight::Semibold), ItemStyle::Plain)], Vec::new());
-    for note in &panel.notes {
+    let (mut above, mut below) = (Vec::new(), Vec::new());
+    if !omitted.title {
+        above.push((wrap(&panel.title, TextSize::Secondary, FontWeight::Semibold), ItemStyle::Plain));
+    }
+    for note in panel.notes.iter().filter(|note| !omitted.violation || note.style != ItemStyle::Violation) {
         let (list, weight) = if note.style == ItemStyle::Violation {
             (&mut above, FontWeight::Semibold)
         } else {
@@ -94,10 +108,9 @@ fn captions_height(captions: &[Caption]) -> f32 {
 pub(super) fn lay_out_panels(
     ui: &Ui,
     labels: &mut LabelCache,
-    whiteboard: &Whiteboard,
+    (panels, omitted): (&[Panel], OmittedCaptions),
     size: Vec2,
 ) -> (Vec<LaidOutPanel>, Vec2) {
-    let panels = &whiteboard.panels;
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), theme::palette(ui), labels));
     let size_hints: Vec<DiagramSizeHint> =
         panels.iter().map(|panel| diagram_size_hint(&mut pen, &panel.diagram, size.x)).collect();
@@ -107,7 +120,7 @@ pub(super) fn lay_out_panels(
     let captions: Vec<_> = panels
         .iter()
         .zip(&widths)
-        .map(|(panel, width)| captions_above_and_below(ui, panel, *width))
+        .map(|(panel, width)| captions_above_and_below(ui, panel, *width, omitted))
         .collect();
     let min_height = |index: usize| {
         size_hints[index].min_size.y

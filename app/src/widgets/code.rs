@@ -102,7 +102,17 @@ impl<'a> CodeEditor<'a> {
         }
         painter.set(marks, Shape::Vec(shapes));
 
-        let response = output.response.response.accessible_name(self.accessible_name).with_new_rect(viewport);
+        let mut response =
+            output.response.response.accessible_name(self.accessible_name).with_new_rect(viewport);
+        // A screen reader edits a copy of the text in a field of its own.
+        ui.input(|input| {
+            for request in input.accesskit_action_requests(self.id, accesskit::Action::SetValue) {
+                if let Some(accesskit::ActionData::Value(value)) = &request.data {
+                    *text = value.to_string();
+                    response.mark_changed();
+                }
+            }
+        });
         let border = Stroke::new(
             spacing::HAIRLINE_WIDTH,
             if response.has_focus() { palette.act } else { palette.link },

@@ -22,8 +22,8 @@ pub use chip::{
     FaultChipResponse, fault_chip, glossary_term_pill, verdict_badge, verdict_badge_width, verdict_icon,
     width_limited_verdict_badge,
 };
+pub(crate) use choice::responsive_option_picker;
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
-pub(crate) use choice::{max_tab_width_to_fit, responsive_option_picker};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight_rhai, token_format};
 pub use field::{slider, text_field};
@@ -158,15 +158,36 @@ pub(crate) fn hover_or_press_fill(ui: &Ui, response: &Response, resting_fill: Co
     }
 }
 
+/// Shows a label that screen readers list as a heading. `level` is 2 for a panel's title and 3 for a section's.
+pub(crate) fn heading(ui: &mut Ui, level: usize, text: eframe::egui::RichText) -> Response {
+    let name = text.text().to_owned();
+    let response = ui.label(text);
+    ui.ctx().accesskit_node_builder(response.id, |node| {
+        node.set_role(Role::Heading);
+        node.set_label(name);
+        node.set_level(level);
+    });
+    response
+}
+
+/// The keyboard can move the focus to a control that is scrolled out of view.
+fn scroll_into_view_on_focus(response: &Response) {
+    if response.gained_focus() {
+        response.scroll_to_me(None);
+    }
+}
+
 /// Sets a widget's accessibility role and name.
 pub(crate) fn set_accessible_name(ui: &Ui, response: &Response, role: Role, name: &str) {
     let enabled = ui.is_enabled();
+    scroll_into_view_on_focus(response);
     response.widget_info(|| WidgetInfo::labeled(role, enabled, name));
 }
 
 /// Sets a selectable widget's accessibility role, name and selected state.
 fn set_accessible_selection(ui: &Ui, response: &Response, role: Role, is_selected: bool, name: &str) {
     let enabled = ui.is_enabled();
+    scroll_into_view_on_focus(response);
     response.widget_info(|| WidgetInfo::selected(role, enabled, is_selected, name));
 }
 

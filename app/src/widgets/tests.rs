@@ -3,6 +3,7 @@
 use eframe::egui::{Key, Ui, accesskit::Role, vec2};
 use egui_kittest::{Harness, kittest::Queryable as _};
 
+use super::choice::max_tab_width_to_fit;
 use super::*;
 use crate::icons::Icon;
 use crate::raster::SoftwareRenderer;

@@ -264,6 +264,7 @@ fn a_phone_gives_the_editor_the_whole_screen_and_has_the_log() {
 fn the_log_follows_playback_and_a_click_seeks() {
     let rows = |window: &Window| window.query_all_by_label_contains("(line 9)").count();
     let mut window = running(DESK, TICKS, 50);
+    click(&mut window, "Log");
     window.get_by_label_contains("Call log(value)");
     apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(3_050))));
     window.get_by_label_contains("n1: tick 30 (");
@@ -284,8 +285,9 @@ fn the_log_follows_playback_and_a_click_seeks() {
 
 #[test]
 fn the_log_shows_the_error_that_stopped_a_node() {
-    let window = running(DESK, &TICKS.replace("this.ticks += 1", "nothing()"), 150);
+    let mut window = running(DESK, &TICKS.replace("this.ticks += 1", "nothing()"), 150);
     window.get_by_label("Line 8");
+    click(&mut window, "Log");
     window.get_by_label_contains("(line 8)");
 }
 

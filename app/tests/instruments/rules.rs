@@ -53,6 +53,7 @@ fn an_election_is_explained_by_the_timeout_and_each_vote() {
     let leads = |actor: &&sim::view::ActorView| actor.role.is_some_and(|role| role.label == "leader");
     let leader = state.displayed_view().actors.iter().find(leads).unwrap().id;
     state.apply_action(UiAction::Select(Selection::Actor(leader)));
+    state.apply_action(UiAction::ShowTab(SidePanelTab::Inspector));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     window.get_by_label(&format!("Why is {leader} the leader?"));
@@ -64,6 +65,10 @@ fn an_election_is_explained_by_the_timeout_and_each_vote() {
 #[test]
 fn the_differences_from_the_real_system_open_in_the_inspector() {
     let mut window = harness(DESK, lab("lock", 2, &[]));
+    window.run_steps(3);
+    window.get_by_label_contains("Distributed lock").click();
+    window.run_steps(3);
+    window.get_by_label("About this lab").click();
     window.run_steps(3);
     assert!(window.query_by_label_contains("A lease is never extended").is_none());
     window.get_by_label("How this differs from the real system").click();

@@ -92,6 +92,8 @@ fn a_node_knows_only_what_it_has_received() {
     let cut = ActorId::node(5);
     window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(cut)));
     window.run();
+    window.get_by_label("Details").click();
+    window.run();
     window.get_by_label("What can n5 know?").click();
     window.run();
     let state = window.state().state();

@@ -33,7 +33,12 @@ fn a_failure_link_shows_the_story_and_the_picture_on_any_screen() {
         (PHONE, "&beside=no_numbers=off"),
         (DESK, "&embed&show=overview"),
     ] {
-        let window = visit(size, LOCK, words);
+        let mut window = visit(size, LOCK, words);
+        if size == PHONE {
+            window.get_by_label("What happened".to_uppercase().as_str());
+            window.get_by_role_and_label(Role::Tab, "Overview").click();
+            pass(&mut window, 4);
+        }
         let app = window.state();
         assert!(
             app.state().visible_summary().is_some()
@@ -45,7 +50,7 @@ fn a_failure_link_shows_the_story_and_the_picture_on_any_screen() {
 
 #[test]
 fn the_timeline_fits_a_failure_until_the_user_zooms_and_the_link_keeps_that_range() {
-    let mut window = visit(DESK, LOCK, "");
+    let mut window = visit(DESK, LOCK, "&lanes=open");
     let (first, last) = seconds_in_view(&window);
     assert!((0.5..1.0).contains(&first) && (5.1..6.8).contains(&last), "{first} to {last}");
     assert!(!window.state().state().share_link().contains("range="));
@@ -69,9 +74,9 @@ fn the_victim_and_the_selected_actor_have_their_lanes_in_view() {
             .iter()
             .any(|thing| thing.what == PaintedElementKind::Name(actor))
     };
-    let window = visit(DESK, CONNECTIONS, "");
+    let window = visit(DESK, CONNECTIONS, "&lanes=open");
     assert!(has_lane(&window, ActorId::node(2)) && has_lane(&window, ActorId::client(4)));
-    assert!(has_lane(&visit(DESK, CONNECTIONS, "&select=n11"), ActorId::node(11)));
+    assert!(has_lane(&visit(DESK, CONNECTIONS, "&select=n11&lanes=open"), ActorId::node(11)));
 }
 
 #[test]

@@ -145,6 +145,7 @@ impl HomePage {
                     } else {
                         UiAction::OpenLab(USER_PROGRAM_LAB_ID)
                     });
+                    actions.push(UiAction::ShowTab(crate::action::SidePanelTab::CodeEditor));
                     actions.push(UiAction::Window(Command::EditProgram));
                 }
                 ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -211,7 +212,11 @@ impl HomePage {
 
     fn show_search_field(&mut self, ui: &mut Ui, state: &State) {
         let narrow = ui.available_width() < 420.0;
-        ui.label(if narrow { theme::title_text(TAGLINE) } else { theme::headline_text(TAGLINE) });
+        widgets::heading(
+            ui,
+            2,
+            if narrow { theme::title_text(TAGLINE) } else { theme::headline_text(TAGLINE) },
+        );
         ui.add_space(spacing::STANDARD_GAP);
         ui.scope(|ui| {
             ui.spacing_mut().interact_size.y = spacing::LARGE_CONTROL_HEIGHT;
@@ -378,7 +383,7 @@ fn show_section_heading(ui: &mut Ui, name: &str, note: &str) -> f32 {
     ui.add_space(spacing::SECTION_GAP);
     let top = ui.cursor().top();
     ui.horizontal_wrapped(|ui| {
-        let head = ui.label(theme::title_text(name));
+        let head = widgets::heading(ui, 2, theme::title_text(name));
         ui.ctx()
             .accesskit_node_builder(head.id, |node| node.set_role(eframe::egui::accesskit::Role::Heading));
         ui.label(theme::secondary_text(ui, note));

@@ -431,7 +431,7 @@ mod tests {
 
     #[test]
     fn a_refused_write_is_a_difference_and_a_setting_changes_both_runs() {
-        let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
+        let opened = Run::parse(include_str!("../../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
         state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
             ComparisonVariation::Setting("no_numbers=off".to_owned()),

@@ -335,7 +335,7 @@ impl State {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
         summary.start_building_summary();
         if summary.should_be_shown() {
-            // The story takes the inspector's room. A phone shows the picture first, under the story's headline.
+            // The story is the only open panel.
             if self.lecture_view_id().is_none() {
                 self.bring_overview_to_front();
             }
@@ -343,7 +343,7 @@ impl State {
             let layout = &mut self.saved.layout;
             (layout.logs, layout.inspector, layout.drawer) = (has_picture, false, false);
             (layout.time, layout.verdict) = (true, true);
-            layout.sheet = if has_picture { SidePanelTab::LabSpecificViews } else { SidePanelTab::Lesson };
+            layout.sheet = SidePanelTab::Lesson;
         }
         self.narration.summary_of_linked_run = Some(summary);
     }
@@ -460,7 +460,7 @@ mod tests {
         State::from_link(&format!("#{link}{words}"), MAX_SUMMARIZED_EVENTS).unwrap()
     }
 
-    const FORGOTTEN: &str = include_str!("../../gallery/forgotten-write.txt");
+    const FORGOTTEN: &str = include_str!("../../../gallery/forgotten-write.txt");
 
     fn told(state: &State) -> Vec<&str> {
         state

@@ -109,7 +109,7 @@ impl State {
         }
         self.pause_playback();
         self.saved.layout.verdict |= self.lesson_allows_ui_element("verdict");
-        self.saved.layout.inspector |= self.lesson_allows_ui_element("inspector");
+        self.open_story_of_failure();
         record_user_caused_violation(&mut self.saved, &self.playback);
     }
 

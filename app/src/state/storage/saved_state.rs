@@ -104,21 +104,21 @@ impl Preferences {
 pub struct PanelLayout {
     /// Whether the welcome screen is shown: only the cluster, one sentence and one button.
     pub first: bool,
-    /// Whether the lab's views are shown below the canvas.
+    /// Whether the lab's views are shown beside the cluster.
     pub logs: bool,
     /// Whether the timeline is shown.
     pub time: bool,
-    /// Whether the inspector is shown.
+    /// Whether the inspector, the editor and the other panels may be shown.
     pub inspector: bool,
     /// Whether the top bar shows the status of the guarantees.
     pub verdict: bool,
-    /// Whether the inspector's drawer is open, in a window too narrow to dock it.
+    /// Whether the panel named by `tab` is open. In a wide window, the editor is open even without this.
     pub drawer: bool,
     /// The selected tab of the side panel.
     pub tab: SidePanelTab,
     /// The selected tab of the bottom sheet in the phone layout.
     pub sheet: SidePanelTab,
-    /// Whether the lab's views are shown rather than the timeline, in layouts that have room for only one of the two.
+    /// Whether the user chose the lab's views more recently than the timeline. The layout does not depend on it.
     pub logs_before_time: bool,
     /// Whether the tabs below the cluster diagram include the Charts tab.
     pub figures: bool,

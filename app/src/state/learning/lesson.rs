@@ -170,7 +170,7 @@ impl ActiveLesson {
         if with_solution {
             course.perform_solution(&mut playback)?;
         } else {
-            course.session.play_until_learner_must_act(&mut playback).map_err(|stuck| stuck.to_string())?;
+            course.play_until_learner_must_act(&mut playback)?;
         }
         Ok((course, playback))
     }
@@ -180,9 +180,13 @@ impl ActiveLesson {
     /// # Errors
     /// A message for the user, if the solution does not reach the goal.
     pub fn perform_solution(&mut self, playback: &mut Playback) -> Result<(), String> {
-        self.session.play_until_learner_must_act(playback).map_err(|stuck| stuck.to_string())?;
+        self.play_until_learner_must_act(playback)?;
         self.session.record_answer(LearnerAnswer::NotSure);
         self.session.apply_recorded_step_solution(playback).map_err(|stuck| stuck.to_string())
+    }
+
+    pub(crate) fn play_until_learner_must_act(&mut self, playback: &mut Playback) -> Result<(), String> {
+        self.session.play_until_learner_must_act(playback).map(drop).map_err(|stuck| stuck.to_string())
     }
 
     /// The lesson's definition.

@@ -89,6 +89,7 @@ impl State {
                     shelf.strip.clear();
                 }
                 self.saved.layout = PanelLayout { first: false, shelves, ..PanelLayout::default() };
+                self.are_lanes_open = false;
                 self.reveal_panels_for_lesson_step();
                 if plays {
                     self.start_playing(PlaybackDirection::Forwards);
@@ -164,6 +165,8 @@ impl State {
 
     /// Shows the panels that the lesson's current step needs, in addition to those of earlier steps.
     pub fn reveal_panels_for_lesson_step(&mut self) {
+        // A card that stayed open would cover what the step shows.
+        self.is_selected_by_user = false;
         self.load_previous_step_program();
         self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);
@@ -176,6 +179,8 @@ impl State {
         for panel in active_lesson.session().ui_elements_revealed_so_far() {
             self.saved.layout.reveal_panel(panel);
         }
+        // A lesson that shows the timeline without a picture is about the timeline.
+        self.are_lanes_open |= self.saved.layout.time && !self.saved.layout.logs && !self.has_editor();
     }
 }
 

@@ -50,7 +50,27 @@ impl State {
 
     /// Works on the open run's story until it is complete, as a screenshot needs.
     pub(crate) fn finish_story(&mut self) {
+        if self.playback.harm().is_some() && self.selection == Selection::None {
+            self.open_story_of_failure();
+        }
         while self.continue_story() {}
+    }
+
+    /// Whether the side column tells the story of a failure in the open run.
+    pub(crate) fn is_story_beside_picture(&self) -> bool {
+        let has_verdict = self.is_inspector_shown() && self.saved.layout.tab == SidePanelTab::Verdict;
+        let has_column = self.stage == crate::action::WindowLayoutMode::AllPanels && self.lesson.is_none();
+        has_column && (has_verdict || self.visible_summary().is_some()) && self.story().is_some()
+    }
+
+    /// Opens the verdict, which tells the story, unless the side column is in use or the user has opened another panel.
+    pub(super) fn open_story_of_failure(&mut self) {
+        let is_taken = self.lesson.is_some() || self.visible_summary().is_some() || self.beside.is_some();
+        let is_editing = self.has_editor() && self.saved.layout.tab != SidePanelTab::ViolationSearch;
+        if !is_taken && (is_editing || !self.is_inspector_shown()) {
+            let layout = &mut self.saved.layout;
+            (layout.inspector, layout.drawer, layout.tab) = (true, true, SidePanelTab::Verdict);
+        }
     }
 
     /// The story's step that ends at `moment`, if the steps describe the open run.
@@ -65,21 +85,14 @@ impl State {
         self.story_step_at(self.playback.shown_moment()).map_or(&[], |step| &step.values)
     }
 
-    /// Selects the actors of the step that ends at `moment`, if there is one, without leaving the story for the inspector.
+    /// Selects the actors of the step that ends at `moment`, if there is one, without opening their card.
     pub(super) fn highlight_story_step(&mut self, moment: sim::RunPosition) {
         self.selection = match self.story_step_at(moment).map(|step| &step.actors[..]) {
             None | Some([]) => return,
             Some([actor]) => Selection::Actor(*actor),
             Some(actors) => Selection::Actors(actors.to_vec()),
         };
-        self.why = None;
-        // The inspector shows the story only while nothing is selected.
-        let layout = &mut self.saved.layout;
-        for tab in
-            [&mut layout.tab, &mut layout.sheet].into_iter().filter(|tab| **tab == SidePanelTab::Inspector)
-        {
-            *tab = SidePanelTab::Verdict;
-        }
+        (self.why, self.is_selected_by_user) = (None, false);
     }
 }
 
@@ -91,7 +104,7 @@ mod tests {
 
     #[test]
     fn a_learners_own_failure_gets_a_story_that_stays_while_they_step_through_it() {
-        let run = Run::parse(include_str!("../../gallery/redis-sentinel.txt"), catalog::LABS).unwrap();
+        let run = Run::parse(include_str!("../../../gallery/redis-sentinel.txt"), catalog::LABS).unwrap();
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut state = State::new(run::Playback::open(run), saved);

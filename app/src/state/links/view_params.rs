@@ -2,13 +2,15 @@
 //!
 //! | parameter | meaning |
 //! |-|-|
-//! | `view=…` | the tab below the canvas, by its ID or title: `overview`, `consumer-group`, `charts` |
+//! | `view=…` | the tab beside the cluster, by its ID or title: `overview`, `consumer-group`, `charts` |
+//! | `picture=…` | the overview's picture, from 1 |
 //! | `charts=…` | the charts in that tab: `operations,latency` |
 //! | `select=…` | actors (`n1`, `n1,n2`), a link (`n1-n2`), `message-7`, `event-7`, `operation-7` or `violation-0` |
 //! | `why=…` | the number of the event whose causes are shown |
 //! | `pov=…` | the actor whose point of view is shown |
 //! | `panel=…` | the side panel: `verdict`, `commands` or `settings` |
-//! | `range=…` | the timeline's range, if the user has panned or zoomed: `1.2s-3s` |
+//! | `lanes=open` | the timeline's lanes are open |
+//! | `range=…` | their range, if the user has panned or zoomed: `1.2s-3s`; this opens them too |
 
 use sim::{ActorId, EventId, MessageId, OperationId, RunPosition, Time};
 
@@ -16,7 +18,7 @@ use super::State;
 use super::percent_encoding::{percent_decode, percent_encode};
 use super::saved_state::MAX_CHARTS_SHOWN;
 use super::view_tabs::to_kebab_case;
-use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
+use crate::action::{OVERVIEW_TAB_ID, Selection, SidePanelTab, UiAction, WindowLayoutMode};
 
 /// The side panel tabs that a link can open, each with its name in the `panel=` parameter.
 const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
@@ -107,12 +109,19 @@ impl State {
         {
             add("panel", name);
         }
-        if let Some((from, to)) = self.linkable_view_state.timeline_range {
+        let range = self
+            .linkable_view_state
+            .timeline_range
+            .filter(|_| self.are_lanes_open || self.stage != WindowLayoutMode::AllPanels);
+        add("lanes", if self.are_lanes_open && range.is_none() { "open" } else { "" });
+        if let Some((from, to)) = range {
             // A thousandth of the range is less than a pixel.
             let unit = 10_u64.pow((to.since(from).0 / 1_000).max(1).ilog10());
             let [from, to] = [from, to].map(|time| RunPosition::at(Time((time.0 + unit / 2) / unit * unit)));
             add("range", &format!("{from}-{to}"));
         }
+        // Older versions stop reading at an option that they do not know, so the newest come last.
+        add("picture", &self.chosen_picture().map(|index| (index + 1).to_string()).unwrap_or_default());
         params
     }
 
@@ -137,6 +146,9 @@ impl State {
     fn try_apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
         match key {
             "view" => self.linkable_view_state.tab_name_to_open = Some(text.to_owned()),
+            "picture" => {
+                self.show_view(&format!("{OVERVIEW_TAB_ID}/{}", text.parse::<u8>().ok()?.checked_sub(1)?))
+            }
             "charts" => {
                 self.saved.layout.tab_selection_mut(self.playback.lab()).plots =
                     Some(text.split(',').take(MAX_CHARTS_SHOWN).map(str::to_owned).collect());
@@ -150,11 +162,13 @@ impl State {
             "select" => self.apply_action(UiAction::Select(parse_selection(text)?)),
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
+            "lanes" => self.are_lanes_open = (text == "open").then_some(true)?,
             "range" => {
                 (
                     self.linkable_view_state.timeline_range,
                     self.linkable_view_state.is_timeline_range_unapplied,
-                ) = (Some(parse_time_range(text)?), true)
+                ) = (Some(parse_time_range(text)?), true);
+                self.are_lanes_open = true;
             }
             _ => {}
         }
@@ -183,7 +197,8 @@ mod tests {
     use crate::action::CHARTS_TAB_ID;
 
     fn open(words: &str) -> State {
-        let run = run::Run::parse(include_str!("../../gallery/kafka-acks-one.txt"), catalog::LABS).unwrap();
+        let run =
+            run::Run::parse(include_str!("../../../gallery/kafka-acks-one.txt"), catalog::LABS).unwrap();
         State::from_link(&format!("#{}{words}", run.run.to_link(run.shown, None)), u64::MAX).unwrap()
     }
 
@@ -195,6 +210,7 @@ mod tests {
         state.apply_action(UiAction::ShowStrip(view.to_owned()));
         state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
         state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+        state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
         state.linkable_view_state.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
         for link in [state.share_link(), state.url_fragment().unwrap()] {
             assert!(link.contains("&select=n2&panel=settings&range=1.9s-2.6s"), "{link}");
@@ -207,9 +223,11 @@ mod tests {
                     && other.stage == WindowLayoutMode::AllPanels
             );
         }
-        let words = "&view=charts&charts=latency&pov=n2&select=n1%2Cn3&why=40";
+        let words = "&view=charts&charts=latency&pov=n2&select=n1%2Cn3&why=40&lanes=open";
         let state = open(words);
         assert_eq!((state.active_view_id(), state.view_link_params().as_str()), (CHARTS_TAB_ID, words));
+        let state = open("&picture=2");
+        assert_eq!((state.chosen_picture(), state.view_link_params().as_str()), (Some(1), "&picture=2"));
     }
 
     #[test]
@@ -228,6 +246,8 @@ mod tests {
             "&range=2s-1s",
             "&range=1s",
             "&panel=",
+            "&picture=0",
+            "&lanes=wide",
             "&why=x",
         ] {
             let state = open(words);

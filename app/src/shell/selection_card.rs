@@ -1,0 +1,98 @@
+//! Places the card for the selected actor, link or message beside it, where it covers the fewest actors.
+
+use eframe::egui::{Area, Frame, Id, Pos2, Rect, ScrollArea, Ui, Vec2, vec2};
+
+use super::App;
+use crate::action::{Selection, UiAction};
+use crate::panels::selection_card;
+use crate::theme::spacing;
+
+const CARD_WIDTH: f32 = 330.0;
+/// The size that a card is assumed to have before it is first laid out.
+const USUAL_CARD_SIZE: Vec2 = vec2(CARD_WIDTH + 24.0, 284.0);
+
+/// Returns the top-left corner for a card of `size` within `stage` that covers the fewest of `obstacles`. It is next to `subject`
+/// if that is as good, and otherwise at `aside`, the x coordinate where the cluster ends.
+fn place_card(size: Vec2, subject: Rect, obstacles: &[Rect], (stage, aside): (Rect, f32)) -> Pos2 {
+    let (near, far) = (subject.min - size, subject.max);
+    let middle = subject.center() - size / 2.0;
+    let corners = [far.x, near.x, middle.x].map(|x| [middle.y, far.y, near.y].map(|y| Pos2::new(x, y)));
+    // A picture rarely reaches the bottom of its pane.
+    let corners = corners.into_iter().flatten().chain([Pos2::new(aside, stage.bottom())]);
+    let inside = corners.map(|corner| corner.min(stage.max - size).max(stage.min));
+    let cost = |corner: &Pos2| {
+        let card = Rect::from_min_size(*corner, size);
+        (card.intersects(subject.shrink(1.0)), obstacles.iter().filter(|it| card.intersects(**it)).count())
+    };
+    inside.min_by_key(cost).unwrap_or(far)
+}
+
+impl App {
+    /// Shows the selection's card, if it is open. The cluster was painted in `cluster`, and the card stays within `stage`.
+    pub(super) fn selection_card_ui(
+        &mut self,
+        ui: &Ui,
+        cluster: Rect,
+        stage: Rect,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let Self { state, panel_states, .. } = self;
+        if !state.is_selection_card_shown() || panel_states.hides_spoilers {
+            return;
+        }
+        let outline = |actor| {
+            let (centre, radius) = panel_states.canvas.actor_centre_and_radius(actor, cluster)?;
+            Some(Rect::from_center_size(centre, Vec2::splat(2.0 * radius)))
+        };
+        let view = state.playback.view();
+        let ends = match &state.selection {
+            Selection::Link(from, to) => vec![*from, *to],
+            Selection::Message(id) => {
+                view.flights.iter().filter(|it| it.id == *id).flat_map(|it| [it.from, it.to]).collect()
+            }
+            selection => selection.actors().to_vec(),
+        };
+        let Some(subject) = ends.into_iter().filter_map(outline).reduce(Rect::union) else { return };
+        let chips = cluster.with_max_y(cluster.top() + super::fault_status_row_height(ui));
+        let obstacles: Vec<Rect> =
+            view.actors.iter().filter_map(|actor| outline(actor.id)).chain([chips]).collect();
+        // Placing it by its real size would make it jump whenever its text changes.
+        let stage = stage.shrink(spacing::TIGHT_GAP);
+        let corner = place_card(
+            USUAL_CARD_SIZE,
+            subject.expand(spacing::WIDE_GAP),
+            &obstacles,
+            (stage, cluster.right() + spacing::STANDARD_GAP),
+        );
+        let window = ui.ctx().content_rect();
+        Area::new(Id::unique("selection card")).fixed_pos(corner).show(ui.ctx(), |ui| {
+            Frame::popup(ui.style()).inner_margin(12).show(ui, |ui| {
+                ui.set_width(CARD_WIDTH);
+                let room = window.height() - 2.0 * spacing::SECTION_GAP;
+                ScrollArea::vertical().max_height(room).min_scrolled_height(room).show(ui, |ui| {
+                    selection_card::show(ui, state, &mut panel_states.card_request_form, actions)
+                });
+            });
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use eframe::egui::pos2;
+
+    #[test]
+    fn a_card_avoids_other_actors_and_stays_on_the_stage() {
+        let actor = |x, y| Rect::from_center_size(pos2(x, y), Vec2::splat(40.0));
+        let (stage, size) = (Rect::from_min_size(Pos2::ZERO, vec2(1_000.0, 400.0)), vec2(200.0, 300.0));
+        assert_eq!(place_card(size, actor(500.0, 200.0), &[], (stage, 700.0)), pos2(520.0, 50.0));
+        assert_eq!(
+            place_card(size, actor(500.0, 200.0), &[actor(600.0, 200.0)], (stage, 700.0)),
+            pos2(280.0, 50.0)
+        );
+        assert_eq!(place_card(size, actor(970.0, 30.0), &[], (stage, 700.0)), pos2(800.0, 50.0));
+        let crowd = [actor(250.0, 200.0), actor(450.0, 200.0)];
+        assert_eq!(place_card(size, actor(350.0, 200.0), &crowd, (stage, 700.0)), pos2(700.0, 100.0));
+    }
+}

@@ -1,0 +1,140 @@
+//! The timeline with its lanes closed: one axis for the run so far, with its faults, its leaders and the steps of its story.
+
+use eframe::egui::{Align2, Rect, Sense, Shape, Ui, pos2, vec2};
+use sim::Time;
+use sim::timeline_data::{RoleCategory, TimelineActorState};
+
+use super::arrows::ArrowFilter;
+use super::axis::{AxisSpacing, TimeAxis, VisibleRange};
+use super::hit_testing::{TimelineHitAreas, add_accessible_names};
+use super::lane_layout::LaneLayout;
+use super::paint::TimelinePainter;
+use super::viewport::TimelineViewport;
+use super::{DragMode, Timeline, TimelineInputs, axis_end_time, latest_time_to_draw};
+use crate::action::UiAction;
+use crate::canvas::labels::LabelStyle;
+use crate::canvas::overlap::PaintedElementKind;
+use crate::theme::{self, FontWeight, TextSize};
+
+/// The distances, in points, from the top of the bar to the centre of the flags, to the track's edges and to the tick labels.
+const FLAGS_Y: f32 = 14.0;
+const TRACK_Y: [f32; 2] = [27.0, 59.0];
+const TICKS_Y: f32 = 69.0;
+/// Leaders that overlap in time are stacked in this many rows of the track.
+const LEADER_ROWS: usize = 2;
+/// Only a node's latest periods are searched for leadership, so that the cost of a frame does not grow with the run.
+const MAX_PERIODS_PER_NODE: usize = 200;
+
+/// A round length for an axis that must reach `needed`. It grows in jumps, so the axis stays still while a run plays.
+fn axis_length(needed: Time, whole: Time) -> Time {
+    const SECONDS: [u64; 13] = [1, 2, 3, 5, 8, 12, 20, 30, 60, 120, 300, 600, 1_800];
+    let mut lengths = SECONDS.into_iter().map(|seconds| Time::millis(seconds * 1_000));
+    lengths.find(|length| *length > needed).map_or(whole, |length| length.min(whole))
+}
+
+impl Timeline {
+    /// Shows the closed timeline. Clicking or dragging on it seeks.
+    pub(crate) fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>) -> Vec<UiAction> {
+        let mut actions = Vec::new();
+        let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
+        let track = Rect::from_min_max(
+            rect.min + vec2(16.0, TRACK_Y[0]),
+            pos2(rect.right() - 24.0, rect.top() + TRACK_Y[1]),
+        );
+        let (known, playhead) = (latest_time_to_draw(&inputs), inputs.going_to.unwrap_or(inputs.moment.at));
+        // Dragging to the end of the axis would otherwise lengthen it again and again.
+        if !response.dragged() {
+            self.bar_length = axis_length(known.max(playhead), axis_end_time(&inputs));
+        }
+        let window = VisibleRange { from: 0.0, span: self.bar_length.seconds().max(1e-3) };
+        let arrows = &inputs.story.arrows;
+        let axis = TimeAxis { across: track.x_range(), window, spacing: AxisSpacing::ByTime, arrows };
+        self.visible_time_range = Some(axis.visible_time_range());
+
+        self.label_cache.begin_frame(ui.ctx());
+        let (palette, painter, rows) = (theme::palette(ui), ui.painter_at(rect), LaneLayout::default());
+        let TimelineInputs { flights, future, lens, .. } = inputs;
+        let (top, shown) = (track.top(), inputs.moment.at);
+        let viewport = TimelineViewport { axis, rows: &rows, top, shown, palette, flights, future, lens };
+        let mut brush = TimelinePainter::new(&painter, &mut self.label_cache, viewport, track);
+        brush.lab_display_names = self.lab_display_names;
+        brush.shapes.push(Shape::rect_filled(track, 4, palette.panel));
+        brush.shapes.push(Shape::rect_filled(track.with_max_x(axis.time_to_x(known)), 4, palette.raised));
+        let (handle_top, broken_at) =
+            (rect.top() + FLAGS_Y - 2.0, inputs.broken_at.filter(|at| *at <= known));
+        let icon = brush.reserve_header_marker_space(handle_top, Some(playhead), broken_at);
+        let leaders = paint_leaders(&mut brush, &inputs);
+        if let Some((at, icon)) = broken_at.zip(icon) {
+            brush.paint_violation_marker(at, icon, track.bottom());
+        }
+        brush.paint_time_marker_lines(inputs.notches, track.top(), track.bottom());
+        let flags = brush.paint_command_markers(&inputs.story.marks, rect.top() + FLAGS_Y, track.bottom());
+        brush.paint_time_ticks(rect.top() + TICKS_Y, track.bottom());
+        brush.paint_time_marker_captions(inputs.notches, track.bottom() + 1.0);
+        for (band, name) in leaders {
+            let style = LabelStyle::proportional(TextSize::Label, FontWeight::Medium);
+            let place = (band.left_center() + vec2(5.0, 0.0), Align2::LEFT_CENTER);
+            brush.paint_text_unless_overlapping(
+                PaintedElementKind::EventLabel,
+                place,
+                style,
+                &name,
+                palette.text,
+            );
+        }
+        brush.paint_playhead(playhead, handle_top, track.bottom());
+        brush.flush_shapes_and_icons();
+        self.painted_elements = std::mem::take(&mut brush.things);
+        drop(brush);
+
+        self.drag_mode = DragMode::Seeking;
+        self.handle_pointer(ui, &inputs, &response, &axis, None, &mut actions);
+        self.handle_keys(ui, &inputs, &response, &axis, &mut actions);
+        let hits = TimelineHitAreas::of_flags(ArrowFilter::default(), &inputs.story.marks, flags);
+        add_accessible_names(ui, &inputs, self.lab_display_names, &hits, &mut actions);
+        actions
+    }
+}
+
+/// Paints a band for each period in which a node leads. Returns those that are wide enough for a label, each with its text.
+fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -> Vec<(Rect, String)> {
+    // One node cannot know who else leads.
+    let end = if inputs.lens.is_some() { Time::ZERO } else { latest_time_to_draw(inputs) };
+    let (track, axis) = (brush.room, brush.sight.axis);
+    let (mut bands, mut labels): (Vec<Rect>, _) = (Vec::new(), Vec::new());
+    for lane in inputs.story.lanes.iter().filter(|lane| lane.actor.is_node()) {
+        let mut until = end;
+        for period in lane.bands.iter().rev().filter(|it| it.from < end).take(MAX_PERIODS_PER_NODE) {
+            let across =
+                axis.time_to_x(period.from)..=axis.time_to_x(std::mem::replace(&mut until, period.from));
+            let TimelineActorState::Role(role) = period.state else { continue };
+            let height = track.height() / LEADER_ROWS as f32;
+            let mut places = (0..LEADER_ROWS)
+                .map(|row| track.top() + row as f32 * height)
+                .map(|top| Rect::from_x_y_ranges(across.clone(), top + 0.5..=top + height - 0.5));
+            let is_free = |place: &Rect| bands.iter().all(|band| !band.shrink(0.5).intersects(*place));
+            let Some(band) = places.find(|place| role.rank == RoleCategory::Leader && is_free(place)) else {
+                continue;
+            };
+            let colour = brush.faded_if_future(brush.palette().leader, period.from).gamma_multiply(0.35);
+            brush.shapes.push(Shape::rect_filled(band, 3, colour));
+            bands.push(band);
+            let title = brush.lab_display_names.title(sim::names::NameKind::Role, role.label);
+            let full = format!("{title} {}", lane.actor);
+            let fits = |text: &String| band.width() > 7.5 * text.len() as f32 + 10.0;
+            labels.extend([full, lane.actor.to_string()].into_iter().find(fits).map(|text| (band, text)));
+        }
+    }
+    labels
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_axis_grows_in_jumps_and_ends_with_the_run() {
+        let length = |millis| axis_length(Time::millis(millis), Time::millis(45_000)).seconds();
+        assert_eq!([0, 3_100, 4_900, 5_000, 31_000, 45_000].map(length), [1.0, 5.0, 5.0, 8.0, 45.0, 45.0]);
+    }
+}

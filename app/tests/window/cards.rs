@@ -1,0 +1,100 @@
+//! Direct manipulation: the card beside the selection, the time bar and the menu of views.
+
+use super::*;
+
+fn click(window: &mut Harness<'_, App>, label: &str) {
+    window.get_by_role_and_label(Role::Button, label).click();
+    window.run();
+}
+
+fn last_command(window: &Harness<'_, App>) -> String {
+    window.state().state().playback.run().commands.last().unwrap().command.to_string()
+}
+
+#[test]
+fn a_node_is_isolated_and_written_to_from_its_card() {
+    let mut window = harness(DESK, lab());
+    window.run();
+    window.get_by_label_contains("Node n3").click();
+    window.run();
+    click(&mut window, "Partition");
+    assert!(last_command(&window).starts_with("cut n3"));
+    click(&mut window, "Send");
+    assert!(last_command(&window).ends_with("list=milk to n3"), "{}", last_command(&window));
+    window.get_by_label("Details").click();
+    window.run();
+    assert!(
+        window.query_by_label("Close the card").is_none()
+            && window.query_by_label_contains("View: ").is_none()
+    );
+    window.key_press(Key::Escape);
+    window.run();
+    window.get_by_label("View: Replicated log");
+}
+
+#[test]
+fn a_link_is_cut_and_a_message_dropped_from_their_cards() {
+    let mut state = lab();
+    while state.playback.view().flights.is_empty() {
+        state.playback.try_step_one_event();
+    }
+    let message = Selection::Message(state.playback.view().flights[0].id);
+    let link = Selection::Link(ActorId::node(1), ActorId::node(2));
+    let mut window = harness(DESK, state);
+    for (selection, button, command) in [(message, "Drop", "drop"), (link, "Block only n1 to n2", "cut")] {
+        window.state_mut().state_mut().apply_action(UiAction::Select(selection));
+        window.run();
+        window.get_by_label("Close the card");
+        window.get_all_by_label_contains(button).last().unwrap().click();
+        window.run();
+        assert!(last_command(&window).starts_with(command), "{}", last_command(&window));
+    }
+}
+
+#[test]
+fn every_lab_offers_a_valid_request_on_a_client_s_card() {
+    for lab in catalog::LABS.iter().filter(|lab| lab.about().id != "yours") {
+        let mut state = super::lab();
+        state.playback = Playback::new(Run::new(*lab));
+        state.playback.jump_to(RunPosition::end_of(Time::millis(500)));
+        state.apply_action(UiAction::Select(Selection::Actor(ActorId::client(1))));
+        let mut window = harness(DESK, state);
+        pass(&mut window, 3);
+        // The request itself may be called “Send” too.
+        window.get_all_by_role_and_label(Role::Button, "Send").last().unwrap().click();
+        pass(&mut window, 2);
+        assert_eq!(window.state().state().playback.run().commands.len(), 1, "{}", lab.about().id);
+    }
+}
+
+#[test]
+fn the_time_bar_seeks_and_expands_without_moving_the_play_button() {
+    let mut window = harness(DESK, lab());
+    window.run();
+    let (play, axis) =
+        (window.get_by_label("Play").rect(), window.get_by_label("Timeline, current time").rect());
+    window.hover_at(axis.center());
+    window.drag_at(axis.center());
+    window.drop_at(axis.center());
+    window.run();
+    let (first, last) = window.state().timeline().visible_time_range().unwrap();
+    let shown = window.state().state().playback.shown_moment().at.seconds();
+    assert!(first == Time::ZERO && (shown - last.seconds() / 2.0).abs() < 0.05, "{shown} of {last}");
+    for has_lanes in [true, false] {
+        click(&mut window, "Timeline");
+        assert_eq!(window.query_by_label("Position in the whole run").is_some(), has_lanes);
+        assert_eq!(window.get_by_label("Play").rect(), play);
+    }
+}
+
+#[test]
+fn the_menu_of_views_lists_each_of_the_overview_s_pictures() {
+    const OTHER: &str = "Leader elections and client requests";
+    let mut window = harness(DESK, lab());
+    window.run();
+    assert!(window.query_by_label(OTHER).is_none());
+    choose(&mut window, "View: Replicated log", "Logs");
+    choose(&mut window, "View: Logs", OTHER);
+    window.get_by_role_and_label(Role::Image, OTHER);
+    assert!(window.state().state().share_link().ends_with("&picture=2"));
+}
