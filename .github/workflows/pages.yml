@@ -29,7 +29,7 @@ jobs:
       - uses: ./.github/actions/rust
       - id: pages
         uses: actions/configure-pages@45bfe0192ca1faeb007ade9deae92b16b8254a0d # v6.0.0
-      - run: cargo web build --url "$URL"
+      - run: cargo web build --lessons --url "$URL"
         env:
           URL: ${{ steps.pages.outputs.base_url }}
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0

@@ -41,6 +41,9 @@ pub mod files;
 pub mod icons;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod lesson_files;
+#[cfg(not(target_arch = "wasm32"))]
+#[doc(hidden)]
+pub mod lesson_pages;
 pub mod number_format;
 pub mod panels;
 pub mod persistence;

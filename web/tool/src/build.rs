@@ -60,6 +60,34 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_ur
     if build_profile == BuildProfile::Release { dist::check_first_load_size(&sizes) } else { Ok(()) }
 }
 
+/// Writes the static pages of the lessons with these IDs, or of all lessons, into `folder`. This runs the desktop app's renderer,
+/// compiled with the Cargo profile `profile`.
+///
+/// # Errors
+/// Fails if the renderer cannot be built, or cannot play a lesson.
+pub fn write_lesson_pages(
+    workspace: &Workspace,
+    profile: &str,
+    folder: &Path,
+    base_url: &str,
+    ids: &[&str],
+) -> Result<()> {
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    cargo.current_dir(&workspace.root).args([
+        "run",
+        "--quiet",
+        "--package",
+        "potholes",
+        "--example",
+        "lesson_pages",
+    ]);
+    let failed =
+        |how: String| Error::SubprocessFailed { program: "the renderer of lesson pages".to_owned(), how };
+    let status = cargo.args(["--profile", profile, "--"]).arg(folder).arg(base_url).args(ids).status();
+    let status = status.map_err(|error| failed(error.to_string()))?;
+    if status.success() { Ok(()) } else { Err(failed(status.to_string())) }
+}
+
 /// Runs the compiler and returns the path of the WebAssembly module.
 fn compile_wasm(
     workspace: &Workspace,

@@ -88,6 +88,9 @@ struct BuildArguments {
     /// The URL where the web app will be hosted. Chat apps need it to show a preview image for links
     #[arg(long, value_name = "https://…/", value_parser = parse_base_url)]
     url: Option<String>,
+    /// Also write a static page for each lesson. This builds the desktop app, which draws their pictures
+    #[arg(long)]
+    lessons: bool,
 }
 
 /// Validates a base URL and gives it a trailing slash.
@@ -102,6 +105,14 @@ fn parse_base_url(text: &str) -> std::result::Result<String, String> {
 }
 
 impl BuildArguments {
+    fn run(&self, workspace: &Workspace) -> Result<()> {
+        build::build_web_app(workspace, self.profile(), self.base_url())?;
+        if self.lessons {
+            build::write_lesson_pages(workspace, "dev", &workspace.dist_dir, self.base_url(), &[])?;
+        }
+        Ok(())
+    }
+
     fn base_url(&self) -> &str {
         self.url.as_deref().unwrap_or_default()
     }
@@ -124,12 +135,10 @@ fn main() -> ExitCode {
 fn run_subcommand(action: WebCommand) -> Result<()> {
     let workspace = Workspace::current();
     match action {
-        WebCommand::Build(arguments) => {
-            build::build_web_app(&workspace, arguments.profile(), arguments.base_url())
-        }
+        WebCommand::Build(arguments) => arguments.run(&workspace),
         WebCommand::Serve { port, no_build, build } => {
             if !no_build {
-                build::build_web_app(&workspace, build.profile(), build.base_url())?;
+                build.run(&workspace)?;
             }
             let server = serve_dist(&workspace, port)?;
             println!("{}   (press Ctrl-C to stop)", server.url());
@@ -144,7 +153,7 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
             // Check for the browser first, rather than failing after minutes of building.
             let chromium = browser::find_chromium().ok_or(Error::NoBrowser)?;
             if !no_build {
-                build::build_web_app(&workspace, build.profile(), build.base_url())?;
+                build.run(&workspace)?;
             }
             scenarios::run_scenarios(&workspace, &chromium, &only, pictures.as_deref())
         }
