@@ -1,9 +1,37 @@
 // The accessibility mirror: a DOM element for every named item on the canvas, which a screen reader can find, read and activate.
 //
 // The elements are invisible, positioned over the items they represent, and transparent to the pointer. They are not in the tab
-// order. Keyboard focus moves within the canvas, whose `aria-activedescendant` points to the focused element.
+// order. Keyboard focus moves within the canvas, whose `aria-activedescendant` points to the focused element. The mirror
+// is a document within the application, so that a screen reader can also browse it by headings.
+//
+// A screen reader cannot follow a cursor that is painted on a canvas, so the program editor has a real text area. It gets the
+// focus when the user tabs into the editor, and is visible only while it has it.
 
 const MOST = 600;
+// Neighbouring controls with one of these roles form a group with the other.
+const GROUP_ROLES = { radio: 'radiogroup', tab: 'tablist' };
+// The attribute that says whether a control with this role is on. For any other role, it is `aria-checked`.
+const ON_ATTRIBUTES = { button: 'aria-pressed', tab: 'aria-selected' };
+
+const box = ({ x, y, w, h }) => ({ left: `${x}px`, top: `${y}px`, width: `${w}px`, height: `${h}px` });
+
+// Puts a group before each run of radio buttons or tabs. A radio group is named by the text before it, such as a question.
+function withGroups(nodes) {
+  const all = [];
+  let group;
+  for (const [index, node] of nodes.entries()) {
+    const role = GROUP_ROLES[node.role];
+    const previous = nodes[index - 1];
+    if (role && previous?.role !== node.role) {
+      const name = role === 'tablist' ? 'Panels' : previous?.name ?? 'Options';
+      group = { id: `group-${node.id}`, role, name, on: null, enabled: true, place: node.place, members: [] };
+      all.push(group);
+    }
+    if (role) group.members.push(`node-${node.id}`);
+    all.push(node);
+  }
+  return all;
+}
 
 export class Mirror {
   constructor(program, canvas, mirror, live) {
@@ -20,20 +48,62 @@ export class Mirror {
     });
     const textField = canvas.parentElement.querySelector('input');
     if (textField) textField.setAttribute('aria-label', 'Text field');
+
+    this.editor = document.getElementById('editor');
+    this.editor.addEventListener('input', () => program.set_text(this.editorId, this.editor.value));
+    this.editor.addEventListener('keydown', (event) => {
+      if (event.key !== 'Tab' && event.key !== 'Escape') return;
+      event.preventDefault();
+      const next = event.key === 'Tab' && !event.shiftKey ? this.afterEditor : this.beforeEditor;
+      this.canvas.focus({ preventScroll: true });
+      if (next) program.focus(next);
+      this.hasTabbed = false;
+    });
+    addEventListener('keydown', (event) => { this.hasTabbed = event.key === 'Tab'; }, true);
+    addEventListener('pointerdown', () => { this.hasTabbed = false; }, true);
+  }
+
+  // Adds the lines of `text` that are new to the live region, so that only those are announced.
+  announce(text) {
+    const lines = new Set(text.split('\n').filter(Boolean));
+    for (const line of [...this.live.children]) if (!lines.delete(line.textContent)) line.remove();
+    for (const line of lines) this.live.append(Object.assign(document.createElement('p'), { textContent: line }));
+  }
+
+  updateEditor(nodes, focus) {
+    const { editor } = this;
+    const index = nodes.findIndex((node) => node.role === 'textarea');
+    const node = nodes[index];
+    editor.hidden = !node;
+    const hasEntered = node && focus === node.id && this.focus !== focus;
+    this.focus = focus;
+    if (!node) return;
+    const isControl = (other) => other.clickable && other.enabled && other.role !== '';
+    this.editorId = node.id;
+    this.beforeEditor = nodes.slice(0, index).findLast(isControl)?.id;
+    this.afterEditor = nodes.slice(index + 1).find(isControl)?.id;
+    editor.setAttribute('aria-label', node.name);
+    Object.assign(editor.style, box(node.place));
+    // While the user types, the app's copy lags behind.
+    if (document.activeElement !== editor && editor.value !== node.value) editor.value = node.value;
+    if (hasEntered && this.hasTabbed) editor.focus();
   }
 
   // Updates the elements to match the last frame, if anything has changed.
   update() {
     const text = this.program.nodes_json(this.seen);
     if (!text) return;
-    const { revision, nodes, focus, live } = JSON.parse(text);
+    const { revision, nodes, focus, live, title } = JSON.parse(text);
     this.seen = revision;
-    if (this.live.textContent !== live) this.live.textContent = live;
+    this.announce(live);
+    if (title && title !== document.title) document.title = document.getElementById('title').textContent = title;
+    this.updateEditor(nodes, focus);
 
-    const shown = nodes.slice(0, MOST);
-    const kept = new Set(shown.map((node) => node.id));
+    const shown = withGroups(nodes.slice(0, MOST).filter((node) => node.role !== 'textarea'));
+    const roles = new Map(shown.map((node) => [node.id, node.role]));
     for (const [id, element] of this.elements) {
-      if (!kept.has(id)) { element.remove(); this.elements.delete(id); }
+      // An ID can pass to another kind of widget, which must not inherit any attribute.
+      if (roles.get(id) !== element.drawn.role) { element.remove(); this.elements.delete(id); }
     }
     let next = this.mirror.firstChild;
     for (const node of shown) {
@@ -67,16 +137,19 @@ export class Mirror {
       element.setAttribute('role', role);
       if (node.clickable) element.tabIndex = -1;
     });
-    set('text', plain ? node.name : '', (text) => { element.textContent = text; });
+    set('text', plain || node.role === 'heading' ? node.name : node.role === 'textbox' ? node.value : '', (text) => { element.textContent = text; });
     set('name', plain ? null : node.name, attribute('aria-label'));
     set('description', node.description || null, attribute('aria-description'));
-    set('value', plain ? null : node.value || null, attribute('aria-valuetext'));
-    set('on', node.on === null ? null : String(node.on), attribute(node.role === 'button' ? 'aria-pressed' : 'aria-checked'));
+    const isHeading = node.role === 'heading';
+    const isRange = ['slider', 'separator', 'progressbar'].includes(node.role);
+    set('level', isHeading ? node.value : null, attribute('aria-level'));
+    set('value', isRange && node.value || null, attribute('aria-valuetext'));
+    set('number', isRange ? parseFloat(node.value) || 0 : null, attribute('aria-valuenow'));
+    set('owns', node.members?.join(' ') ?? null, attribute('aria-owns'));
+    const canBeOn = ['button', 'tab', 'radio', 'checkbox', 'switch'].includes(node.role);
+    set('on', canBeOn && node.on !== null ? String(node.on) : null, attribute(ON_ATTRIBUTES[node.role] ?? 'aria-checked'));
     set('disabled', node.enabled ? null : 'true', attribute('aria-disabled'));
-    const { x, y, w, h } = node.place;
-    set('place', `${x} ${y} ${w} ${h}`, () => {
-      Object.assign(element.style, { left: `${x}px`, top: `${y}px`, width: `${w}px`, height: `${h}px` });
-    });
+    set('place', JSON.stringify(node.place), () => Object.assign(element.style, box(node.place)));
     return element;
   }
 }

@@ -324,6 +324,10 @@
       if (program.wants_reading()) loadReading();
       loadSource();
     }, TICK_MS);
+    // A screen reader should hear at once where a key has moved the focus. The app takes up to two frames to move it.
+    addEventListener('keyup', () => requestAnimationFrame(() => requestAnimationFrame(() => {
+      if (!stopped && !program.crash_json()) mirror.update();
+    })), true);
     // Traps such as running out of memory stop the app without a panic.
     addEventListener('error', (event) => {
       if (!(event.error instanceof WebAssembly.RuntimeError)) return;

@@ -34,7 +34,7 @@ pub struct AccessibleNode {
     pub name: String,
     /// The accessible description. May be empty.
     pub description: String,
-    /// The value as text. May be empty.
+    /// The value as text, or a heading's level. May be empty.
     pub value: String,
     /// Whether it is pressed or checked. `None` if it cannot be toggled.
     pub is_toggled_on: Option<bool>,
@@ -53,8 +53,10 @@ pub struct AccessibleNodes {
     pub in_reading_order: Vec<AccessibleNode>,
     /// The ID of the node with the keyboard focus, if that node has a name.
     pub focused_id: Option<u64>,
-    /// The text of all live regions, which screen readers announce when it changes.
+    /// The text of all live regions, one per line. Screen readers announce each new line.
     pub live_region_text: String,
+    /// The title of the page.
+    pub title: String,
 }
 
 impl AccessibleNodes {
@@ -74,13 +76,18 @@ impl AccessibleNodes {
             stack.extend(node.children().iter().rev().map(|child| child.0));
             let Some(read) = to_accessible_node(id, node, &by_id, zoom) else { continue };
             if node.live().is_some_and(|live| live != accesskit::Live::Off) {
-                live.push(read.name.clone());
+                live.push(match read.role {
+                    "heading" => format!("{}: {}", read.description, read.name),
+                    _ => read.name.clone(),
+                });
             }
             nodes.in_reading_order.push(read);
         }
         nodes.focused_id =
             Some(update.focus.0).filter(|id| nodes.in_reading_order.iter().any(|node| node.id == *id));
-        nodes.live_region_text = live.join(" ");
+        nodes.live_region_text = live.join("\n");
+        let root = update.tree.as_ref().and_then(|tree| by_id.get(&tree.root.0));
+        root.and_then(|root| root.label()).unwrap_or_default().clone_into(&mut nodes.title);
         nodes
     }
 
@@ -137,7 +144,11 @@ fn to_accessible_node(
         return None;
     }
     let numeric = || node.numeric_value().map(|number| number.to_string()).unwrap_or_default();
-    let value = if node.role() == Role::Label { String::new() } else { value.to_owned() };
+    let value = match node.role() {
+        Role::Label => String::new(),
+        Role::Heading => node.level().unwrap_or(2).to_string(),
+        _ => value.to_owned(),
+    };
     Some(AccessibleNode {
         id,
         role: aria_role(node.role()),
@@ -156,7 +167,7 @@ fn to_accessible_node(
     })
 }
 
-/// The ARIA role for an AccessKit role. Empty for plain text.
+/// The ARIA role for an AccessKit role. It is empty for plain text, and `textarea` for an editor, which gets a real text field.
 fn aria_role(role: Role) -> &'static str {
     match role {
         Role::Button | Role::DefaultButton => "button",
@@ -168,7 +179,8 @@ fn aria_role(role: Role) -> &'static str {
         Role::Splitter => "separator",
         Role::Link => "link",
         Role::Heading => "heading",
-        Role::TextInput | Role::MultilineTextInput | Role::SearchInput => "textbox",
+        Role::TextInput | Role::SearchInput => "textbox",
+        Role::MultilineTextInput => "textarea",
         Role::ComboBox => "combobox",
         Role::MenuItem => "menuitem",
         Role::ProgressIndicator => "progressbar",
@@ -198,20 +210,25 @@ pub struct SharedAccessibilityState {
 impl SharedAccessibilityState {
     /// Queues a click on the node with this ID.
     pub fn queue_click(&mut self, id: u64) {
-        self.queue_action(accesskit::Action::Click, id);
+        self.queue_action(accesskit::Action::Click, id, None);
     }
 
     /// Queues a request to focus the node with this ID.
     pub fn queue_focus(&mut self, id: u64) {
-        self.queue_action(accesskit::Action::Focus, id);
+        self.queue_action(accesskit::Action::Focus, id, None);
     }
 
-    fn queue_action(&mut self, action: accesskit::Action, id: u64) {
+    /// Queues a request to replace the text of the editor with this ID.
+    pub fn queue_text(&mut self, id: u64, text: &str) {
+        self.queue_action(accesskit::Action::SetValue, id, Some(accesskit::ActionData::Value(text.into())));
+    }
+
+    fn queue_action(&mut self, action: accesskit::Action, id: u64, data: Option<accesskit::ActionData>) {
         self.pending_events.push(egui::Event::AccessKitActionRequest(accesskit::ActionRequest {
             action,
             target_tree: accesskit::TreeId::ROOT,
             target_node: accesskit::NodeId(id),
-            data: None,
+            data,
         }));
     }
 }

@@ -52,7 +52,7 @@ pub fn accessible_nodes_json(nodes: &AccessibleNodes, revision: u64) -> String {
         })
         .collect();
     let focus = nodes.focused_id.map(|id| id.to_string());
-    json!({ "revision": revision, "nodes": all, "focus": focus, "live": nodes.live_region_text }).to_string()
+    json!({ "revision": revision, "nodes": all, "focus": focus, "live": nodes.live_region_text, "title": nodes.title }).to_string()
 }
 
 #[cfg(test)]

@@ -262,6 +262,12 @@ pub fn focus(id: &str) {
     queue_accessibility_action(id, SharedAccessibilityState::queue_focus);
 }
 
+/// Replaces the text of the editor whose accessibility node has this ID.
+#[wasm_bindgen]
+pub fn set_text(id: &str, text: &str) {
+    queue_accessibility_action(id, |shared, id| shared.queue_text(id, text));
+}
+
 fn queue_accessibility_action(id: &str, enqueue: impl FnOnce(&mut SharedAccessibilityState, u64)) {
     if let Ok(id) = id.parse() {
         with_accessibility_state(|shared| enqueue(shared, id));

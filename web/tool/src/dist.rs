@@ -59,6 +59,9 @@ pub fn assemble_dist_files(
     files.extend(text_files);
     files.extend(PAGE_TEMPLATE_FILES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
     files.push(file(PREVIEW_IMAGE_FILE, include_bytes!("../../page/card.png").to_vec()));
+    for script in files.iter_mut().filter(|file| file.name.ends_with(".js")) {
+        script.bytes = without_comment_lines(&String::from_utf8_lossy(&script.bytes)).into_bytes();
+    }
     let hash = format!("{:016x}", content_hash(&files));
     // The files that the service worker caches besides the page itself. Scripts, the module and its text have versioned URLs.
     let cached_files: Vec<String> = files
@@ -81,6 +84,20 @@ pub fn assemble_dist_files(
         file.bytes = text.into_bytes();
     }
     files
+}
+
+/// Blanks the lines of a script that hold only a comment, which saves several kilobytes of the first load. The line numbers in
+/// stack traces stay right. None of the scripts has a string that spans lines.
+fn without_comment_lines(script: &str) -> String {
+    let mut is_in_block = false;
+    let lines = script.lines().map(|line| {
+        let code = line.trim();
+        let is_block =
+            is_in_block || code.starts_with("/**") && code.find("*/").is_none_or(|end| end + 2 == code.len());
+        is_in_block = is_block && !code.ends_with("*/");
+        if is_block || code.starts_with("//") { "" } else { line }
+    });
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 /// An FNV-1a hash of the files' names, lengths and contents. It identifies a version and offers no security.
@@ -215,6 +232,12 @@ pub fn check_first_load_size(sizes: &[FileSizes]) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_lines_that_are_all_comment_are_blanked() {
+        let script = "// a\n/**\n * b\n */\nf('//'); // c\n/** d */ g();\n  /** e */\nh();";
+        assert_eq!(without_comment_lines(script), "\n\n\n\nf('//'); // c\n/** d */ g();\n\nh();");
+    }
 
     fn text<'a>(files: &'a [DistFile], name: &str) -> &'a str {
         std::str::from_utf8(&files.iter().find(|file| file.name == name).unwrap().bytes).unwrap()

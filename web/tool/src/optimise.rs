@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::{env, fs};
 
 use crate::error::{Error, Result};
-use crate::workspace::{Workspace, find_on_path};
+use crate::workspace::{Workspace, find_on_path, install_npm_package};
 
 /// The npm package that provides `wasm-opt`.
 const WASM_OPT_NPM_PACKAGE: &str = "binaryen@132";
@@ -80,7 +80,7 @@ impl WasmOpt {
         let npm = find_on_path(&["npm"]).ok_or_else(|| {
             format_missing_optimiser_warning(&rejected_candidates, "npm is not available to download one")
         })?;
-        install_wasm_opt_with_npm(&npm, &fetched)
+        install_npm_package(&npm, WASM_OPT_NPM_PACKAGE, &fetched)
             .map_err(|reason| format_missing_optimiser_warning(&rejected_candidates, &reason))?;
         let program = in_npm(&fetched);
         match query_wasm_opt_version(&program) {
@@ -171,21 +171,6 @@ fn query_wasm_opt_version(program: &Path) -> Option<u32> {
 /// Parses the version number from a line such as `wasm-opt version 132 (version_132)`.
 fn parse_version(line: &str) -> Option<u32> {
     line.split_whitespace().find_map(|word| word.parse().ok())
-}
-
-fn install_wasm_opt_with_npm(npm: &Path, folder: &Path) -> std::result::Result<(), String> {
-    fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    let output = Command::new(npm)
-        .args(["install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix"])
-        .arg(folder)
-        .arg(WASM_OPT_NPM_PACKAGE)
-        .output()
-        .map_err(|error| format!("cannot start npm: {error}"))?;
-    if output.status.success() {
-        Ok(())
-    } else {
-        Err(format!("npm could not download {WASM_OPT_NPM_PACKAGE}"))
-    }
 }
 
 /// Checks that the bytes are a valid WebAssembly module.

@@ -45,6 +45,21 @@ pub fn find_on_path(names: &[&str]) -> Option<PathBuf> {
         .find(|file| file.is_file())
 }
 
+/// Installs `package` from the npm registry into `folder`.
+///
+/// # Errors
+/// Says why it could not be installed.
+pub fn install_npm_package(npm: &Path, package: &str, folder: &Path) -> std::result::Result<(), String> {
+    std::fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    let output = std::process::Command::new(npm)
+        .args(["install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix"])
+        .arg(folder)
+        .arg(package)
+        .output()
+        .map_err(|error| format!("cannot start npm: {error}"))?;
+    if output.status.success() { Ok(()) } else { Err(format!("npm could not download {package}")) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

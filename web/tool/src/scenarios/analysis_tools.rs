@@ -116,6 +116,7 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let leader = current_leader(&page)?;
     page.click_on(&format!("Node {leader}"))?;
+    page.click_on("Details")?;
     page.find_element(&format!("Why is {leader} the leader?"))?;
     wait_for_accessible_name_containing(&page, "becomes the leader", UI_RESPONSE_TIMEOUT)?;
     env.save_screenshot(&page, "node")?;
@@ -132,6 +133,7 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("!s.past")?;
     let message = wait_for_accessible_name_containing(&page, "Message ", UI_RESPONSE_TIMEOUT)?;
     page.click_on(message.as_str().unwrap_or_default())?;
+    page.click_on("Details")?;
     page.find_element("Why was this message sent?").map(drop)
 }
 
@@ -144,6 +146,7 @@ fn limits_view_to_one_node(env: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("c", 0)?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
     page.click_on("Node n3")?;
+    page.click_on("Details")?;
     page.click_on("What can n3 know?")?;
     page.find_element("showing only what n3 can know")?;
     // The partitioned node cannot have learned of the crash.
@@ -235,6 +238,8 @@ const JS_TO_CAPTURE_DOWNLOADS: &str = "window.saved = []; { const make = URL.cre
 
 fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
+    page.click_on("Timeline")?;
+    page.wait_two_frames()?;
     let line = page.find_element("Timeline, current time")?;
     let Rect { x, y, width, height } = line;
     let before = page.screenshot()?;
@@ -259,6 +264,7 @@ fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {
 fn shows_and_reproduces_charts(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let before = simulated_time_ns(&page)?;
+    page.click_on("View")?;
     page.click_on("Charts")?;
     let plot = page.find_element("Operations per second")?;
     page.click(

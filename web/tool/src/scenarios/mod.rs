@@ -3,6 +3,7 @@
 //! A scenario acts like a user and inspects the app through `window.potholes`. It also fails if the page has reported any error
 //! (an exception, a console error or a failed request), unless that was [forgiven](Page::discard_errors).
 
+mod accessibility;
 mod analysis_tools;
 mod article;
 mod classroom;
@@ -42,7 +43,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 13] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 14] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -50,6 +51,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 13] = [
     &sharing::SCENARIOS,
     &analysis_tools::SCENARIOS,
     &lessons::SCENARIOS,
+    &accessibility::SCENARIOS,
     &classroom::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,

@@ -108,9 +108,6 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
         let friend = env.open_app(screen, link)?;
         friend.find_element("Client c1's “write tea” was acknowledged and then lost.")?;
-        if screen.has_touch_screen {
-            friend.click_on("Story")?;
-        }
         // A phone shows only the first steps. The crash's step may also cover the restart and the partition that follow it.
         let (words, from, to) =
             if screen.has_touch_screen { ("n2 is partitioned", 1.0, 1.1) } else { ("n1 crashes", 2.3, 2.6) };

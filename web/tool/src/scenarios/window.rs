@@ -172,7 +172,7 @@ fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     let (x, y) = node_rect(&page, "n3")?.center();
     page.click(x, y, MouseButton::Right)?;
-    // The inspector has a “Crash” button too, and the menu may cover it. The menu's is next to the pointer.
+    // A card may have a “Crash” button too, and the menu may cover it. The menu's is next to the pointer.
     let nearest = format!(
         "[...document.querySelectorAll('#mirror [aria-label=Crash]')].map((it) => it.getBoundingClientRect()) \
          .map((box) => [box.x + box.width / 2, box.y + box.height / 2, Math.hypot(box.x - {x}, box.y - {y})]) \
@@ -258,9 +258,9 @@ fn rewinds_time(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Step forward")?;
     let on = time(&page)?;
     ensure(on >= event, || format!("from {event} ns a step on to {on} ns"))?;
-    let run = page.find_element("Position in the whole run")?;
+    let run = page.find_element("Timeline, current time")?;
     let at = |share: f64| (run.x + run.width * share, run.y + run.height / 2.0);
-    page.drag(&[at(0.06), at(0.04), at(0.02)])?;
+    page.drag(&[at(0.4), at(0.3), at(0.2)])?;
     let scrubbed = time(&page)?;
     ensure(scrubbed < start * 0.6, || format!("the scrubber went from {start} ns to {scrubbed} ns"))?;
     page.press_key("End", 0)?;
