@@ -9,6 +9,9 @@ use crate::state::State;
 use crate::theme;
 use crate::widgets::{self, Button};
 
+/// Chips are not shortened to less than this width, in points. If they still do not fit, their row scrolls.
+const MIN_CHIP_WIDTH: f32 = 170.0;
+
 /// Shows the row above the canvas: a chip for each active fault, the branch menu and the Undo button.
 pub fn show_status_chip_row(
     ui: &mut Ui,
@@ -33,7 +36,10 @@ pub fn show_status_chip_row(
 }
 
 fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let room = ui.available_width();
+    // A chip's text is shortened, so that the buttons of the others stay in view.
+    let count = state.playback.view().broken.len().max(1) as f32;
+    let share = ui.available_width() / count - ui.spacing().item_spacing.x;
+    let room = share.max(MIN_CHIP_WIDTH).min(ui.available_width());
     if let Some(of) = state.point_of_view_actor() {
         let chip = widgets::fault_chip(
             ui,

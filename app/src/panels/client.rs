@@ -155,6 +155,11 @@ fn send_request(
     state.lab().names().resolve_aliases(&mut command);
     state.playback.validate_command(&command).map_err(|error| error.to_string())?;
     actions.push(UiAction::Do(command));
+    if state.playback.view().actor(client).is_some_and(|it| it.waiting.is_some()) {
+        actions.push(UiAction::Say(format!(
+            "{client} is waiting for a response, and will send this request afterwards"
+        )));
+    }
     Ok(())
 }
 

@@ -8,6 +8,7 @@ use sim::timeline_data::{MessageArrow, RoleCategory, TimelineActorState, Timelin
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Command, EventId, MessageId, RunPosition, TimelineData};
 
+use super::client::ClientRequestForm;
 use super::{guarantees, rules, verdict};
 use crate::action::{Selection, UiAction};
 use crate::canvas::nodes::role_with_article;
@@ -25,6 +26,7 @@ pub struct Inspector {
     /// The protocol rules that fired in each step of the explanation in `cached_causal_chain`, in the same order as the steps.
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
+    request_form: ClientRequestForm,
 }
 
 /// The cache key for the explanation of an event: `(event, run position)`.
@@ -44,7 +46,7 @@ impl Inspector {
                 return;
             }
             Selection::Actor(actor) => match state.displayed_view().actor(*actor) {
-                Some(actor) => show_actor_details(ui, state, actor, actions),
+                Some(actor) => show_actor_details(ui, state, actor, &mut self.request_form, actions),
                 None => show_missing_selection_notice(ui),
             },
             Selection::Actors(selected_actors) => show_multi_selection(ui, state, selected_actors, actions),
@@ -268,16 +270,32 @@ pub(super) fn actor_state_summary(state: &State, actor: &ActorView) -> Option<St
     Some(capitalized(&state.lab().names().title(NameKind::Role, role.label)))
 }
 
-fn show_actor_details(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
+fn show_actor_details(
+    ui: &mut Ui,
+    state: &State,
+    actor: &ActorView,
+    form: &mut ClientRequestForm,
+    actions: &mut Vec<UiAction>,
+) {
     let name = state.actor_display_name(actor.id);
     let headline = actor_state_summary(state, actor).unwrap_or_else(|| name.clone());
-    ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
+    // A phone needs the height for the buttons, and its cluster names the actor's kind.
+    if !theme::is_touch_mode(ui) {
+        ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
+    }
     show_actor_header(ui, &name, role_for_styling(actor), actor.id.is_client(), &headline, &actor.subline);
     if let Some(aborted) = &actor.aborted {
         ui.label(theme::body_text(format!("This node shut itself down: {}", aborted.reason)));
     }
     // The available faults depend on the actor's true state, even when viewing from another node's point of view.
-    show_fault_buttons(ui, state, state.playback.view().actor(actor.id).unwrap_or(actor), false, actions);
+    show_fault_buttons(
+        ui,
+        state,
+        state.playback.view().actor(actor.id).unwrap_or(actor),
+        theme::is_touch_mode(ui),
+        actions,
+    );
+    form.show_for_actor(ui, state, actor.id, actions);
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);

@@ -152,12 +152,16 @@ impl App {
             return available_height * 0.56;
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
-        if self.is_overview_in_bottom_sheet(areas)
-            || tab == Some(SidePanelTab::LabSpecificViews) && self.state.active_view_id() == RULES_TAB_ID
+        let is_view = tab == Some(SidePanelTab::LabSpecificViews);
+        // The rules are long, and a lesson shows all of the lab's pictures.
+        if is_view
+            && (self.state.active_view_id() == RULES_TAB_ID
+                || self.state.lesson.is_some() && self.state.is_overview_shown())
         {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }
-        let usual = available_height * 0.42;
+        let is_inspecting = tab == Some(SidePanelTab::Inspector) && !self.state.selection.actors().is_empty();
+        let usual = available_height * if is_inspecting || is_view { 0.56 } else { 0.42 };
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.
             let all = timeline::min_height(self.state.playback.timeline())
@@ -239,7 +243,8 @@ impl App {
         }
         with_clipped_ui(ui, body.shrink2(vec2(16.0, SHEET_VERTICAL_MARGIN / 2.0)), "sheet", |ui| match tab {
             // These scroll by themselves, so that their buttons stay in view.
-            SidePanelTab::Lesson | SidePanelTab::CodeEditor => self.side_panel_tab_ui(ui, tab, actions),
+            SidePanelTab::CodeEditor => self.side_panel_tab_ui(ui, tab, actions),
+            SidePanelTab::Lesson if self.state.lesson.is_some() => self.side_panel_tab_ui(ui, tab, actions),
             _ => scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
                 self.side_panel_tab_ui(ui, tab, actions)
             }),

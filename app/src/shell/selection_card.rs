@@ -8,8 +8,8 @@ use crate::panels::selection_card;
 use crate::theme::spacing;
 
 const CARD_WIDTH: f32 = 330.0;
-/// The size that a card is assumed to have before it is first laid out.
-const USUAL_CARD_SIZE: Vec2 = vec2(CARD_WIDTH + 24.0, 284.0);
+/// The heights that a card is assumed to have, including its frame: an actor's, and any other.
+const CARD_HEIGHTS: [f32; 2] = [284.0, 500.0];
 
 /// Returns the top-left corner for a card of `size` within `stage` that covers the fewest of `obstacles`. It is next to `subject`
 /// if that is as good, and otherwise at `aside`, the x coordinate where the cluster ends.
@@ -57,9 +57,10 @@ impl App {
         let obstacles: Vec<Rect> =
             view.actors.iter().filter_map(|actor| outline(actor.id)).chain([chips]).collect();
         // Placing it by its real size would make it jump whenever its text changes.
+        let size = vec2(CARD_WIDTH + 24.0, CARD_HEIGHTS[usize::from(state.selection.actors().is_empty())]);
         let stage = stage.shrink(spacing::TIGHT_GAP);
         let corner = place_card(
-            USUAL_CARD_SIZE,
+            size,
             subject.expand(spacing::WIDE_GAP),
             &obstacles,
             (stage, cluster.right() + spacing::STANDARD_GAP),

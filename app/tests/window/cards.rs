@@ -98,3 +98,13 @@ fn the_menu_of_views_lists_each_of_the_overview_s_pictures() {
     window.get_by_role_and_label(Role::Image, OTHER);
     assert!(window.state().state().share_link().ends_with("&picture=2"));
 }
+
+#[test]
+fn a_phone_sends_a_request_to_the_selected_node_without_scrolling() {
+    let mut state = lab();
+    state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(3))));
+    let mut window = harness(PHONE, state);
+    window.run();
+    click(&mut window, "Send");
+    assert!(last_command(&window).ends_with("list=milk to n3"));
+}

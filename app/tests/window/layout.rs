@@ -112,3 +112,11 @@ fn a_link_may_name_things_that_its_run_does_not_have() {
         assert!(visit(DESK, LOCK, &words).query_by_label(TIMELINE).is_some(), "{words}");
     }
 }
+
+#[test]
+fn a_story_scrolls_on_a_phone() {
+    let mut window = visit(PHONE, LOCK, "");
+    window.get_by_label("Copy as Markdown").scroll_to_me();
+    pass(&mut window, 10);
+    assert!(window.get_by_label("Copy as Markdown").rect().bottom() < PHONE.y);
+}
