@@ -13,7 +13,7 @@ use super::viewport::TimelineViewport;
 use super::{DragMode, Timeline, TimelineInputs, axis_end_time, latest_time_to_draw};
 use crate::action::UiAction;
 use crate::canvas::labels::LabelStyle;
-use crate::canvas::overlap::PaintedElementKind;
+use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
 use crate::theme::{self, FontWeight, TextSize};
 
 /// The distances, in points, from the top of the bar to the centre of the flags, to the track's edges and to the tick labels.
@@ -70,17 +70,28 @@ impl Timeline {
         brush.paint_time_marker_lines(inputs.notches, track.top(), track.bottom());
         let flags = brush.paint_command_markers(&inputs.story.marks, rect.top() + FLAGS_Y, track.bottom());
         brush.paint_time_ticks(rect.top() + TICKS_Y, track.bottom());
+        // The playhead's line must not run through a step's number, but may cross anything else.
+        let (line, index) = (axis.time_to_x(playhead), brush.things.len());
+        let line = Rect::from_x_y_ranges(line..=line, track.y_range());
+        brush.things.push(PaintedElement::from_rect(PaintedElementKind::TimeMarker, line));
         brush.paint_time_marker_captions(inputs.notches, track.bottom() + 1.0);
+        brush.things.remove(index);
         for (band, name) in leaders {
             let style = LabelStyle::proportional(TextSize::Label, FontWeight::Medium);
-            let place = (band.left_center() + vec2(5.0, 0.0), Align2::LEFT_CENTER);
-            brush.paint_text_unless_overlapping(
-                PaintedElementKind::EventLabel,
-                place,
-                style,
-                &name,
-                palette.text,
-            );
+            let size = brush.labels.cached_galley(&painter, style, &name).size();
+            let inside = band.shrink2(vec2(8.0, 0.0));
+            let places = [Align2::LEFT_CENTER, Align2::CENTER_CENTER]
+                .map(|at| at.align_size_within_rect(size, inside));
+            if let Some(place) = places.into_iter().find(|place| brush.is_clear_of_labels(*place)) {
+                let place = (place.center(), Align2::CENTER_CENTER);
+                brush.paint_text_unless_overlapping(
+                    PaintedElementKind::EventLabel,
+                    place,
+                    style,
+                    &name,
+                    palette.text,
+                );
+            }
         }
         brush.paint_playhead(playhead, handle_top, track.bottom());
         brush.flush_shapes_and_icons();
@@ -121,7 +132,7 @@ fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -
             bands.push(band);
             let title = brush.lab_display_names.title(sim::names::NameKind::Role, role.label);
             let full = format!("{title} {}", lane.actor);
-            let fits = |text: &String| band.width() > 7.5 * text.len() as f32 + 10.0;
+            let fits = |text: &String| band.width() > 7.5 * text.len() as f32 + 16.0;
             labels.extend([full, lane.actor.to_string()].into_iter().find(fits).map(|text| (band, text)));
         }
     }

@@ -561,7 +561,7 @@ impl<'a> TimelinePainter<'a> {
     }
 
     /// Paints each time's label near the bottom of its vertical line, which [`TimelinePainter::paint_time_marker_lines`] draws. A
-    /// label moves up to avoid other labels, and is omitted if there is no free space.
+    /// label moves left or up to avoid other labels, and is omitted if there is no free space.
     pub fn paint_time_marker_captions(&mut self, labelled_times: &[(Time, String)], bottom: f32) {
         let palette = self.palette();
         for (at, word) in labelled_times {
@@ -571,8 +571,8 @@ impl<'a> TimelinePainter<'a> {
             }
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let wide = self.labels.cached_galley(self.painter, style, word).size().x + 10.0;
-            let left = (x + 4.0).min(self.room.right() - wide);
-            let places = (1..=6).map(|line| pos2(left, bottom - 17.0 * line as f32));
+            let sides = [(x + 4.0).min(self.room.right() - wide), (x - 4.0 - wide).max(self.room.left())];
+            let places = (1..=6).flat_map(|line| sides.map(|left| pos2(left, bottom - 17.0 * line as f32)));
             let mut places = places.map(|corner| Rect::from_min_size(corner, vec2(wide, 16.0)));
             let Some(rect) = places.find(|rect| self.is_clear_of_labels(*rect)) else { continue };
             self.things.push(PaintedElement::from_rect(PaintedElementKind::EventLabel, rect));
