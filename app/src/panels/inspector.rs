@@ -295,7 +295,10 @@ fn show_actor_details(
         theme::is_touch_mode(ui),
         actions,
     );
-    form.show_for_actor(ui, state, actor.id, actions);
+    // A phone has no card, so its requests are sent from here.
+    if theme::is_touch_mode(ui) {
+        form.show_for_actor(ui, state, actor.id, actions);
+    }
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);
