@@ -3,7 +3,7 @@
 use divan::Bencher;
 use run::Run;
 use run::report::RunExecution;
-use run::story::Story;
+use run::story::{Harm, Story};
 use std::path::{Path, PathBuf};
 
 fn main() {
@@ -14,11 +14,15 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-fn bench_story(bencher: Bencher<'_, '_>, run: &Run) {
+fn harm_of(run: &Run) -> Option<Harm> {
     let mut execution = RunExecution::new(run);
     execution.poll_run_ended(u64::MAX);
     while !execution.poll_checkers_done(1_000_000) {}
-    let harm = execution.harm().expect("the run fails");
+    execution.harm()
+}
+
+fn bench_story(bencher: Bencher<'_, '_>, run: &Run) {
+    let harm = harm_of(run).expect("the run fails");
     bencher.bench_local(|| Story::tell(run, harm.clone()));
 }
 
@@ -42,5 +46,8 @@ fn pothole_seeds() -> Vec<String> {
 fn chaos(bencher: Bencher<'_, '_>, line: &str) {
     let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
     let text = format!("potholes 1\nlab {lab}\nset {set}\nseed {seed}\nchaos high\nfor 30s\n");
-    bench_story(bencher, &Run::parse(&text, catalog::LABS).expect("the text is a run").run);
+    let run = Run::parse(&text, catalog::LABS).expect("the text is a run").run;
+    // The seeds were recorded with the lab's speedups, without which a run may not fail.
+    let mut runs = (run.seed..run.seed + 100).map(|seed| run.clone().with_seed(seed));
+    bench_story(bencher, &runs.find(|run| harm_of(run).is_some()).expect("a nearby seed fails"));
 }
