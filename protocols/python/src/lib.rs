@@ -1,0 +1,1 @@
+//! A deterministic, metered and cloneable interpreter for a subset of Python.
