@@ -4,6 +4,9 @@
 //! `cargo web build` puts these texts into one file (`web/tool/src/deferred_text.rs` describes it), and `page.js` downloads that file
 //! and passes it to [`receive_text_bundle`]. Until then the texts are empty, so anything that is computed from them may be cached only once
 //! [`are_downloaded_texts_ready`] is true. The labs' source code is downloaded separately, and only on demand ([`sources`]).
+//!
+//! The code that runs every lab except the first is a later download too (`web/tool/src/split`). `page.js` installs it before it
+//! passes on the texts, so one status covers both. Starting such a lab earlier works, but freezes the page during the download.
 
 pub mod sources;
 
@@ -52,6 +55,11 @@ pub fn text_bundle_download_status() -> LoadState<()> {
 /// in.
 pub fn are_downloaded_texts_ready() -> bool {
     text_bundle_download_status() == LoadState::Ready(())
+}
+
+/// Whether the web app has yet to download the code that runs `lab`.
+pub(crate) fn is_lab_code_missing(lab: &dyn Lab) -> bool {
+    !are_downloaded_texts_ready() && lab.about().id != catalog::LABS[0].about().id
 }
 
 /// Retries the download of the lessons and other texts if it failed.

@@ -31,16 +31,14 @@ fn push_fetch_result(context: &Context, result: ServerResponse) {
     context.request_repaint();
 }
 
-/// Whether the web app must finish downloading the lesson texts (see [`crate::downloads`]) before it starts. It must if
-/// `startup_link` or the saved state opens a lesson whose text is missing. Starting without the text would lose the learner's
-/// place in the lesson.
+/// Whether the web app must finish downloading the lessons and labs (see [`crate::downloads`]) before it starts. It must if
+/// `startup_link` or the saved state opens anything but the first lesson. Starting without them would lose the learner's place.
 pub fn must_await_lesson_download(startup_link: &str) -> bool {
     let saved = Here::default()
         .read(STATE_STORAGE_KEY)
         .and_then(|text| SavedState::from_json(&text).ok())
         .unwrap_or_default();
-    saved.lesson.is_some_and(|(name, _)| deferred::is_lesson_text_missing(&name, saved.folder.as_ref()))
-        || deferred::is_linked_lesson_awaiting_download(startup_link)
+    deferred::is_saved_state_awaiting_download(&saved) || deferred::is_link_awaiting_download(startup_link)
 }
 
 pub use inner::{fetch_hosted_file, submit_assignment};

@@ -44,6 +44,9 @@ impl State {
             UiAction::ShowStrip(title) => self.show_view(&title),
             UiAction::TogglePlot(id) => self.toggle_chart(&id),
             UiAction::OpenLab(id) => match catalog::lab(id) {
+                Some(lab) if crate::downloads::is_lab_code_missing(lab) => {
+                    self.defer_until_downloaded(UiAction::OpenLab(id));
+                }
                 Some(lab) => self.open_lab(lab),
                 None => self.toasts.show_message(format!("There is no lab called “{id}”")),
             },

@@ -55,7 +55,7 @@ impl State {
             Err(ExtractLinkError::NoLinkFound) => text,
             Err(error) => return Err(error.to_string()),
         };
-        if deferred::is_linked_lesson_awaiting_download(text) {
+        if deferred::is_link_awaiting_download(text) {
             self.defer_until_downloaded(crate::action::UiAction::OpenText(text.to_owned()));
             return Ok(());
         }

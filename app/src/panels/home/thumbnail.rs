@@ -74,6 +74,7 @@ impl ThumbnailCache {
     /// thumbnails, it is left for a later frame.
     pub fn paint(&mut self, ui: &Ui, rect: Rect, subject: ThumbnailSubject<'_>) {
         let name = match subject {
+            ThumbnailSubject::Lab(lab) if crate::downloads::is_lab_code_missing(lab) => return,
             ThumbnailSubject::Lab(lab) => format!("lab {}", lab.about().id),
             ThumbnailSubject::Lesson(name) => format!("lesson {name}"),
             ThumbnailSubject::CurrentRun(state) => {

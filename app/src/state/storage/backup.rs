@@ -1,6 +1,6 @@
 //! The backup of saved state that crashed the app or could not be read. The user can reopen it, save it as a file or delete it.
 
-use super::deferred::is_lesson_text_missing;
+use super::deferred::is_saved_state_awaiting_download;
 use super::lesson::ActiveLesson;
 use super::{AppShellRequest, SavedState, State};
 use crate::action::{AppStateBackupAction, UiAction};
@@ -39,8 +39,7 @@ impl State {
     }
 
     fn open_backed_up_run(&mut self, saved: &SavedState) {
-        if saved.lesson.as_ref().is_some_and(|(name, _)| is_lesson_text_missing(name, saved.folder.as_ref()))
-        {
+        if is_saved_state_awaiting_download(saved) {
             return self.defer_until_downloaded(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
         }
         let open = saved

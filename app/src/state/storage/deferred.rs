@@ -1,20 +1,21 @@
-//! Postpones opening a built-in lesson until the web app has downloaded its text.
+//! Postpones opening a lesson, a lab or a link until the web app has downloaded the lessons and labs.
 //!
 //! Nothing changes in the meantime, so the open run and the saved progress are safe even if the download fails.
 
 use lessons::LessonFolder;
 
 use super::State;
+use super::lesson::WELCOME_LESSON_ID;
 use super::link_params::ParsedLinkParams;
+use super::saved_state::SavedState;
 use crate::action::UiAction;
 use crate::downloads::{self, LoadState};
 
-const LESSON_LOADING_MESSAGE: &str = "Loading the lesson…";
-const DOWNLOAD_FAILED_MESSAGE: &str = "Could not download the lesson. Check your connection.";
-
-/// A user action that is postponed until the web app has downloaded the lesson texts.
+/// A user action that is postponed until the web app has downloaded the lessons and labs.
 pub(super) struct ActionAwaitingDownload {
     action: UiAction,
+    /// What the action opens, for messages: "lesson" or "lab".
+    subject: &'static str,
     /// The [`State::run_navigation_index`] when the action was deferred. If it changes, the user has opened another run and the
     /// action is dropped.
     navigation_index_when_requested: u32,
@@ -25,7 +26,7 @@ pub(super) struct ActionAwaitingDownload {
 pub fn is_lesson_text_missing(name: &str, user_folder: Option<&LessonFolder>) -> bool {
     let (name, _) = lessons::step_references::split_lesson_and_step(name);
     !downloads::are_downloaded_texts_ready()
-        && name != super::lesson::WELCOME_LESSON_ID
+        && name != WELCOME_LESSON_ID
         && lessons::lesson_exists(name)
         && user_folder.is_none_or(|folder| folder.find_file(name).is_none())
 }
@@ -40,23 +41,53 @@ pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
     linked.text.is_none() && linked.lesson.is_some_and(|(name, _)| is_lesson_text_missing(&name, None))
 }
 
+fn is_first_lesson(name: &str) -> bool {
+    lessons::step_references::split_lesson_and_step(name).0 == WELCOME_LESSON_ID
+}
+
+/// Whether `link` may need a lesson or a lab that the web app has not downloaded yet. Any run outside the first lesson counts,
+/// because parsing a run already calls its lab's code.
+pub(crate) fn is_link_awaiting_download(link: &str) -> bool {
+    if downloads::are_downloaded_texts_ready() {
+        return false;
+    }
+    let repaired = run::pasted_link::extract_link(link);
+    let linked = ParsedLinkParams::parse(repaired.as_deref().unwrap_or(link));
+    linked.lesson.map_or(linked.run.is_some(), |(name, _)| !is_first_lesson(&name))
+        || linked.text.is_some()
+        || linked.assignment.is_some()
+        || linked.file.is_some()
+        || linked.beside.is_some()
+}
+
+/// Whether restoring `saved` may need a lesson or a lab that the web app has not downloaded yet.
+pub(crate) fn is_saved_state_awaiting_download(saved: &SavedState) -> bool {
+    !downloads::are_downloaded_texts_ready()
+        && saved.lesson.as_ref().map_or(saved.run.is_some(), |(name, _)| !is_first_lesson(name))
+}
+
 impl State {
-    /// Postpones `action` until the lesson texts have been downloaded. If the download has failed, retries it.
+    /// Postpones `action` until the lessons and labs have been downloaded. If the download has failed, retries it.
     pub(super) fn defer_until_downloaded(&mut self, action: UiAction) {
         downloads::retry_text_bundle_download();
+        let subject = match &action {
+            UiAction::Lesson(_) => "lesson",
+            UiAction::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
+            _ => "lab",
+        };
         self.deferred_action = Some(ActionAwaitingDownload {
             action,
+            subject,
             navigation_index_when_requested: self.run_navigation_index(),
         });
     }
 
-    /// Applies the postponed action if the lesson texts have arrived, and otherwise tells the user that they are loading or have
+    /// Applies the postponed action if the lessons and labs have arrived, and otherwise tells the user that they are loading or have
     /// failed to load. Called in every frame.
     pub(super) fn poll_deferred_action(&mut self) {
         let Some(deferred) = self.deferred_action.take() else { return };
-        if let Some(index) =
-            self.toasts.visible_toasts().iter().position(|toast| toast.text == LESSON_LOADING_MESSAGE)
-        {
+        let loading = format!("Loading the {}…", deferred.subject);
+        if let Some(index) = self.toasts.visible_toasts().iter().position(|toast| toast.text == loading) {
             self.toasts.dismiss(index);
         }
         if deferred.navigation_index_when_requested != self.run_navigation_index() {
@@ -65,10 +96,11 @@ impl State {
         match downloads::text_bundle_download_status() {
             LoadState::Ready(()) => self.apply_action(deferred.action),
             LoadState::Failed => {
-                self.toasts.show_with_buttons(DOWNLOAD_FAILED_MESSAGE, vec![("Try again", deferred.action)])
+                let failed = format!("Could not download the {}. Check your connection.", deferred.subject);
+                self.toasts.show_with_buttons(failed.as_str(), vec![("Try again", deferred.action)])
             }
             LoadState::Loading => {
-                self.toasts.show_message(LESSON_LOADING_MESSAGE);
+                self.toasts.show_message(loading);
                 self.deferred_action = Some(deferred);
             }
         }
@@ -80,7 +112,9 @@ mod tests {
     use super::*;
     use crate::action::{AppStateBackupAction, LessonAction};
     use crate::downloads::tests::FILE;
-    use crate::state::saved_state::SavedState;
+
+    const LESSON_LOADING_MESSAGE: &str = "Loading the lesson…";
+    const DOWNLOAD_FAILED_MESSAGE: &str = "Could not download the lesson. Check your connection.";
 
     fn loading() -> State {
         downloads::mock_pending_download();
@@ -120,11 +154,29 @@ mod tests {
         let mut state = loading();
         state.apply_action(UiAction::Lesson(LessonAction::Begin("undoing".to_owned())));
         state.tick(0.0);
-        state.apply_action(UiAction::OpenLab("2pc"));
+        state.apply_action(UiAction::OpenLab("raft"));
         downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
-        assert_eq!((open(&state), state.lab().about().id), (None, "2pc"));
+        assert_eq!((open(&state), state.lab().about().id), (None, "raft"));
         assert!(!messages(&state).contains(&LESSON_LOADING_MESSAGE));
+    }
+
+    #[test]
+    fn another_lab_waits_for_its_code() {
+        let mut other = State::at_welcome_screen(SavedState::default());
+        let first_lesson = other.to_saved_state();
+        other.apply_action(UiAction::OpenLab("2pc"));
+        for action in [UiAction::OpenLab("2pc"), UiAction::OpenText(other.share_link())] {
+            let mut state = loading();
+            assert!(is_saved_state_awaiting_download(&other.to_saved_state()));
+            assert!(!is_saved_state_awaiting_download(&first_lesson));
+            state.apply_action(action);
+            state.tick(0.0);
+            assert_eq!((messages(&state), state.lab().about().id), (vec!["Loading the lab…"], "raft"));
+            downloads::receive_text_bundle(FILE.to_owned());
+            state.tick(0.0);
+            assert_eq!(state.lab().about().id, "2pc");
+        }
     }
 
     #[test]
