@@ -2,6 +2,10 @@
 //!
 //! [`tokenize`] is a simple tokeniser for C-like syntax. It is used for highlighting and for finding the names in a program.
 
+mod language;
+
+#[doc(hidden)]
+pub use language::Language;
 use std::any::Any;
 use std::fmt;
 use std::ops::Range;
@@ -141,13 +145,16 @@ impl ProgramTimers {
     /// argument.
     pub fn from_source(text: &str, function: &str) -> Self {
         let is_code = |(word, piece): &(&str, TokenKind)| *piece != TokenKind::Comment && !word.is_empty();
-        let tokens: Vec<_> =
-            tokenize(text).map(|(range, piece)| (text[range].trim(), piece)).filter(is_code).collect();
+        let tokens: Vec<_> = Language::of(text)
+            .tokenize(text)
+            .map(|(range, piece)| (text[range].trim(), piece))
+            .filter(is_code)
+            .collect();
         let mut timers = Self::default();
         for index in (0..tokens.len()).filter(|index| tokens[*index] == (function, TokenKind::Identifier)) {
             let literal = match &tokens[index + 1..] {
                 [("(", _), (literal, TokenKind::StringLiteral), (next, _), ..] if next.starts_with(',') => {
-                    literal.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'))
+                    ['"', '\''].into_iter().find_map(|quote| literal.strip_prefix(quote)?.strip_suffix(quote))
                 }
                 _ => None,
             };
@@ -205,16 +212,9 @@ const KEYWORDS: &[&str] = &[
     "return", "switch", "true", "false", "this", "throw", "try", "catch",
 ];
 
-/// Splits a program into tokens with their byte ranges. The ranges cover the whole text, in order.
+/// Splits a Rhai program into tokens with their byte ranges. The ranges cover the whole text, in order.
 pub fn tokenize(text: &str) -> impl Iterator<Item = (Range<usize>, TokenKind)> {
-    let mut from = 0;
-    std::iter::from_fn(move || {
-        let rest = text.get(from..).filter(|rest| !rest.is_empty())?;
-        let (length, piece) = first_token(rest);
-        let range = from..from + length;
-        from = range.end;
-        Some((range, piece))
-    })
+    Language::Rhai.tokenize(text)
 }
 
 /// Returns the byte length and the kind of the first token.
@@ -266,7 +266,7 @@ pub fn identifier_like_words(text: &str) -> impl Iterator<Item = &str> {
             _ => None,
         }
     };
-    tokenize(text).filter_map(word).filter(|word| {
+    Language::of(text).tokenize(text).filter_map(word).filter(|word| {
         (1..=24).contains(&word.len()) && word.chars().all(|c| c.is_alphanumeric() || "_-?!".contains(c))
     })
 }

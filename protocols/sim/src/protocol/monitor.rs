@@ -111,6 +111,25 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     /// node is down, paused or partitioned from all of them in both directions. `members` is empty if there is none.
     fn on_majority(&mut self, _at: Time, _members: &[ActorId]) {}
 
+    /// Whether the monitor needs [`Monitor::on_state`], which is otherwise not called.
+    #[doc(hidden)]
+    fn watches_states(&self) -> bool {
+        false
+    }
+
+    /// Called with an actor's state after every event that the actor survives. Returns the real CPU time that the call took, as
+    /// a number of typical events.
+    #[doc(hidden)]
+    fn on_state(
+        &mut self,
+        _at: Time,
+        _actor: ActorId,
+        _state: &P::Actor,
+        _report: &mut MonitorReport,
+    ) -> u64 {
+        0
+    }
+
     /// Called with the new settings when a parameter changes during the run.
     fn set(&mut self, _settings: &P::Settings) {}
 

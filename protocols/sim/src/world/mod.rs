@@ -208,6 +208,22 @@ impl<P: Protocol> World<P> {
         self.notify_monitor(slot, event, &MonitorEvent::Started, recorder);
         self.report_majority();
         self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
+        self.report_state(slot, event, recorder);
+    }
+
+    /// Shows the state of the actor at `slot` to the monitor, if the monitor wants it and the actor is running.
+    #[inline(always)]
+    fn report_state(&mut self, slot: ActorIndex, event: EventId, recorder: &mut TraceRecorder<'_>) {
+        if self.monitor.watches_states()
+            && let Some(state) = &self.actors[usize::from(slot)]
+        {
+            let mut report = MonitorReport::default();
+            let cost =
+                self.monitor.on_state(self.kernel.now(), self.kernel.actor_id(slot), state, &mut report);
+            self.kernel.extra_cpu_event_equivalents =
+                self.kernel.extra_cpu_event_equivalents.saturating_add(cost);
+            self.record_monitor_report(report, event, recorder);
+        }
     }
 
     /// Removes the message with `message_handle` from the network, and passes it to the handler of the actor at `slot`. Does
@@ -317,6 +333,7 @@ impl<P: Protocol> World<P> {
         } else {
             self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
         }
+        self.report_state(slot, event, recorder);
         if self.monitor.due().is_some_and(|due| due <= self.kernel.now()) {
             let mut report = MonitorReport::with_clocks(self.kernel.monotonic_time(slot), None);
             self.monitor.on_due(self.kernel.now(), &mut report);
