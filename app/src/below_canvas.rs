@@ -5,7 +5,7 @@ use eframe::egui::Ui;
 use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
 
-use crate::action::{OVERVIEW_TAB_ID, RULES_TAB_ID, UiAction};
+use crate::action::{RULES_TAB_ID, UiAction};
 use crate::panels::rules::RulesTab;
 use crate::plot::time_series::{self, TimeSeriesPanel};
 use crate::state::State;
@@ -21,8 +21,6 @@ pub struct WidgetsBelowCanvas {
     rules_tab: RulesTab,
     time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
-    /// The lab to which the overview's list of titles belongs.
-    titled_lab_id: &'static str,
 }
 
 impl WidgetsBelowCanvas {
@@ -36,28 +34,10 @@ impl WidgetsBelowCanvas {
         &self.overview_tab
     }
 
-    /// The IDs for the menu of views. Outside a lesson, each of the overview's pictures is a view of its own.
-    pub(crate) fn view_menu_ids(&mut self, state: &State) -> Vec<String> {
-        let (lab_id, titles) = (state.lab().about().id, &mut self.overview_tab.panel_titles);
-        // Drawing the overview in every frame only for its titles would be slow.
-        if std::mem::replace(&mut self.titled_lab_id, lab_id) != lab_id {
-            let panels = state.playback.overview_diagrams().into_iter().flat_map(|it| &it.panels);
-            *titles = panels.map(|panel| panel.title.clone()).collect();
-        }
-        let mut ids: Vec<String> = state.view_tab_ids().into_iter().map(str::to_owned).collect();
-        if state.lesson.is_none() && !titles.is_empty() {
-            ids.retain(|id| id != OVERVIEW_TAB_ID);
-            for (index, title) in titles.iter().enumerate() {
-                ids.insert(index, format!("{OVERVIEW_TAB_ID}/{index}/{title}"));
-            }
-        }
-        ids
-    }
-
     /// Resets the timeline to its default view, for use when a different run is opened.
     pub fn reset_timeline(&mut self) {
         self.timeline = Timeline::default();
-        self.overview_tab.needed_width = 0.0;
+        self.overview_tab = OverviewTab::default();
     }
 
     /// Synchronises the timeline's visible time range with shareable URLs. A range from a newly opened URL is applied to this
@@ -109,37 +89,27 @@ pub fn timeline_height_for(playback: &Playback) -> f32 {
     70.0 + 26.0 * nodes as f32 + 34.0 * clients as f32
 }
 
-/// Shows the active tab under the canvas: a lab-specific view (such as Raft's logs), the overview, the rules or the charts.
-/// `is_timeline_visible` says whether the timeline is visible below it.
+/// Shows the active view below the menu of views: a lab-specific view (such as Raft's logs), the overview, the rules or the charts.
+/// The flag is ignored, and remains because it is public API.
 pub fn lab_view_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
-    is_timeline_visible: bool,
+    _is_timeline_visible: bool,
     actions: &mut Vec<UiAction>,
 ) {
-    let ids = widgets.view_menu_ids(state);
-    let tabs: Vec<&str> = ids.iter().map(String::as_str).collect();
-    view_with_tabs_ui(ui, widgets, state, (&tabs, is_timeline_visible), actions);
+    view_ui(ui, widgets, state, &state.view_tab_ids(), actions);
 }
 
-/// Like [`lab_view_ui`], for a phone, whose sheet has the only row of tabs.
-pub(crate) fn untabbed_lab_view_ui(
+/// Shows the active view. `tabs` holds the IDs for the menu above it, and is empty on a phone, where the sheet has that menu.
+pub(crate) fn view_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
+    tabs: &[&str],
     actions: &mut Vec<UiAction>,
 ) {
-    view_with_tabs_ui(ui, widgets, state, (&[], false), actions);
-}
-
-fn view_with_tabs_ui(
-    ui: &mut Ui,
-    widgets: &mut WidgetsBelowCanvas,
-    state: &State,
-    (tabs, is_timeline_visible): (&[&str], bool),
-    actions: &mut Vec<UiAction>,
-) {
+    let pictures_of = state.run_with_separate_pictures();
     widgets.lab_view_panel.set_display_names(state.lab().names());
     if let Some(strip) = state.active_lab_view() {
         let version_word = state.lab().about().version;
@@ -147,16 +117,18 @@ fn view_with_tabs_ui(
             tabs,
             ..strip::LabViewPanelInputs::without_tabs(strip, &state.selection, version_word)
         };
-        actions.extend(widgets.lab_view_panel.show(ui, shown));
+        actions.extend(widgets.lab_view_panel.show_listing_pictures(ui, shown, pictures_of));
     } else if state.is_overview_shown() {
         widgets.overview_tab.presentation = Presentation {
-            // A lesson's text may refer to any of the pictures.
-            has_one_panel: state.lesson.is_none(),
+            has_one_panel: pictures_of.is_some(),
+            avoids_time_axis: !tabs.is_empty() && state.are_lanes_shown(),
+            period: None,
             chosen_panel: state.chosen_picture(),
             hides_violation_notes: !tabs.is_empty() && state.is_story_beside_picture(),
         };
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
         actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
+        widgets.timeline.picture_period = widgets.overview_tab.period;
     } else if state.active_view_id() == RULES_TAB_ID {
         widgets.rules_tab.show(ui, state, tabs, actions);
     } else if state.is_charts_tab_shown() {
@@ -171,23 +143,32 @@ fn view_with_tabs_ui(
             chosen: &chosen,
             tabs,
             time: open_run_timeline_inputs(state),
-            seconds_in_sight: is_timeline_visible,
+            seconds_in_sight: false,
         };
+        widgets.time_series_panel.lists_pictures = pictures_of.is_some();
         actions.extend(widgets.time_series_panel.show(ui, &mut widgets.timeline, shown));
     }
 }
 
-/// Shows the Overview tab (the lab's own diagram of its state) for `playback`. The side-by-side comparison of two runs calls this
-/// for each run.
-pub(crate) fn overview_ui(
+/// Shows the picture of `playback`, one of two compared runs. Returns the presentation that gives the other run the same picture
+/// and time range, which the second call passes as `matching`.
+pub(crate) fn compared_picture_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
-    state: &State,
-    playback: &Playback,
+    (state, playback): (&State, &Playback),
+    matching: Option<Presentation>,
     actions: &mut Vec<UiAction>,
-) {
-    widgets.overview_tab.presentation = Presentation::default();
-    actions.extend(widgets.overview_tab.show(ui, playback, &[], &state.selection));
+) -> Presentation {
+    let tab = &mut widgets.overview_tab;
+    tab.presentation = matching.unwrap_or(Presentation {
+        has_one_panel: state.lesson.is_none(),
+        chosen_panel: state.chosen_picture(),
+        hides_violation_notes: state.is_story_beside_picture(),
+        ..Presentation::default()
+    });
+    actions.extend(tab.show(ui, playback, &[], &state.selection));
+    widgets.timeline.picture_period = tab.period;
+    Presentation { chosen_panel: Some(tab.shown_panel), period: tab.period, ..tab.presentation }
 }
 
 /// Shows the timeline of the open run, `state.playback`.

@@ -1,4 +1,5 @@
-//! Files dropped onto the window. The desktop app reads them immediately, and the web app receives them asynchronously.
+//! Files that are dropped onto the window, or chosen in the browser's file picker. The desktop app reads them immediately, and
+//! the web app receives them asynchronously.
 
 use eframe::egui::{Context, DroppedFile};
 
@@ -24,13 +25,47 @@ pub fn take_dropped_files(context: &Context) -> Vec<DroppedFileContents> {
         .collect()
 }
 
+#[cfg(target_arch = "wasm32")]
+thread_local! {
+    static FINISHED_READS: std::cell::RefCell<Vec<DroppedFileContents>> = const { std::cell::RefCell::new(Vec::new()) };
+}
+
+/// Opens the browser's file picker, because a phone cannot drop files. [`take_dropped_files`] returns the chosen file later.
+/// Returns `None` if the page cannot show a picker.
+#[cfg(target_arch = "wasm32")]
+pub(crate) fn open_file_picker(context: &Context) -> Option<()> {
+    use wasm_bindgen::JsCast;
+    const INPUT_ID: &str = "file-picker";
+    let document = web_sys::window()?.document()?;
+    if let Some(previous) = document.get_element_by_id(INPUT_ID) {
+        previous.remove();
+    }
+    let input = document.create_element("input").ok()?.dyn_into::<web_sys::HtmlInputElement>().ok()?;
+    for (name, value) in [("id", INPUT_ID), ("type", "file"), ("hidden", "")] {
+        input.set_attribute(name, value).ok()?;
+    }
+    // Safari reports the choice only to an element that is in the document.
+    document.body()?.append_child(&input).ok()?;
+    let (context, chosen) = (context.clone(), input.clone());
+    let on_change = wasm_bindgen::closure::Closure::once_into_js(move || {
+        let Some(file) = chosen.files().and_then(|files| files.get(0)) else { return };
+        wasm_bindgen_futures::spawn_local(async move {
+            let bytes = match wasm_bindgen_futures::JsFuture::from(file.array_buffer()).await {
+                Ok(buffer) => Ok(js_sys::Uint8Array::new(&buffer).to_vec()),
+                Err(_) => Err("the browser could not read this file. Choose it again".to_owned()),
+            };
+            FINISHED_READS.with_borrow_mut(|all| all.push(DroppedFileContents { name: file.name(), bytes }));
+            context.request_repaint();
+        });
+    });
+    input.set_onchange(Some(on_change.unchecked_ref()));
+    input.click();
+    Some(())
+}
+
 /// Starts reading newly dropped files, and returns those that the browser has finished reading.
 #[cfg(target_arch = "wasm32")]
 pub fn take_dropped_files(context: &Context) -> Vec<DroppedFileContents> {
-    use std::cell::RefCell;
-    thread_local! {
-        static FINISHED_READS: RefCell<Vec<DroppedFileContents>> = const { RefCell::new(Vec::new()) };
-    }
     for file in context.input(|input| input.raw.dropped_files.clone()) {
         let context = context.clone();
         wasm_bindgen_futures::spawn_local(async move {

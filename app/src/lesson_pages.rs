@@ -9,6 +9,7 @@ use lessons::{Lesson, StepPhase};
 use run::{Playback, Run};
 
 use crate::action::{LessonAction, UiAction};
+use crate::plot::svg::escape_xml;
 use crate::raster::{self, ScreenshotOptions};
 use crate::shell::App;
 use crate::state::State;
@@ -39,15 +40,11 @@ code { font-size: 0.9em; }
 /// A file's name and contents.
 pub type PageFile = (String, Vec<u8>);
 
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
-}
-
 fn spans_as_html(spans: &[RenderedProseSpan]) -> String {
     let html = spans.iter().map(|span| match span {
-        RenderedProseSpan::Plain(text) | RenderedProseSpan::Value(text) => escape(text),
-        RenderedProseSpan::Strong(text) => format!("<strong>{}</strong>", escape(text)),
-        RenderedProseSpan::Code(text) => format!("<code translate=\"no\">{}</code>", escape(text)),
+        RenderedProseSpan::Plain(text) | RenderedProseSpan::Value(text) => escape_xml(text),
+        RenderedProseSpan::Strong(text) => format!("<strong>{}</strong>", escape_xml(text)),
+        RenderedProseSpan::Code(text) => format!("<code translate=\"no\">{}</code>", escape_xml(text)),
     });
     html.collect()
 }
@@ -61,7 +58,7 @@ fn paragraphs(all: &[Vec<RenderedProseSpan>]) -> String {
 
 /// Wraps `body` in a whole document. `head` has further tags for its head.
 fn document(title: &str, description: &str, head: &str, body: &str) -> Vec<u8> {
-    let (title, description) = (escape(title), escape(description));
+    let (title, description) = (escape_xml(title), escape_xml(description));
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -88,12 +85,17 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
         }
     }
     for path in paths {
-        let _ = writeln!(body, "<h2>{}</h2>\n<ol>", escape(&crate::state::home::learning_path_title(path)));
+        let _ =
+            writeln!(body, "<h2>{}</h2>\n<ol>", escape_xml(&crate::state::home::learning_path_title(path)));
         let mut on_path: Vec<_> = all.iter().filter(|lesson| lesson.path == path).collect();
         on_path.sort_by_key(|lesson| lesson.number);
         for lesson in on_path {
-            let _ =
-                writeln!(body, "<li><a href=\"{}\">{}</a></li>", page_name(lesson), escape(&lesson.title));
+            let _ = writeln!(
+                body,
+                "<li><a href=\"{}\">{}</a></li>",
+                page_name(lesson),
+                escape_xml(&lesson.title)
+            );
         }
         body.push_str("</ol>\n");
     }
@@ -104,9 +106,9 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
 fn instructions(course: &ActiveLesson, playback: &Playback) -> String {
     let mut html = paragraphs(&course.session().render_intro(playback));
     if let Some(prediction) = &course.current_step().predict {
-        let _ = writeln!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>", escape(&prediction.question));
+        let _ = writeln!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>", escape_xml(&prediction.question));
         for index in lessons::guessability::choice_display_order(course.lesson(), course.current_step()) {
-            let _ = writeln!(html, "<li>{}</li>", escape(&prediction.choices[index].text));
+            let _ = writeln!(html, "<li>{}</li>", escape_xml(&prediction.choices[index].text));
         }
         html.push_str("</ul>\n");
     }
@@ -129,7 +131,8 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
             return Err(failed("the lesson is not open".to_owned()));
         };
         course.play_until_learner_must_act(playback).map_err(failed)?;
-        let _ = writeln!(body, "<h2 id=\"{}\">{number}. {}</h2>", escape(&step.id), escape(&step.title));
+        let _ =
+            writeln!(body, "<h2 id=\"{}\">{number}. {}</h2>", escape_xml(&step.id), escape_xml(&step.title));
         body.push_str(&instructions(course, playback));
         course.perform_solution(playback).map_err(failed)?;
         if course.phase() != StepPhase::Done {
@@ -138,17 +141,17 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
         let mut outcome = course.session().render_closing_text(playback);
         let answer = course.answer_feedback(playback).map(|reply| {
             outcome.insert(0, reply.words);
-            format!("<p><strong>Answer:</strong> {}</p>\n", escape(&reply.truth))
+            format!("<p><strong>Answer:</strong> {}</p>\n", escape_xml(&reply.truth))
         });
         let (name, [width, height]) = (format!("lesson-{id}-{number}.png"), PICTURE_SIZE);
-        let alt = escape(&format!("The cluster after this step. {}", app.state().narration_line()));
+        let alt = escape_xml(&format!("The cluster after this step. {}", app.state().narration_line()));
         let _ = write!(
             body,
             "<p><img src=\"{name}\" alt=\"{alt}\" width=\"{width}\" height=\"{height}\" loading=\"lazy\"></p>\n{}{}\
              <p class=\"live\"><a href=\"./#lesson={id}.{number}&amp;step={}\">Try step {number} in the simulator</a></p>\n",
             answer.unwrap_or_default(),
             paragraphs(&outcome),
-            escape(&step.id),
+            escape_xml(&step.id),
         );
         app.state_mut().reveal_panels_for_lesson_step();
         let shot = ScreenshotOptions { size: vec2(width, height), theme: Theme::Light, ..Default::default() };
@@ -158,12 +161,13 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
         }
     }
     if !lesson.say.is_empty() {
-        let _ = writeln!(body, "<h2>Takeaway</h2>\n<p>{}</p>", escape(&lesson.say));
+        let _ = writeln!(body, "<h2>Takeaway</h2>\n<p>{}</p>", escape_xml(&lesson.say));
     }
     if !lesson.source.is_empty() {
-        let _ = writeln!(body, "<p class=\"source\">Sources: {}</p>", escape(&lesson.source));
+        let _ = writeln!(body, "<p class=\"source\">Sources: {}</p>", escape_xml(&lesson.source));
     }
-    let preview = format!("<meta property=\"og:image\" content=\"{}lesson-{id}-1.png\">\n", escape(base_url));
+    let preview =
+        format!("<meta property=\"og:image\" content=\"{}lesson-{id}-1.png\">\n", escape_xml(base_url));
     pictures.insert(0, (page_name(lesson), document(&lesson.title, &lesson.say, &preview, &body)));
     Ok(pictures)
 }
@@ -183,7 +187,9 @@ mod tests {
         for (index, step) in lesson.steps.iter().enumerate() {
             let (name, picture) = &files[index + 1];
             assert!(
-                page.contains(&escape(&step.title)) && page.contains(name) && picture.starts_with(b"\x89PNG")
+                page.contains(&escape_xml(&step.title))
+                    && page.contains(name)
+                    && picture.starts_with(b"\x89PNG")
             );
             let mut state = State::restore(SavedState::default());
             state.open_link_or_run_text(&links[index]).unwrap();

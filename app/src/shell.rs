@@ -98,6 +98,8 @@ struct PanelStates {
     language_reference_opened_in_run: Option<u32>,
     /// The width to which the user has dragged the picture beside the cluster.
     picture_width: Option<f32>,
+    /// Whether this run's faults have needed a second row of chips. The row then stays, so that the cluster stays in place.
+    has_second_chip_row: bool,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
     run_until_dialog: RunUntilDialog,
@@ -122,6 +124,7 @@ impl PanelStates {
     fn reset_view_if_new_run(&mut self, run_index: u32) {
         self.language_reference_opened_in_run.take_if(|opened_over| *opened_over != run_index);
         if std::mem::replace(&mut self.last_painted_navigation_index, run_index) != run_index {
+            self.has_second_chip_row = false;
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
             self.lower_panes.reset_timeline();
@@ -352,7 +355,7 @@ impl App {
             self.panel_states.request_form.request_focus();
         }
         self.update_language_reference_visibility(&action);
-        self.state.apply_action(action);
+        self.state.apply_user_action(action);
     }
 
     fn apply_actions(&mut self, context: &Context, actions: Vec<UiAction>) {

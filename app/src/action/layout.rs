@@ -88,4 +88,33 @@ pub const OVERVIEW_TAB_ID: &str = "Overview";
 /// The ID of the tab that lists the rules of the lab's protocol. The same text is shown as the tab's title.
 pub const RULES_TAB_ID: &str = "Rules";
 
+/// One of the overview's pictures, by its index. Its view ID is `Overview/INDEX`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct PictureId(pub usize);
+
+impl PictureId {
+    /// Returns `None` for the ID of any other view. A title after the index, which older saved state has, is ignored.
+    pub fn from_view_id(id: &str) -> Option<Self> {
+        id.strip_prefix(OVERVIEW_TAB_ID)?.strip_prefix('/')?.split('/').next()?.parse().ok().map(Self)
+    }
+
+    pub fn to_view_id(self) -> String {
+        format!("{OVERVIEW_TAB_ID}/{}", self.0)
+    }
+}
+
 crate::deprecated::aliases!(action::layout);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slash_in_a_lab_s_view_id_does_not_make_it_a_picture() {
+        let ids = [&PictureId(2).to_view_id(), "Overview/1/Reads/s", "Overview", "Reads/s", "Shard/1"];
+        assert_eq!(
+            ids.map(PictureId::from_view_id),
+            [Some(PictureId(2)), Some(PictureId(1)), None, None, None]
+        );
+    }
+}

@@ -13,6 +13,7 @@ use sim::{ActorId, Command, EventId, RunPosition};
 use crate::command;
 
 pub(crate) use focus::TimelineAutoFitTarget;
+pub(crate) use layout::PictureId;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{
     AppStateBackupAction, ComparisonAction, ComparisonVariation, ConsistencyMapAction, CustomFigureForm,

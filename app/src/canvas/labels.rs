@@ -55,6 +55,14 @@ impl LabelStyle {
         Self { face: FontFace::Monospace, font_size_in_half_points: font_size_in_half_points(points) }
     }
 
+    /// The same face at `factor` times the size.
+    pub(crate) fn scaled(self, factor: f32) -> Self {
+        Self {
+            font_size_in_half_points: (f32::from(self.font_size_in_half_points) * factor + 0.01) as u16,
+            ..self
+        }
+    }
+
     fn font_id(self) -> FontId {
         let points = f32::from(self.font_size_in_half_points) / 2.0;
         match self.face {

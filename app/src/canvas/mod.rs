@@ -7,6 +7,7 @@
 //! | [`actor_layout`] | the actors' positions, as a pure function of their IDs and the canvas size |
 //! | `name_plate`, `name_plates`, `tiers` | the layout for a lab with a roster: name plates, columns and the frames of groups |
 //! | [`network_geometry`] | the geometry of links, partitions, messages and lost messages at one moment |
+//! | `crowd` | the idle nodes and links that a large cluster leaves out |
 //! | [`link_path`] | the path of a link, curved around unrelated actors |
 //! | [`sites`] | one region of the canvas per site |
 //! | [`partition`] | the dashed line of a partition, and the commands for a line that the user draws |
@@ -29,6 +30,7 @@
 
 pub mod actor_layout;
 pub mod camera;
+mod crowd;
 pub mod decorations;
 pub mod gesture;
 mod input;
@@ -76,9 +78,6 @@ use nodes::CanvasPainter;
 use overlap::PaintedElement;
 use partition::ActorPair;
 use text_layout::{PlacedCanvasTexts, TextLayoutInputs};
-
-/// With more actors than this, a link is drawn only if it carries a message, has a fault or touches the selection.
-const MAX_ACTORS_WITH_IDLE_LINKS: usize = 8;
 
 /// The inputs for one frame of the canvas.
 #[derive(Clone, Copy)]
@@ -271,11 +270,8 @@ impl Canvas {
         sites::paint_region_backgrounds(&mut brush, &geometry.regions);
         let crossed = self.links_crossed_by_drag(&geometry, to_screen);
         // The links of a large cluster would hide its actors. They all appear while the user draws a line across them.
-        let shows_all = count <= MAX_ACTORS_WITH_IDLE_LINKS || self.drag.is_some();
-        let matters = |link: &&network_geometry::DrawnLink| {
-            shows_all || link.busy || link.selected || link.trouble.is_some() || link.cut.contains(&true)
-        };
-        for link in geometry.links.iter().filter(matters) {
+        let matters = crowd::link_filter(&inputs);
+        for link in geometry.links.iter().filter(|link| self.drag.is_some() || matters(link)) {
             brush.paint_link(link, crossed.contains(&link.pair));
         }
         brush.flush_shapes();
@@ -393,14 +389,14 @@ impl Canvas {
         let area = rect.size() - vec2(0.0, inputs.below);
         let places = sites::site_groups(inputs.view);
         let (actors, columns, size, reserved) = &self.layout_cache_key;
+        let drawn = crowd::drawn_actors(inputs);
         let same = self.sites == places
             && *size == area
             && *reserved == inputs.reserved
             && columns == inputs.columns
-            && actors.len() == inputs.view.actors.len()
-            && inputs.view.actors.iter().zip(actors).all(|(actor, id)| actor.id == *id);
+            && drawn.clone().eq(actors.iter().copied());
         if !same {
-            let mut actors: Vec<ActorId> = inputs.view.actors.iter().map(|actor| actor.id).collect();
+            let mut actors: Vec<ActorId> = drawn.collect();
             self.layout_cache_key = (actors.clone(), inputs.columns.to_vec(), area, inputs.reserved);
             self.first_message_times = FirstMessageTimeByLink::default();
             actors.sort_unstable();

@@ -43,8 +43,6 @@ const MAX_ACTORS_WITH_TEXT_LABELS: usize = 30;
 const MESSAGE_PILL_PADDING: Vec2 = vec2(9.0, 3.0);
 /// The minimum gap between a text and any other element on the canvas, in points.
 const MIN_TEXT_GAP: f32 = 2.0;
-/// The length, in characters, to which a caption is cut when there is no room for all of it.
-const TRUNCATED_CAPTION_CHARS: usize = 9;
 /// Text avoids the crosses that mark lost messages only while there are at most this many crosses.
 const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
 /// The maximum number of broadcasts that get a label at one time. More labels would only hide each other.
@@ -477,7 +475,7 @@ impl TextPlacer<'_> {
     }
 
     /// Places the caption for a client's pending operation: `operation` ("write tea") above `recipient` ("waits for n3"). If both
-    /// lines do not fit, only `operation` is shown, truncated if necessary.
+    /// lines do not fit, only `operation` is shown, or only its first word.
     fn place_pending_operation(&mut self, position: &ActorPosition, operation: &str, recipient: &str) {
         let size =
             if self.name_plate_of(position.actor).is_some() { TextSize::Small } else { TextSize::Secondary };
@@ -501,26 +499,41 @@ impl TextPlacer<'_> {
             }
             return;
         }
-        let mut one = first;
-        if self.find_space_beside_actor(position, one.size()).is_none()
-            && operation.chars().count() > TRUNCATED_CAPTION_CHARS
-        {
-            one = self.lay_out_text(
-                LabelStyle::monospace(TextSize::Small),
-                &truncate_with_ellipsis(operation, TRUNCATED_CAPTION_CHARS),
-            );
+        let verb = operation.split([' ', '=']).next().unwrap_or_default();
+        if !self.try_place_wrapped_caption(position, operation, TextEmphasis::Normal) {
+            self.try_place_wrapped_caption(position, verb, TextEmphasis::Normal);
         }
-        if let Some((rect, _)) = self.find_space_beside_actor(position, one.size()) {
-            let text = PlacedText { of, rect, galley: one, ink: TextEmphasis::Normal, ground: true };
+    }
+
+    /// Places a caption beside an actor, on two lines if one does not fit. Returns false if there is no room for either.
+    fn try_place_wrapped_caption(&mut self, position: &ActorPosition, text: &str, ink: TextEmphasis) -> bool {
+        let mut place = |text: &str| {
+            let galley = self.lay_out_text(LabelStyle::monospace(TextSize::Small), text);
+            let Some((rect, _)) = self.find_space_beside_actor(position, galley.size()) else { return false };
+            let text = PlacedText { of: Some(position.actor), rect, galley, ink, ground: true };
             self.add_text(PaintedElementKind::Caption(position.actor), text);
-        }
+            true
+        };
+        let middle =
+            || text.match_indices(' ').map(|(at, _)| at).min_by_key(|at| at.abs_diff(text.len() / 2));
+        place(text) || middle().is_some_and(|at| place(&[&text[..at], &text[at + 1..]].join("\n")))
     }
 
     /// Returns the caption that describes a node's state, such as "down" or "term 3". Returns an empty string if there is nothing
     /// to show.
     fn status_caption(&self, actor: &ActorView) -> String {
         let mut text = String::new();
+        let (spots, actors) = (&self.inputs.scene.arrangement.spots, &self.inputs.scene.view.actors);
+        let folded = actors.len().saturating_sub(spots.len());
         match (actor.status, actor.role) {
+            _ if folded > 0
+                && spots
+                    .iter()
+                    .rfind(|spot| spot.actor.is_node())
+                    .is_some_and(|last| last.actor == actor.id) =>
+            {
+                let _ = write!(text, "+{folded} idle");
+            }
             (ActorStatus::Down, _) => text.push_str("down"),
             (ActorStatus::NotStarted, _) => {
                 text.push_str(unstarted_node_label(self.inputs.scene.view.moment.at))
@@ -545,14 +558,10 @@ impl TextPlacer<'_> {
         }
         let style =
             LabelStyle::monospace_sized(10.5 * (position.radius / NOMINAL_DISC_RADIUS).within(1.0, 2.0));
-        let mut galley = self.lay_out_text(style, &text);
+        let galley = self.lay_out_text(style, &text);
         if self.name_plate_of(position.actor).is_some() {
-            if text.chars().count() > TRUNCATED_CAPTION_CHARS
-                && self.find_space_beside_actor(position, galley.size()).is_none()
-            {
-                galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, TRUNCATED_CAPTION_CHARS));
-            }
-            return self.place_caption_beside_actor(position, galley);
+            self.try_place_wrapped_caption(position, &text, TextEmphasis::Secondary);
+            return;
         }
         let is_selected = self.inputs.scene.selection.contains_actor(position.actor);
         let matters = !actor.badge.is_empty() || actor.status != ActorStatus::Up || is_selected;

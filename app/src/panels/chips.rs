@@ -1,6 +1,7 @@
 //! The row above the canvas: a chip for each active fault with a button that heals it, the branch menu and Undo.
 
-use eframe::egui::{Align, Layout, ScrollArea, Ui};
+use eframe::egui::{Align, Layout, Popup, Ui};
+use sim::view::ActiveFault;
 
 use super::branches::BranchMenu;
 use crate::action::{Selection, UiAction};
@@ -9,61 +10,85 @@ use crate::state::State;
 use crate::theme;
 use crate::widgets::{self, Button};
 
-/// Chips are not shortened to less than this width, in points. If they still do not fit, their row scrolls.
-const MIN_CHIP_WIDTH: f32 = 170.0;
+/// The width to leave for the button that lists the faults without a chip, in points.
+const MORE_BUTTON_WIDTH: f32 = 84.0;
 
-/// Shows the row above the canvas: a chip for each active fault, the branch menu and the Undo button.
+/// Shows the row above the canvas: a chip for each active fault, the branch menu and the Undo button. Chips that do
+/// not fit go in a second row if `ui` is tall enough, and otherwise in a menu.
 pub fn show_status_chip_row(
     ui: &mut Ui,
     state: &State,
     branch_menu: &mut BranchMenu,
     actions: &mut Vec<UiAction>,
 ) {
-    ui.horizontal_top(|ui| {
+    // While a prediction question is open, a pothole's chip could give away the answer.
+    let is_visible = |fault: &&ActiveFault| !(fault.pothole && state.is_prediction_pending());
+    let faults: Vec<&ActiveFault> = state.playback.view().broken.iter().filter(is_visible).collect();
+    let (has_two_rows, mut shown) = (ui.available_height() >= 2.0 * theme::control_height(ui), 0);
+    ui.spacing_mut().item_spacing.y = theme::spacing::TIGHT_GAP;
+    ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
             show_undo_button(ui, state, actions);
             branch_menu.show(ui, state, actions);
-            let room = ui.available_size();
-            ui.allocate_ui_with_layout(room, Layout::left_to_right(Align::Min).with_main_wrap(true), |ui| {
-                let row = ScrollArea::horizontal().id_salt("chips").auto_shrink([false, true]);
-                let row = row.show(ui, |ui| ui.horizontal(|ui| show_fault_chips(ui, state, actions)));
-                if row.state.clamped_offset().x + row.inner_rect.width() + 1.0 < row.content_size.x {
-                    widgets::fade_right_edge(ui, row.inner_rect, theme::palette(ui).canvas);
-                }
+            ui.with_layout(Layout::left_to_right(Align::Min), |ui| {
+                show_point_of_view_chip(ui, state, actions);
+                shown = show_chips_that_fit(ui, &faults, 0, !has_two_rows, actions);
             });
         });
     });
+    if has_two_rows && shown < faults.len() {
+        ui.horizontal(|ui| show_chips_that_fit(ui, &faults, shown, true, actions));
+    }
 }
 
-fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    // A chip's text is shortened, so that the buttons of the others stay in view.
-    let count = state.playback.view().broken.len().max(1) as f32;
-    let share = ui.available_width() / count - ui.spacing().item_spacing.x;
-    let room = share.max(MIN_CHIP_WIDTH).min(ui.available_width());
-    if let Some(of) = state.point_of_view_actor() {
-        let chip = widgets::fault_chip(
-            ui,
-            &format!("showing only what {} can know", state.actor_display_name(of)),
-            "show all",
-            room,
-        );
-        if chip.mend.clicked() {
-            actions.push(UiAction::Window(Key::ToggleNodePointOfView));
-        }
+fn show_point_of_view_chip(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let Some(actor) = state.point_of_view_actor() else { return };
+    let text = format!("showing only what {} can know", state.actor_display_name(actor));
+    if widgets::fault_chip(ui, &text, "show all", ui.available_width()).mend.clicked() {
+        actions.push(UiAction::Window(Key::ToggleNodePointOfView));
     }
-    // While a prediction question is open, a pothole's chip could give away the answer.
-    let is_visible = |pothole: bool| !(pothole && state.is_prediction_pending());
-    for fault in state.playback.view().broken.iter().filter(|fault| is_visible(fault.pothole)) {
-        let chip = widgets::fault_chip(ui, &fault.text, fault.verb, room);
-        if chip.mend.clicked() {
-            actions.push(UiAction::Mend(fault.mend.clone()));
+}
+
+/// Fills a row with chips, starting at `faults[next]`, and returns the index of the first fault that did not fit. The last row
+/// ends with a menu of the remaining faults.
+fn show_chips_that_fit(
+    ui: &mut Ui,
+    faults: &[&ActiveFault],
+    mut next: usize,
+    is_last_row: bool,
+    actions: &mut Vec<UiAction>,
+) -> usize {
+    while let Some(fault) = faults.get(next) {
+        let reserved = if is_last_row && next + 1 < faults.len() { MORE_BUTTON_WIDTH } else { 0.0 };
+        if widgets::fault_chip_width(ui, &fault.text, fault.verb) + reserved > ui.available_width() {
+            break;
         }
-        if chip.mend.hovered() {
-            actions.push(UiAction::Preview(Some(fault.mend.clone())));
-        }
-        if let (true, Some([actor])) = (chip.body.clicked(), fault.sides.first().map(Vec::as_slice)) {
-            actions.push(UiAction::Select(Selection::Actor(*actor)));
-        }
+        show_fault_chip(ui, fault, f32::INFINITY, actions);
+        next += 1;
+    }
+    let rest = &faults[next..];
+    if is_last_row && !rest.is_empty() {
+        let label = match next {
+            0 => crate::text_format::format_count_with_noun(rest.len() as u64, "active fault"),
+            _ => format!("{} more", rest.len()),
+        };
+        let width = ui.ctx().content_rect().width() - 2.0 * theme::spacing::STANDARD_GAP;
+        Popup::menu(&Button::secondary(&label).tooltip("List the active faults").show(ui))
+            .show(|ui| rest.iter().for_each(|fault| show_fault_chip(ui, fault, width, actions)));
+    }
+    next
+}
+
+fn show_fault_chip(ui: &mut Ui, fault: &ActiveFault, max_width: f32, actions: &mut Vec<UiAction>) {
+    let chip = widgets::fault_chip(ui, &fault.text, fault.verb, max_width);
+    if chip.mend.clicked() {
+        actions.push(UiAction::Mend(fault.mend.clone()));
+    }
+    if chip.mend.hovered() {
+        actions.push(UiAction::Preview(Some(fault.mend.clone())));
+    }
+    if let (true, Some([actor])) = (chip.body.clicked(), fault.sides.first().map(Vec::as_slice)) {
+        actions.push(UiAction::Select(Selection::Actor(*actor)));
     }
 }
 

@@ -179,33 +179,16 @@ fn dedup_by_title(candidates: impl Iterator<Item = GuaranteeRow>) -> Vec<Guarant
     rows
 }
 
-/// How many guarantees the lab promises for a run, and how many of those hold or are violated. Guarantees that apply only once
-/// faults heal are not counted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct GuaranteeCounts {
-    pub total_count: usize,
-    pub satisfied_count: usize,
-    pub violated_count: usize,
-    /// The earliest event that violated any of the counted guarantees.
-    pub first_violation: Option<EventId>,
-}
-
-impl GuaranteeCounts {
-    pub(super) fn from_rows(rows: &[GuaranteeRow]) -> Self {
-        let guaranteed = || rows.iter().filter(|row| row.applicability == GuaranteeApplicability::Guaranteed);
-        Self {
-            total_count: guaranteed().count(),
-            satisfied_count: guaranteed().filter(|row| row.is_satisfied == Some(true)).count(),
-            violated_count: guaranteed().filter(|row| row.is_satisfied == Some(false)).count(),
-            first_violation: guaranteed().filter_map(|row| Some(row.violation.as_ref()?.event)).min(),
-        }
-    }
+/// Returns how many of the run's guarantees hold, and how many there are. Those that apply only once faults heal are not counted.
+fn count_guarantees(rows: &[GuaranteeRow]) -> (usize, usize) {
+    let guaranteed = rows.iter().filter(|row| row.applicability == GuaranteeApplicability::Guaranteed);
+    (guaranteed.clone().filter(|row| row.is_satisfied == Some(true)).count(), guaranteed.count())
 }
 
 /// Shows the "Guarantees" list, with the status of each guarantee of the run at the playback position.
 pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
     let rows = guarantee_rows(playback);
-    let GuaranteeCounts { total_count, satisfied_count, .. } = GuaranteeCounts::from_rows(&rows);
+    let (satisfied_count, total_count) = count_guarantees(&rows);
     let count = match (satisfied_count, total_count) {
         (_, 0) => "no guarantees apply to this run".to_owned(),
         (1, _) => format!("1 of {total_count} holds"),
@@ -360,15 +343,7 @@ mod tests {
         ];
         let rows = dedup_by_title(all.into_iter());
         assert_eq!(rows.len(), 3);
-        assert_eq!(
-            GuaranteeCounts::from_rows(&rows),
-            GuaranteeCounts {
-                total_count: 2,
-                satisfied_count: 1,
-                violated_count: 1,
-                first_violation: Some(EventId(7))
-            }
-        );
+        assert_eq!(count_guarantees(&rows), (1, 2));
         assert_eq!(
             rows[0].details_text(),
             "An acknowledged write is never lost.\nLost write at 1.500 s. The write of tea is missing."

@@ -85,9 +85,8 @@ impl RulesTab {
         let head = rect.with_max_y(rect.top() + strip::header_height(ui, tabs.len()));
         self.label_cache.begin_frame(ui.ctx());
         let tabs = strip::ViewTabs {
-            lab_display_names: state.lab().names(),
-            view_ids: tabs,
-            active_view_id: RULES_TAB_ID,
+            pictures_of: state.run_with_separate_pictures(),
+            ..strip::ViewTabs::new(state.lab().names(), tabs, RULES_TAB_ID)
         };
         tabs.show(ui, head, "Select an event, or step through the run, to see which rule fires.", actions);
         let body = rect.with_min_y(head.bottom()).shrink2(vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP));

@@ -45,6 +45,9 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
                 actions,
             );
             form.show_for_actor(ui, state, actor.id, actions);
+            if let Some(hint) = state.isolated_leader_hint() {
+                ui.label(theme::body_text(hint));
+            }
         }
         (Selection::Actors(actors), _) => inspector::show_multi_selection(ui, state, actors, actions),
         (Selection::Link(from, to), _) => inspector::show_link_details(ui, state, *from, *to, actions),

@@ -107,9 +107,13 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let title = title.into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Body).size().x;
     let line = ui.available_width() - 2.0 * spacing::STANDARD_GAP;
     let room = line - beside - title;
-    let all = [headline.words.as_str(), &headline.short, headline.status_badge_text(), "Violated"];
-    // "Violated" is an option only if a guarantee really is violated.
-    let all = &all[..if headline.verdict == Verdict::Violated { 4 } else { 3 }];
+    let shortest = match headline.verdict {
+        Verdict::Violated => "Violated",
+        Verdict::Holds => "OK",
+        Verdict::NotGuaranteed => "Anomaly",
+        Verdict::Undecided => headline.status_badge_text(),
+    };
+    let all = [headline.words.as_str(), &headline.short, headline.status_badge_text(), shortest];
     let fitting = all.iter().find(|words| widgets::verdict_badge_width(ui, words) <= room);
     let room = match (fitting, headline.verdict) {
         (Some(_), _) => line,
@@ -178,6 +182,16 @@ fn max_menu_height(ui: &Ui, button: &Response) -> f32 {
 }
 
 fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
+    // Only a browser has a file picker. Its entry goes above “Export”.
+    #[cfg(target_arch = "wasm32")]
+    if key == Key::Export && ui.button("Open a file…").clicked() {
+        if crate::dropped_files::open_file_picker(ui.ctx()).is_none() {
+            actions.push(UiAction::Say(
+                "This browser has no file picker. Drop the file on the window instead".to_owned(),
+            ));
+        }
+        ui.close();
+    }
     let text =
         (key.entry().label, eframe::egui::Atom::grow(), RichText::new(key.shortcut_label(ui.ctx())).weak());
     if ui.button(text).clicked() {

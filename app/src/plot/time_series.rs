@@ -46,6 +46,8 @@ pub struct TimeSeriesInputs<'a> {
 /// The charts panel. Holds the computed series and the scroll position.
 #[derive(Default)]
 pub struct TimeSeriesPanel {
+    /// Whether the menu of views has an entry for each of the overview's pictures.
+    pub(crate) lists_pictures: bool,
     plot_data_cache: PlotDataCache,
     /// The charts to draw, resolved from their IDs and cached.
     displayed_plots: Vec<Plot>,
@@ -284,9 +286,8 @@ impl TimeSeriesPanel {
         let (tabs_rect, buttons_rect) =
             header.split_left_right_at_x((header.right() - buttons_width).max(header.center().x));
         let tabs = strip::ViewTabs {
-            lab_display_names: inputs.playback.lab().names(),
-            view_ids: inputs.tabs,
-            active_view_id: CHARTS_TAB_ID,
+            pictures_of: self.lists_pictures.then_some(inputs.playback),
+            ..strip::ViewTabs::new(inputs.playback.lab().names(), inputs.tabs, CHARTS_TAB_ID)
         };
         tabs.show(ui, tabs_rect, "", &mut actions);
         show_header_links(ui, buttons_rect, &inputs, &mut actions);

@@ -1,6 +1,6 @@
 //! The cluster diagram, with the status chips above it and the narration line below it.
 
-use eframe::egui::{self, Rect, Ui, pos2, vec2};
+use eframe::egui::{self, Rect, Ui, vec2};
 use sim::ActorId;
 
 use super::{App, fault_status_row_height, with_clipped_ui};
@@ -8,10 +8,14 @@ use crate::action::UiAction;
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::panels::{chips, shopping_lists};
 use crate::state::State;
-use crate::theme::{self, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
 
-/// The height of the narration line below the cluster.
-const NARRATION_HEIGHT: f32 = 24.0;
+/// The height of one line of the narration below the cluster.
+const NARRATION_LINE_HEIGHT: f32 = 15.0;
+/// The width of a long sentence of narration, in points. The narration gets as many lines as that needs.
+const LONG_NARRATION_WIDTH: f32 = 900.0;
+/// The minimum height of the cluster diagram, in points, at which the status chips may take a second row.
+const TWO_CHIP_ROWS_HEIGHT_BREAKPOINT: f32 = 400.0;
 /// The minimum height of the cluster diagram, in points, at which the narration line is shown below it. A shorter diagram also
 /// reserves no space for an empty row of status chips.
 const NARRATION_HEIGHT_BREAKPOINT: f32 = 190.0;
@@ -39,9 +43,18 @@ impl App {
         } else {
             fault_status_row_height(ui)
         };
-        let above = if !has_chips || low && no_chips { 0.0 } else { chips };
+        let second_row = if rect.height() < TWO_CHIP_ROWS_HEIGHT_BREAKPOINT {
+            0.0
+        } else {
+            theme::control_height(ui) + spacing::TIGHT_GAP
+        };
+        let all_chips = chips + if panel_states.has_second_chip_row { second_row } else { 0.0 };
+        let above = if !has_chips || low && no_chips { 0.0 } else { all_chips };
+        let text_width = rect.width() - 2.0 * spacing::WIDE_GAP;
+        let max_lines = if rect.height() < NARRATION_HEIGHT_BREAKPOINT + 60.0 { 1.0 } else { 3.0 };
+        let lines = (LONG_NARRATION_WIDTH / text_width.max(1.0)).ceil().min(max_lines);
         let no_story = low || plain || panel_states.hides_spoilers;
-        let below = if no_story { 0.0 } else { NARRATION_HEIGHT };
+        let below = if no_story { 0.0 } else { lines * NARRATION_LINE_HEIGHT + 6.0 };
         with_clipped_ui(ui, canvas_area, "canvas", |ui| {
             canvas_ui(ui, &mut panel_states.canvas, state, plain, [above, below], actions)
         });
@@ -49,24 +62,35 @@ impl App {
             panel_states.canvas.actor_centre_and_radius(actor, canvas_area)
         });
         let around = vec2(14.0, (chips - theme::control_height(ui)) / 2.0);
-        let chips_rect = Rect::from_min_size(rect.min, vec2(rect.width(), chips)).shrink2(around);
+        let chips_rect =
+            Rect::from_min_size(rect.min, vec2(rect.width(), chips + second_row)).shrink2(around);
         if has_chips {
             with_clipped_ui(ui, chips_rect, "chips", |ui| {
-                chips::show_status_chip_row(ui, state, &mut panel_states.run_branch_menu, actions)
+                chips::show_status_chip_row(ui, state, &mut panel_states.run_branch_menu, actions);
+                if second_row > 0.0
+                    && ui.min_rect().height() > 1.5 * second_row
+                    && !std::mem::replace(&mut panel_states.has_second_chip_row, true)
+                {
+                    ui.ctx().request_repaint();
+                }
             });
         }
         if no_story {
             return;
         }
-        let line = Rect::from_min_max(pos2(rect.left(), rect.bottom() - NARRATION_HEIGHT), rect.max)
-            .shrink2(vec2(16.0, 2.0));
+        let line = rect.with_min_y(rect.bottom() - below).shrink2(vec2(spacing::WIDE_GAP, 0.0));
         with_clipped_ui(ui, line, "story", |ui| {
             let message = match &state.preview {
                 Some((_, message)) => message.clone(),
                 None if state.is_prediction_pending() => String::new(),
-                None => state.narration_line(),
+                None => state.isolated_leader_hint().unwrap_or_else(|| state.narration_line()),
             };
-            let label = ui.add(egui::Label::new(theme::secondary_text(ui, message)).truncate());
+            let font = theme::text_font(TextSize::Label, FontWeight::Regular);
+            let mut job = egui::text::LayoutJob::simple(message, font, theme::palette(ui).soft, text_width);
+            job.wrap.max_rows = lines as usize;
+            let galley = ui.painter().layout_job(job);
+            ui.add_space((below - galley.size().y - 5.0).max(0.0));
+            let label = ui.label(galley);
             ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(egui::accesskit::Live::Polite));
         });
     }

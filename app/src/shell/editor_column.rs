@@ -28,6 +28,8 @@ pub(super) const LESSON_COLUMN_WIDTH_BREAKPOINT: f32 = 1_000.0;
 const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
 /// The width that the playback controls and a short time axis need, in points.
 const MIN_TIME_BAR_WIDTH: f32 = 430.0;
+/// The width, in points, that the stage needs in order to show the result of a test.
+const MIN_RESULT_WIDTH: f32 = 380.0;
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 /// How far from the editor column's divider, in points, a drag still grabs it. The margin prevents accidents: a drag that starts
 /// on the adjacent cluster diagram partitions the network.
@@ -64,15 +66,21 @@ impl App {
         // The editor has the full height, unless the time bar needs the room below it.
         let bar = (available.width() - width < MIN_TIME_BAR_WIDTH).then(|| self.reserve_time_bar(ui));
         let available = ui.available_rect_before_wrap();
+        // A test's result takes the picture's place if there is room, so that the editor keeps its height.
+        let has_result =
+            matches!(self.state.saved.layout.tab, SidePanelTab::ViolationSearch | SidePanelTab::Verdict)
+                && available.width() - width >= MIN_RESULT_WIDTH
+                && self.state.beside.is_none()
+                && self.panel_states.language_reference_opened_in_run.is_none();
         let frame = Frame::new().fill(theme::palette(ui).panel);
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
-            self.editor_column_ui(ui, has_lesson_tab, actions);
+            self.editor_column_ui(ui, has_lesson_tab, has_result, actions);
         });
         let bar = bar.unwrap_or_else(|| self.reserve_time_bar(ui));
         if self.panel_states.language_reference_opened_in_run.is_some() {
             self.language_reference_ui(ui);
         } else {
-            self.central_stage_ui(ui, false, actions);
+            self.central_stage_ui(ui, has_result, actions);
         }
         // The divider comes last, so that it lies above the canvas.
         let edge = available.right() - width;
@@ -98,13 +106,19 @@ impl App {
         });
     }
 
-    fn editor_column_ui(&mut self, ui: &mut Ui, has_lesson_tab: bool, actions: &mut Vec<UiAction>) {
+    fn editor_column_ui(
+        &mut self,
+        ui: &mut Ui,
+        has_lesson_tab: bool,
+        is_result_on_stage: bool,
+        actions: &mut Vec<UiAction>,
+    ) {
         let whole = ui.max_rect();
         ui.expand_to_include_rect(whole);
         let layout = &self.state.saved.layout;
         let active_tab = if has_lesson_tab && layout.sheet == SidePanelTab::Lesson {
             SidePanelTab::Lesson
-        } else if layout.tab == SidePanelTab::Inspector && !layout.drawer {
+        } else if is_result_on_stage || layout.tab == SidePanelTab::Inspector && !layout.drawer {
             SidePanelTab::CodeEditor
         } else {
             layout.tab
@@ -113,8 +127,7 @@ impl App {
         let header = theme::control_height(ui) + spacing::STANDARD_GAP;
         let sizes = &self.panel_states.editor_column_sizes;
         let share = match active_tab {
-            // An external program has no text to edit.
-            _ if self.state.playback.run().has_external_program() => 1.0,
+            _ if !self.state.is_program_editable() => 1.0,
             SidePanelTab::CodeEditor if !sizes.is_log_open => 0.0,
             _ => DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS[kind],
         };

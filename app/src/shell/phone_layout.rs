@@ -8,7 +8,7 @@ use super::{
     App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui,
 };
 use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction};
-use crate::below_canvas::{preferred_timeline_height, timeline_ui, untabbed_lab_view_ui};
+use crate::below_canvas::{preferred_timeline_height, timeline_ui, view_ui};
 use crate::command;
 use crate::icons::Icon;
 use crate::panels::{lesson, time_controls, top_bar};
@@ -149,7 +149,7 @@ impl App {
     /// diagram stays visible, so that a question, its choices and the cluster are on screen together.
     fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesOutsideBottomSheet) -> f32 {
         if self.is_run_summary_in_sheet() {
-            return available_height * 0.56;
+            return available_height * 0.53;
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
         let is_view = tab == Some(SidePanelTab::LabSpecificViews);
@@ -161,7 +161,7 @@ impl App {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }
         let is_inspecting = tab == Some(SidePanelTab::Inspector) && !self.state.selection.actors().is_empty();
-        let usual = available_height * if is_inspecting || is_view { 0.56 } else { 0.42 };
+        let usual = available_height * if is_inspecting || is_view { 0.53 } else { 0.42 };
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.
             let all = timeline::min_height(self.state.playback.timeline())
@@ -223,10 +223,10 @@ impl App {
         if has_menu {
             with_clipped_ui(ui, menu, "views", |ui| {
                 egui::Popup::menu(&widgets::icon_button(ui, Icon::More, "More views", "")).show(|ui| {
-                    let ids = self.panel_states.lower_panes.view_menu_ids(&self.state);
-                    let view_ids: &[&str] = &ids.iter().map(String::as_str).collect::<Vec<_>>();
-                    let (count, lab_display_names) = (actions.len(), self.state.lab().names());
-                    ViewTabs { lab_display_names, view_ids, active_view_id: "" }.show_entries(ui, actions);
+                    let (ids, count) = (self.state.view_tab_ids(), actions.len());
+                    let pictures_of = self.state.run_with_separate_pictures();
+                    ViewTabs { pictures_of, ..ViewTabs::new(self.state.lab().names(), &ids, "") }
+                        .show_entries(ui, actions);
                     if actions.len() > count {
                         actions.push(UiAction::ShowTab(SidePanelTab::LabSpecificViews));
                     }
@@ -269,7 +269,7 @@ impl App {
             let frame = Frame::new().inner_margin(Margin { left: 16, right: 16, top: 6, bottom: 0 });
             frame.show(ui, |ui| ui.label(theme::heading_text(summary.headline())));
         }
-        untabbed_lab_view_ui(ui, &mut self.panel_states.lower_panes, &self.state, actions);
+        view_ui(ui, &mut self.panel_states.lower_panes, &self.state, &[], actions);
     }
 
     /// The tab to show: the selected one if it is in `tabs`, or else the first.

@@ -7,7 +7,7 @@ use eframe::egui::{
 use super::stage::{paint_divider, split_stage};
 use super::{App, canvas_ui, with_clipped_ui};
 use crate::action::{LectureAction, UiAction, WindowLayoutMode};
-use crate::below_canvas::{lab_view_ui, preferred_timeline_height, timeline_ui};
+use crate::below_canvas::{preferred_timeline_height, timeline_ui, view_ui};
 use crate::command::Command;
 use crate::panels::{lecture, run_summary, top_bar};
 use crate::state::headline::VerdictHeadline;
@@ -66,7 +66,7 @@ impl App {
             if has_strip {
                 paint_divider(ui, cluster, picture);
                 with_clipped_ui(ui, picture, "strip", |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
+                    view_ui(ui, &mut panel_states.lower_panes, state, &state.view_tab_ids(), actions)
                 });
             }
             if has_time {

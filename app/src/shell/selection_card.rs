@@ -1,4 +1,4 @@
-//! Places the card for the selected actor, link or message beside it, where it covers the fewest actors.
+//! Positions the card of the selected actor, link or message so that it covers as few actors as possible.
 
 use eframe::egui::{Area, Frame, Id, Pos2, Rect, ScrollArea, Ui, Vec2, vec2};
 
@@ -8,11 +8,11 @@ use crate::panels::selection_card;
 use crate::theme::spacing;
 
 const CARD_WIDTH: f32 = 330.0;
-/// The heights that a card is assumed to have, including its frame: an actor's, and any other.
+/// The assumed height of a card, including its frame: `[an actor's card, a link's or a message's card]`.
 const CARD_HEIGHTS: [f32; 2] = [284.0, 500.0];
 
-/// Returns the top-left corner for a card of `size` within `stage` that covers the fewest of `obstacles`. It is next to `subject`
-/// if that is as good, and otherwise at `aside`, the x coordinate where the cluster ends.
+/// Returns the top-left corner for a card of `size` within `stage`. It tries the positions around `subject` and then one over
+/// the picture, which starts at x = `aside`, and picks the first that covers the fewest `obstacles`.
 fn place_card(size: Vec2, subject: Rect, obstacles: &[Rect], (stage, aside): (Rect, f32)) -> Pos2 {
     let (near, far) = (subject.min - size, subject.max);
     let middle = subject.center() - size / 2.0;
@@ -56,7 +56,7 @@ impl App {
         let chips = cluster.with_max_y(cluster.top() + super::fault_status_row_height(ui));
         let obstacles: Vec<Rect> =
             view.actors.iter().filter_map(|actor| outline(actor.id)).chain([chips]).collect();
-        // Placing it by its real size would make it jump whenever its text changes.
+        // With its measured size, the card would jump whenever its text changes.
         let size = vec2(CARD_WIDTH + 24.0, CARD_HEIGHTS[usize::from(state.selection.actors().is_empty())]);
         let stage = stage.shrink(spacing::TIGHT_GAP);
         let corner = place_card(

@@ -31,6 +31,7 @@ impl App {
             (&mut panel_states.canvas, &mut panel_states.lower_panes),
             (&mut panel_states.comparison_canvas, &mut panel_states.comparison_lower_panes),
         ];
+        let mut matching = None;
         for (side_index, (canvas, lower)) in canvases.into_iter().enumerate() {
             let playback = if side_index == 0 { &state.playback } else { comparison.compared_run_playback() };
             let (rect, name) = (sides[side_index], &names[side_index]);
@@ -61,7 +62,13 @@ impl App {
                 let rect = Rect::from_min_size(cluster.left_bottom(), vec2(rect.width(), picture));
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 with_clipped_ui(ui, rect, &format!("picture {side_index}"), |ui| {
-                    below_canvas::overview_ui(ui, lower, state, playback, actions)
+                    matching = Some(below_canvas::compared_picture_ui(
+                        ui,
+                        lower,
+                        (state, playback),
+                        matching,
+                        actions,
+                    ));
                 });
             }
             if time > 0.0 {
@@ -96,6 +103,7 @@ impl App {
             (above, &state.playback, &mut panel_states.lower_panes),
             (below, comparison.compared_run_playback(), &mut panel_states.comparison_lower_panes),
         ];
+        let mut matching = None;
         for (side_index, ((rect, playback, lower), name)) in
             sides.into_iter().zip(comparison.run_titles()).enumerate()
         {
@@ -110,7 +118,8 @@ impl App {
                 (!panel_states.hides_spoilers).then_some(playback),
             );
             with_clipped_ui(ui, body, &format!("picture {side_index}"), |ui| {
-                below_canvas::overview_ui(ui, lower, state, playback, actions)
+                matching =
+                    Some(below_canvas::compared_picture_ui(ui, lower, (state, playback), matching, actions));
             });
             if side_index == 1 {
                 remove_actions_with_trace_ids(actions, before);

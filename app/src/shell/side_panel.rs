@@ -4,9 +4,7 @@ use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 
 use super::App;
 use crate::action::{SidePanelTab, UiAction};
-use crate::below_canvas::{
-    preferred_lab_view_height, preferred_timeline_height, timeline_ui, untabbed_lab_view_ui,
-};
+use crate::below_canvas::{preferred_lab_view_height, preferred_timeline_height, timeline_ui, view_ui};
 use crate::command;
 use crate::panels::{lesson, run_summary, verdict, violation_search};
 use crate::widgets;
@@ -20,7 +18,11 @@ impl App {
         let tab = self.state.saved.layout.tab;
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
             if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
-                actions.push(UiAction::Window(command::Command::ToggleInspector));
+                actions.push(if self.state.has_editor() {
+                    UiAction::ShowTab(SidePanelTab::CodeEditor)
+                } else {
+                    UiAction::Window(command::Command::ToggleInspector)
+                });
             }
         });
         scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
@@ -53,9 +55,7 @@ impl App {
             }
             SidePanelTab::LabSpecificViews => {
                 let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
-                ui.allocate_ui(size, |ui| {
-                    untabbed_lab_view_ui(ui, &mut panel_states.lower_panes, state, actions)
-                });
+                ui.allocate_ui(size, |ui| view_ui(ui, &mut panel_states.lower_panes, state, &[], actions));
             }
             SidePanelTab::Timeline => {
                 let least = crate::timeline::min_height(state.playback.timeline());

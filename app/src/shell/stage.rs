@@ -5,7 +5,7 @@ use eframe::egui::{Frame, Panel, Rect, Ui, vec2};
 use super::editor_column::resize_handle_ui;
 use super::{App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, with_clipped_ui};
 use crate::action::UiAction;
-use crate::below_canvas::{lab_view_ui, preferred_timeline_height, time_axis_ui, timeline_ui};
+use crate::below_canvas::{preferred_timeline_height, time_axis_ui, timeline_ui, view_ui};
 use crate::panels::time_controls;
 use crate::theme::{self, spacing};
 use crate::within::Within;
@@ -53,10 +53,8 @@ impl App {
         if self.state.beside.is_some() {
             return self.side_by_side_ui(ui, stage, actions);
         }
-        // A prediction is about the cluster, which a small window must show whole.
         let is_cramped = stage.width() < MIN_WIDTH_FOR_TWO_PANES
-            && stage.height() < CRAMPED_LAYOUT_HEIGHT_BREAKPOINT
-            && (self.state.is_prediction_pending() || self.state.are_lanes_shown());
+            && self.needs_whole_cluster(stage.height(), self.state.are_lanes_shown());
         let has_picture =
             self.state.saved.layout.logs && !self.state.view_tab_ids().is_empty() && !is_cramped;
         let needed = self.panel_states.lower_panes.overview_tab().needed_width;
@@ -82,7 +80,7 @@ impl App {
         } else if has_picture {
             let Self { state, panel_states, .. } = self;
             with_clipped_ui(ui, pane, "strip", |ui| {
-                lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
+                view_ui(ui, &mut panel_states.lower_panes, state, &state.view_tab_ids(), actions)
             });
         }
         if self.panel_states.lower_panes.overview_tab().needed_width != needed {
@@ -110,8 +108,15 @@ impl App {
 
     /// Whether the time bar shows its lanes. In a comparison, each run has its own.
     fn has_lanes(&self, height: f32) -> bool {
-        let is_cramped = self.state.is_prediction_pending() && height < CRAMPED_LAYOUT_HEIGHT_BREAKPOINT;
-        self.state.are_lanes_shown() && self.state.beside.is_none() && !is_cramped
+        self.state.are_lanes_shown()
+            && self.state.beside.is_none()
+            && !self.needs_whole_cluster(height, false)
+    }
+
+    /// Whether an area of this height is too short to share between the cluster and another pane. That is the case while the
+    /// learner predicts what the cluster will do, or if open lanes have already taken some of the height.
+    fn needs_whole_cluster(&self, height: f32, has_lanes: bool) -> bool {
+        height < CRAMPED_LAYOUT_HEIGHT_BREAKPOINT && (has_lanes || self.state.is_prediction_pending())
     }
 
     /// Sets aside the bottom of `ui` for the time bar. The bar is filled in after the stage, so that Tab follows the visual order.

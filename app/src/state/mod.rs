@@ -65,6 +65,7 @@ pub mod history;
 pub mod history_check;
 #[path = "pages/home.rs"]
 pub mod home;
+mod isolated_leader;
 #[path = "links/json.rs"]
 mod json;
 #[path = "learning/lecture.rs"]
@@ -225,6 +226,8 @@ pub struct State {
     are_lanes_open: bool,
     /// Whether the user made the selection, and has not moved on. Otherwise it is only a highlight, and has no card.
     is_selected_by_user: bool,
+    /// The leader that the user has just isolated, while playback waits for their next action.
+    isolated_leader: Option<sim::ActorId>,
     /// The violations that have already paused playback and the warnings that have already been shown, so that each is reported
     /// only once.
     shown_alerts: alerts::AlertsAlreadyShown,
@@ -272,6 +275,7 @@ impl State {
             wide: false,
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,
+            isolated_leader: None,
             saved,
             shown_alerts: alerts::AlertsAlreadyShown::default(),
             recovery_link_refresh_timer: crash_link::CrashRecoveryLinkTimer::default(),
@@ -292,7 +296,7 @@ impl State {
             Some(course) => &course.lesson().title,
             None => self.lab().about().title,
         };
-        format!("{subject} · Potholes")
+        [subject, " · Potholes"].concat()
     }
 
     /// Whether the window shows the welcome screen.
@@ -309,6 +313,11 @@ impl State {
     pub(crate) fn has_editor(&self) -> bool {
         self.program_text().is_some()
             && (self.lesson_allows_ui_element("program") || self.saved.layout.tab == SidePanelTab::CodeEditor)
+    }
+
+    /// Whether the nodes' program has text to edit. An external program has none.
+    pub(crate) fn is_program_editable(&self) -> bool {
+        self.program_text().is_some() && !self.playback.run().has_external_program()
     }
 
     /// Whether the time bar is expanded into lanes. A newcomer's lesson has no button for that, and always shows them.

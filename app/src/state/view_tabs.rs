@@ -7,7 +7,7 @@ use sim::view::StatePanel;
 
 use super::State;
 use super::saved_state::MAX_CHARTS_SHOWN;
-use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab};
+use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID, SidePanelTab};
 
 /// Converts a view's ID or title to the form used in links and lessons: `Open rows` becomes `open-rows`.
 pub(super) fn to_kebab_case(name: &str) -> String {
@@ -18,6 +18,10 @@ impl State {
     /// The IDs of the tabs below the cluster diagram, in display order: Overview, the lab's own views, Charts and Rules. Tabs
     /// that are not available are left out.
     pub fn view_tab_ids(&self) -> Vec<&'static str> {
+        self.view_ids().collect()
+    }
+
+    fn view_ids(&self) -> impl Iterator<Item = &'static str> {
         let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
         // The web app has not downloaded the card yet. While a prediction is open, the card would give the answer away.
@@ -28,21 +32,23 @@ impl State {
             .chain(strips)
             .chain(self.saved.layout.figures.then_some(CHARTS_TAB_ID))
             .chain(rules)
-            .collect()
     }
 
     /// The ID of the tab that is shown, or an empty string if there are no tabs.
     pub fn active_view_id(&self) -> &'static str {
-        let tabs = self.view_tab_ids();
-        let chosen = self.chosen_view().split('/').next().unwrap_or_default();
+        let chosen = if self.chosen_picture().is_some() { OVERVIEW_TAB_ID } else { self.chosen_view() };
         // A lesson that names no view describes the lab's first strip.
-        let default = tabs
-            .iter()
-            .find(|title| self.lesson.is_none() || ![OVERVIEW_TAB_ID, RULES_TAB_ID].contains(title));
-        tabs.iter().find(|title| **title == chosen).or(default).or(tabs.first()).copied().unwrap_or_default()
+        let is_default = |id| self.lesson.is_none() || ![OVERVIEW_TAB_ID, RULES_TAB_ID].contains(&id);
+        self.view_ids().min_by_key(|id| (*id != chosen, !is_default(*id))).unwrap_or_default()
     }
 
-    /// The view that the user or the lecture has chosen. For one of the overview's pictures, it starts with `Overview/INDEX`.
+    /// The open run, if each of its pictures is a view of its own. A lesson shows them together, because its text may refer to
+    /// any of them.
+    pub(crate) fn run_with_separate_pictures(&self) -> Option<&run::Playback> {
+        self.lesson.is_none().then_some(&self.playback)
+    }
+
+    /// The ID of the view that the user or the lecture has chosen.
     fn chosen_view(&self) -> &str {
         let saved = self.saved.layout.chosen_tab_for_lab(self.lab()).map_or("", |shelf| shelf.strip.as_str());
         self.lecture_view_id().unwrap_or(saved)
@@ -50,7 +56,7 @@ impl State {
 
     /// The index of the overview's picture that the user has chosen, if any.
     pub(crate) fn chosen_picture(&self) -> Option<usize> {
-        self.chosen_view().split('/').nth(1)?.parse().ok()
+        PictureId::from_view_id(self.chosen_view()).map(|picture| picture.0)
     }
 
     /// The title that users see for the view with this ID.
@@ -94,7 +100,7 @@ impl State {
         (if is_default { "" } else { view_id })
             .clone_into(&mut self.saved.layout.tab_selection_mut(self.playback.lab()).strip);
         let layout = &mut self.saved.layout;
-        (layout.logs, layout.logs_before_time) = (true, true);
+        layout.logs = true;
         layout.figures |= view_id == CHARTS_TAB_ID;
     }
 

@@ -141,6 +141,16 @@ impl LabViewPanel {
     /// Paints the view in `inputs` and returns the actions that the user requested. Clicking a row selects its node, and clicking
     /// a tab switches to that view.
     pub fn show(&mut self, ui: &mut Ui, inputs: LabViewPanelInputs<'_>) -> Vec<UiAction> {
+        self.show_listing_pictures(ui, inputs, None)
+    }
+
+    /// Like [`LabViewPanel::show`], with an entry in the menu of views for each picture of the run `pictures_of`.
+    pub(crate) fn show_listing_pictures(
+        &mut self,
+        ui: &mut Ui,
+        inputs: LabViewPanelInputs<'_>,
+        pictures_of: Option<&run::Playback>,
+    ) -> Vec<UiAction> {
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let mut actions = Vec::new();
         if !ui.is_rect_visible(rect) {
@@ -162,9 +172,8 @@ impl LabViewPanel {
         let header_rect = Rect::from_min_size(rect.min, vec2(rect.width(), height));
         let body = Rect::from_min_max(pos2(rect.left(), header_rect.bottom().min(rect.bottom())), rect.max);
         let tabs = ViewTabs {
-            lab_display_names: self.lab_display_names,
-            view_ids: inputs.tabs,
-            active_view_id: inputs.strip.title,
+            pictures_of,
+            ..ViewTabs::new(self.lab_display_names, inputs.tabs, inputs.strip.title)
         };
         tabs.show(ui, header_rect, inputs.strip.legend, &mut actions);
         if let StatePanelBody::Cells(rows) = &inputs.strip.body {
@@ -262,12 +271,12 @@ pub fn show_header(
     tabs: &[&str],
     actions: &mut Vec<UiAction>,
 ) {
-    ViewTabs {
-        lab_display_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
-        view_ids: tabs,
-        active_view_id: title,
-    }
-    .show(ui, header_rect, legend, actions);
+    ViewTabs::new(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, tabs, title).show(
+        ui,
+        header_rect,
+        legend,
+        actions,
+    );
 }
 
 crate::deprecated::aliases!(strip);

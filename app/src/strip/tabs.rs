@@ -3,9 +3,10 @@
 use std::borrow::Cow;
 
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Ui, UiBuilder, vec2};
+use run::Playback;
 use sim::names::{DisplayNames, NameKind};
 
-use crate::action::{CHARTS_TAB_ID, UiAction};
+use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, PictureId, UiAction};
 use crate::theme;
 use crate::widgets;
 
@@ -14,13 +15,8 @@ const SIDE_MARGIN: f32 = 12.0;
 /// The minimum width of the legend, in points. With less space than this, the legend is omitted.
 const MIN_LEGEND_WIDTH: f32 = 90.0;
 
-/// The title of a view. One of the overview's pictures has an ID of the form `Overview/INDEX/TITLE`.
 pub(crate) fn tab_title(names: DisplayNames, id: &str) -> Cow<'static, str> {
-    match id.splitn(3, '/').nth(2) {
-        Some(title) => Cow::Owned(title.to_owned()),
-        None if id == CHARTS_TAB_ID => Cow::Borrowed("Charts"),
-        None => names.title(NameKind::StatePanel, id),
-    }
+    if id == CHARTS_TAB_ID { Cow::Borrowed("Charts") } else { names.title(NameKind::StatePanel, id) }
 }
 
 /// The menu for switching between the views beside the cluster.
@@ -30,14 +26,29 @@ pub(crate) struct ViewTabs<'a> {
     pub view_ids: &'a [&'a str],
     /// The ID of the view that is shown.
     pub active_view_id: &'a str,
+    /// The picture that is shown, with its title, if the overview shows only one.
+    pub active_picture: Option<(PictureId, &'a str)>,
+    /// The run whose pictures the menu lists in place of “Overview”.
+    pub pictures_of: Option<&'a Playback>,
 }
 
-impl ViewTabs<'_> {
+impl<'a> ViewTabs<'a> {
+    pub(crate) fn new(
+        lab_display_names: DisplayNames,
+        view_ids: &'a [&'a str],
+        active_view_id: &'a str,
+    ) -> Self {
+        Self { lab_display_names, view_ids, active_view_id, active_picture: None, pictures_of: None }
+    }
+
     /// Shows the menu's button and the legend. A legend that does not fit is elided, and shown in full on hover.
     pub(crate) fn show(&self, ui: &mut Ui, header_rect: Rect, legend: &str, actions: &mut Vec<UiAction>) {
         let builder = UiBuilder::new().id_salt("views").max_rect(header_rect.shrink2(vec2(SIDE_MARGIN, 0.0)));
         let ui = &mut ui.new_child(builder.layout(Layout::left_to_right(Align::Center)));
-        let title = tab_title(self.lab_display_names, self.active_view_id);
+        let title = match self.active_picture {
+            Some((_, title)) => Cow::Borrowed(title),
+            None => tab_title(self.lab_display_names, self.active_view_id),
+        };
         if self.view_ids.len() < 2 {
             ui.add(Label::new(theme::heading_text(title)).truncate());
         } else {
@@ -51,14 +62,24 @@ impl ViewTabs<'_> {
     }
 
     pub(crate) fn show_entries(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
-        for id in self.view_ids {
-            if ui
-                .selectable_label(*id == self.active_view_id, &*tab_title(self.lab_display_names, id))
-                .clicked()
-            {
-                actions.push(UiAction::ShowStrip((*id).to_owned()));
+        let mut entry = |id: &str, title: &str, is_active: bool| {
+            if ui.selectable_label(is_active, title).clicked() {
+                actions.push(UiAction::ShowStrip(id.to_owned()));
                 ui.close();
             }
+        };
+        let pictures =
+            self.pictures_of.and_then(Playback::overview_diagrams).map_or(&[][..], |it| &it.panels);
+        for (index, picture) in pictures.iter().enumerate() {
+            let id = PictureId(index);
+            entry(
+                &id.to_view_id(),
+                &picture.title,
+                self.active_picture.is_some_and(|(active, _)| active == id),
+            );
+        }
+        for id in self.view_ids.iter().filter(|id| pictures.is_empty() || **id != OVERVIEW_TAB_ID) {
+            entry(id, &tab_title(self.lab_display_names, id), *id == self.active_view_id);
         }
     }
 }
@@ -70,8 +91,8 @@ mod tests {
     #[test]
     fn tabs_show_titles() {
         const NAMES: &[sim::names::Name] = &[sim::names::Name::state_panel("Group", "Consumer group")];
-        let titles = ["Group", "Logs", CHARTS_TAB_ID, "Overview/1/Reads/s"]
+        let titles = ["Group", "Logs", CHARTS_TAB_ID, "Reads/node/s"]
             .map(|id| tab_title(DisplayNames::new(NAMES), id));
-        assert_eq!(titles, ["Consumer group", "Logs", "Charts", "Reads/s"]);
+        assert_eq!(titles, ["Consumer group", "Logs", "Charts", "Reads/node/s"]);
     }
 }

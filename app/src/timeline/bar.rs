@@ -15,6 +15,7 @@ use crate::action::UiAction;
 use crate::canvas::labels::LabelStyle;
 use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
 use crate::theme::{self, FontWeight, TextSize};
+use crate::within::Within;
 
 /// The distances, in points, from the top of the bar to the centre of the flags, to the track's edges and to the tick labels.
 const FLAGS_Y: f32 = 14.0;
@@ -69,7 +70,15 @@ impl Timeline {
         }
         brush.paint_time_marker_lines(inputs.notches, track.top(), track.bottom());
         let flags = brush.paint_command_markers(&inputs.story.marks, rect.top() + FLAGS_Y, track.bottom());
-        brush.paint_time_ticks(rect.top() + TICKS_Y, track.bottom());
+        match self.picture_period.take() {
+            Some((from, to)) => {
+                let x = |seconds: f64| {
+                    track.left() + track.width() * ((seconds / window.span) as f32).within(0.0, 1.0)
+                };
+                paint_picture_bracket(&mut brush, x(from), x(to), rect.top() + TICKS_Y);
+            }
+            None => brush.paint_time_ticks(rect.top() + TICKS_Y, track.bottom()),
+        }
         // The playhead's line must not run through a step's number, but may cross anything else.
         let (line, index) = (axis.time_to_x(playhead), brush.things.len());
         let line = Rect::from_x_y_ranges(line..=line, track.y_range());
@@ -107,6 +116,25 @@ impl Timeline {
     }
 }
 
+/// Marks the part of the track that the picture shows with a labelled bracket at height `y`.
+fn paint_picture_bracket(brush: &mut TimelinePainter<'_>, left: f32, right: f32, y: f32) {
+    const LABEL: &str = "in the picture";
+    let (palette, style) = (brush.palette(), LabelStyle::proportional(TextSize::Small, FontWeight::Regular));
+    let corners = vec![pos2(left, y - 7.0), pos2(left, y), pos2(right, y), pos2(right, y - 7.0)];
+    brush.shapes.push(Shape::line(corners, (1.0, palette.link)));
+    let size = brush.labels.cached_galley(brush.painter, style, LABEL).size() + vec2(12.0, 0.0);
+    let x = if right - left > size.x + 16.0 {
+        left.midpoint(right)
+    } else if left - size.x > brush.room.left() {
+        left - size.x / 2.0 - 1.0
+    } else {
+        right + size.x / 2.0 + 1.0
+    };
+    brush.shapes.push(Shape::rect_filled(Rect::from_center_size(pos2(x, y), size), 0, palette.canvas));
+    let place = (pos2(x, y), Align2::CENTER_CENTER);
+    brush.paint_text_unless_overlapping(PaintedElementKind::SectionTitle, place, style, LABEL, palette.faint);
+}
+
 /// Paints a band for each period in which a node leads. Returns those that are wide enough for a label, each with its text.
 fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -> Vec<(Rect, String)> {
     // One node cannot know who else leads.
@@ -119,12 +147,15 @@ fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -
             let across =
                 axis.time_to_x(period.from)..=axis.time_to_x(std::mem::replace(&mut until, period.from));
             let TimelineActorState::Role(role) = period.state else { continue };
+            if role.rank != RoleCategory::Leader {
+                continue;
+            }
             let height = track.height() / LEADER_ROWS as f32;
             let mut places = (0..LEADER_ROWS)
                 .map(|row| track.top() + row as f32 * height)
                 .map(|top| Rect::from_x_y_ranges(across.clone(), top + 0.5..=top + height - 0.5));
             let is_free = |place: &Rect| bands.iter().all(|band| !band.shrink(0.5).intersects(*place));
-            let Some(band) = places.find(|place| role.rank == RoleCategory::Leader && is_free(place)) else {
+            let Some(band) = places.find(is_free) else {
                 continue;
             };
             let colour = brush.faded_if_future(brush.palette().leader, period.from).gamma_multiply(0.35);

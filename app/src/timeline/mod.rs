@@ -138,6 +138,9 @@ pub struct Timeline {
     previous_frame_view: Option<(VisibleRange, Time)>,
     /// The time at which the axis ends while the lanes are closed.
     bar_length: Time,
+    /// The period, in seconds, on the time axis of the picture that was painted in this frame. The closed timeline marks that
+    /// period instead of showing a second scale.
+    pub(crate) picture_period: Option<(f64, f64)>,
     lane_scroll_offset: f32,
     drag_mode: DragMode,
     label_cache: LabelCache,
@@ -421,7 +424,10 @@ impl Timeline {
     ) -> TimeAxis<'a> {
         let lanes = TimelineAreas::new(rect, self.heading_column_width(rect.width())).lanes_area;
         let window = self.apply_zoom_and_pan(ui, inputs, lanes, response, wheel_zooms);
-        self.time_axis(lanes, inputs, window)
+        let axis = self.time_axis(lanes, inputs, window);
+        let (from, to) = axis.visible_time_range();
+        self.picture_period = Some((from.seconds(), to.seconds()));
+        axis
     }
 
     fn update_causal_chain(&mut self, inputs: &TimelineInputs<'_>) {

@@ -11,6 +11,9 @@ use crate::theme::{FontWeight, Palette, TextSize, blend_colours};
 pub(super) const LABEL_LINE_HEIGHT: f32 = 15.0;
 /// The widest that a row's heading may be.
 const MAX_HEADING_WIDTH: f32 = 150.0;
+const HEADING_LINE_HEIGHT: f32 = 13.5;
+/// The least gap between a row's heading and its contents.
+const HEADING_GAP: f32 = 6.0;
 
 /// The font of labels.
 pub(super) fn label_font() -> Font {
@@ -58,6 +61,9 @@ pub(super) fn text_colour(palette: &Palette, style: ItemStyle) -> Color32 {
 /// A painter that records the rectangles of what it has drawn, for placing labels and for hit testing.
 pub(super) struct DiagramPainter<'p, 'a> {
     pub painter: ChartPainter<'p>,
+    /// The factor by which the diagram is enlarged. Text is set at its final size and position, so that it stays sharp. All other
+    /// shapes and all rectangles are scaled after drawing.
+    pub zoom: f32,
     /// The rectangles of the text drawn so far.
     pub text_rects: Vec<Rect>,
     /// The areas that labels must not overlap in addition to `text_rects`, such as bars, dots and graph cards.
@@ -70,6 +76,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
     pub fn new(painter: ChartPainter<'p>) -> Self {
         Self {
             painter,
+            zoom: 1.0,
             text_rects: Vec::new(),
             label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),
@@ -128,8 +135,13 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         max_width: f32,
     ) {
         if !text.is_empty() && max_width >= 7.0 {
-            let rect = self.painter.draw_truncated_text(at, anchor, font, text, colour, max_width);
-            self.text_rects.push(rect);
+            // Glyphs do not scale exactly, so whether the text fits is decided at the size at which it was measured.
+            let fits = self.painter.text_width(font, text) <= max_width;
+            let (font, max_width) =
+                (font.scaled(self.zoom), if fits { f32::INFINITY } else { max_width * self.zoom });
+            let rect =
+                self.painter.draw_truncated_text(at * self.zoom, anchor, font, text, colour, max_width);
+            self.text_rects.push(rect / self.zoom);
         }
     }
 
@@ -155,15 +167,41 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         }
     }
 
-    /// Draws a row's heading at the left of a rectangle.
+    /// Wraps a row's heading to fit a column of this width. Each line comes with whether it belongs to the smaller, second part.
+    fn heading_lines<'t>(&mut self, item: &'t DiagramItem, column_width: f32) -> Vec<(&'t str, bool)> {
+        let (first, second) = first_two_label_lines(item);
+        let mut lines = Vec::new();
+        for (mut rest, font, is_minor) in
+            [(first, heading_font(), false), (second.unwrap_or_default(), small_font(), true)]
+        {
+            while !rest.is_empty() {
+                let mut ends = std::iter::once(rest.len()).chain(rest.rmatch_indices(' ').map(|(at, _)| at));
+                let end = ends
+                    .find(|end| self.painter.text_width(font, &rest[..*end]) <= column_width - HEADING_GAP);
+                let (line, after) = rest.split_at(end.unwrap_or(rest.len()));
+                lines.push((line, is_minor));
+                rest = after.trim_start();
+            }
+        }
+        lines
+    }
+
+    /// The height of a row's heading in a column of this width.
+    pub fn heading_height(&mut self, item: &DiagramItem, column_width: f32) -> f32 {
+        self.heading_lines(item, column_width).len() as f32 * HEADING_LINE_HEIGHT + 3.0
+    }
+
+    /// Draws a row's heading at the left of a rectangle, which must be at least [`DiagramPainter::heading_height`] tall.
     pub fn draw_row_heading(&mut self, rect: Rect, item: &'a DiagramItem) {
-        self.draw_item_label(
-            rect.with_max_x(rect.right() - 6.0),
-            Align2::LEFT_CENTER,
-            heading_font(),
-            item,
-            self.text_colour(item.style),
-        );
+        let lines = self.heading_lines(item, rect.width());
+        let mut at = rect.left_center() - vec2(0.0, (lines.len() as f32 - 1.0) * HEADING_LINE_HEIGHT / 2.0);
+        for (line, is_minor) in lines {
+            let is_soft = is_minor && item.style != ItemStyle::Violation;
+            let colour = if is_soft { self.painter.palette.soft } else { self.text_colour(item.style) };
+            let font = if is_minor { small_font() } else { heading_font() };
+            self.draw_text(at, Align2::LEFT_CENTER, font, line, colour, rect.width() - HEADING_GAP);
+            at.y += HEADING_LINE_HEIGHT;
+        }
         self.interactive_item_rects.push((rect, item));
     }
 

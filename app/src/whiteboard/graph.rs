@@ -10,7 +10,7 @@ use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
 use crate::within::Within;
 
 /// The minimum and maximum width of a card (a box in a graph), in points.
-const CARD_WIDTH_RANGE: [f32; 2] = [44.0, 230.0];
+const CARD_WIDTH_RANGE: [f32; 2] = [44.0, 300.0];
 /// The horizontal and vertical padding between a card's border and its text, in points.
 const CARD_PADDING: Vec2 = vec2(7.0, 4.0);
 /// The minimum number of columns shown by a graph with the [`GraphLayout::GridClippedOnLeft`] layout, if it has that many.
@@ -50,10 +50,27 @@ fn card_height(card: &GraphCard) -> f32 {
     heading * LABEL_LINE_HEIGHT + card.lines.len() as f32 * (LABEL_LINE_HEIGHT + 2.0) + 2.0 * CARD_PADDING.y
 }
 
-/// Returns the size of the smallest grid that holds all of the graph's cards, as (columns, rows).
-fn occupied_grid_size(graph: &Graph) -> (u16, u16) {
-    graph.cards.iter().fold((1, 1), |(columns, rows), card| {
-        (columns.max(card.column.saturating_add(1)), rows.max(card.row.saturating_add(1)))
+/// Returns each card's (column, row). If a [`GraphLayout::FixedGrid`] has more than `max_columns` columns, its rows become columns
+/// or, if there are too many of those as well, its cards fill the available columns in order.
+fn card_slots(graph: &Graph, max_columns: u16) -> Vec<(u16, u16)> {
+    let given: Vec<(u16, u16)> = graph.cards.iter().map(|card| (card.column, card.row)).collect();
+    let (columns, rows) = grid_size(&given);
+    match graph.layout {
+        GraphLayout::FixedGrid if columns <= max_columns => given,
+        GraphLayout::FixedGrid if rows <= max_columns => {
+            given.into_iter().map(|(column, row)| (row, column)).collect()
+        }
+        GraphLayout::FixedGrid | GraphLayout::WrappingFlow => {
+            (0..given.len() as u16).map(|index| (index % max_columns, index / max_columns)).collect()
+        }
+        GraphLayout::GridClippedOnLeft | GraphLayout::Ring => given,
+    }
+}
+
+/// Returns the size of the smallest grid that has all of these slots, as (columns, rows).
+fn grid_size(slots: &[(u16, u16)]) -> (u16, u16) {
+    slots.iter().fold((1, 1), |(columns, rows), (column, row)| {
+        (columns.max(column.saturating_add(1)), rows.max(row.saturating_add(1)))
     })
 }
 
@@ -66,14 +83,22 @@ fn cards_fitting_in_width(width: f32, card_size: Vec2, gap: Vec2) -> u16 {
 pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, graph: &Graph, width: f32) -> DiagramSizeHint {
     let (card, gap) = card_size_and_gap(pen, graph);
     let size = |columns: u16, rows: u16| vec2(columns.into(), rows.into()) * (card + gap) - gap;
-    let (card_count, (columns, rows)) = (graph.cards.len().max(1) as u16, occupied_grid_size(graph));
+    let (card_count, (columns, rows)) =
+        (graph.cards.len().max(1) as u16, grid_size(&card_slots(graph, u16::MAX)));
     let (min_size, wanted) = match graph.layout {
         GraphLayout::WrappingFlow => {
             let columns = cards_fitting_in_width(width, card, gap).min(card_count);
             (size(columns, card_count.div_ceil(columns)), columns)
         }
-        GraphLayout::FixedGrid => (size(columns, rows), columns),
-        GraphLayout::GridClippedOnLeft => (size(columns.min(MIN_VISIBLE_COLUMNS), rows), columns.max(8)),
+        GraphLayout::FixedGrid => {
+            let slots = card_slots(graph, cards_fitting_in_width(width, card, gap));
+            let (across, down) = grid_size(&slots);
+            (size(across, down), columns)
+        }
+        GraphLayout::GridClippedOnLeft => (
+            size(columns.min(MIN_VISIBLE_COLUMNS).min(cards_fitting_in_width(width, card, gap)), rows),
+            columns.max(8),
+        ),
         GraphLayout::Ring => {
             let (columns, rows) = ring_grid_dimensions(card_count);
             (vec2(columns.into(), rows.into()) * (card + vec2(18.0, 16.0)), columns)
@@ -134,18 +159,14 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
             .map(|(middle, card)| Some(sized(middle, card)))
             .collect();
     }
-    let (card_count, fit) =
-        (graph.cards.len().max(1) as u16, cards_fitting_in_width(rect.width(), card_size, gap));
-    let flows = graph.layout == GraphLayout::WrappingFlow;
-    let (columns, rows) =
-        if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { occupied_grid_size(graph) };
+    let fit = cards_fitting_in_width(rect.width(), card_size, gap);
+    let (flows, slots) = (graph.layout == GraphLayout::WrappingFlow, card_slots(graph, fit));
+    let (columns, rows) = grid_size(&slots);
     let hidden = if graph.layout == GraphLayout::GridClippedOnLeft { columns.saturating_sub(fit) } else { 0 };
     let between = vec2((columns - hidden - 1).max(1).into(), (rows - 1).max(1).into());
     let step =
         ((rect.size() - card_size) / between).min(card_size + gap + vec2(36.0, 26.0)).max(card_size + gap);
-    let slot = |(index, card): (usize, &GraphCard)| {
-        let index = index as u16;
-        let (column, row) = if flows { (index % columns, index / columns) } else { (card.column, card.row) };
+    let slot = |((column, row), card): ((u16, u16), &GraphCard)| {
         let corner = rect.min + vec2(column.checked_sub(hidden)?.into(), row.into()) * step;
         Some(if flows {
             Rect::from_min_size(corner, card_size)
@@ -153,7 +174,7 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
             sized(corner + card_size / 2.0, card)
         })
     };
-    graph.cards.iter().enumerate().map(slot).collect()
+    slots.into_iter().zip(&graph.cards).map(slot).collect()
 }
 
 /// The point just outside `rect` at which a ray from its centre along `direction` leaves it. Arrows between cards start and end

@@ -10,9 +10,12 @@ use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
 use crate::within::Within;
 
 /// The range, in points, to which a column's preferred width is clamped: `[min, max]`.
-const COLUMN_WIDTH_RANGE: [f32; 2] = [26.0, 132.0];
+const COLUMN_WIDTH_RANGE: [f32; 2] = [26.0, 240.0];
 /// The minimum number of columns shown by a grid with a focused column, such as a log, provided that the view is wide enough.
 const MIN_VISIBLE_COLUMNS: usize = 4;
+
+/// The gap between the bands of a table that is too wide for one.
+const BAND_GAP: f32 = 8.0;
 
 /// This many equal cells in a row of a table are drawn as one.
 const MIN_MERGED_CELLS: usize = 4;
@@ -41,7 +44,7 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
         .iter()
         .map(|name| pen.painter.text_width(diagram_painter::small_font(), name))
         .fold(0.0, f32::max);
-    let mut two_lines = grid.rows.iter().any(|row| row.heading.text.contains('\n'));
+    let mut two_lines = false;
     for cell in grid.rows.iter().flat_map(|row| row.cells.iter().flatten()) {
         widest = widest.max(pen.item_width(diagram_painter::label_font(), cell));
         two_lines |= cell.text.contains('\n');
@@ -51,7 +54,11 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
             pen.painter.text_width(diagram_painter::small_font(), &grid.corner_label).min(width * 0.3) + 8.0,
         ),
         column_width: (widest + 9.0).ceil().within(COLUMN_WIDTH_RANGE[0], COLUMN_WIDTH_RANGE[1]),
-        min_row_height: if two_lines { 32.0 } else { 19.0 },
+        min_row_height: grid
+            .rows
+            .iter()
+            .map(|row| pen.heading_height(&row.heading, heading))
+            .fold(if two_lines { 32.0 } else { 19.0 }, f32::max),
         column_header_height: (1 + grid.column_markers.len().min(2)) as f32 * LABEL_LINE_HEIGHT + 2.0,
         total_pointer_labels_height: grid.rows.iter().map(column_pointer_labels_height).sum(),
     }
@@ -60,12 +67,13 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
 pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> DiagramSizeHint {
     let metrics = measure_grid(pen, grid, width);
     let columns = grid.column_headings.len().max(1);
-    let fit = (((width - metrics.row_heading_width - 2.0) / metrics.column_width) as usize).max(1);
+    let fit = (((width - metrics.row_heading_width - 1.5) / metrics.column_width) as usize).max(1);
     let least =
-        if grid.focused_column.is_some() { columns.min(MIN_VISIBLE_COLUMNS).min(fit) } else { columns };
-    let height = metrics.column_header_height
+        if grid.focused_column.is_some() { columns.min(MIN_VISIBLE_COLUMNS) } else { columns }.min(fit);
+    let band = metrics.column_header_height
         + metrics.total_pointer_labels_height
         + grid.rows.len() as f32 * metrics.min_row_height;
+    let height = column_bands(grid, fit).len() as f32 * (band + BAND_GAP) - BAND_GAP;
     let width_of = |columns: usize| metrics.row_heading_width + columns as f32 * metrics.column_width + 2.0;
     let wanted = if grid.focused_column.is_some() { columns.max(8) } else { columns };
     DiagramSizeHint { min_size: vec2(width_of(least), height), preferred_width: width_of(wanted) }
@@ -80,23 +88,49 @@ fn visible_columns(grid: &Grid, max_columns: usize) -> Range<usize> {
     end - max_columns..end
 }
 
+/// Divides the columns to show into bands of at most `max_columns`, which go one below the other. A log has only one band.
+fn column_bands(grid: &Grid, max_columns: usize) -> Vec<Range<usize>> {
+    let shown = visible_columns(grid, max_columns);
+    let count = shown.len().div_ceil(max_columns).max(1);
+    let edge = |band: usize| (shown.start + band * shown.len().div_ceil(count)).min(shown.end);
+    (0..count).map(|band| edge(band)..edge(band + 1)).collect()
+}
+
 pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: &'a Grid) {
+    let mut dimensions = measure_grid(pen, grid, rect.width());
+    let (width, needed) = (rect.width() - dimensions.row_heading_width - 1.5, dimensions.column_width);
+    let bands = column_bands(grid, ((width / needed) as usize).max(1));
+    let max_width = needed.max(56.0) * if grid.focused_column.is_some() { 1.25 } else { 2.0 };
+    dimensions.column_width = (width / bands[0].len().max(1) as f32).min(max_width).floor();
+    let size = vec2(rect.width(), (rect.height() + BAND_GAP) / bands.len() as f32 - BAND_GAP);
+    let mut top = rect.top();
+    for columns in bands {
+        top = draw_band(pen, Rect::from_min_size(pos2(rect.left(), top), size), grid, &dimensions, columns)
+            + BAND_GAP;
+    }
+}
+
+/// Draws the row headings and the columns in `visible_range`. Returns the y coordinate of the last row's bottom edge.
+fn draw_band<'a>(
+    pen: &mut DiagramPainter<'_, 'a>,
+    rect: Rect,
+    grid: &'a Grid,
+    dimensions: &GridDimensions,
+    visible_range: Range<usize>,
+) -> f32 {
     let GridDimensions {
         row_heading_width,
         column_width,
         min_row_height,
         column_header_height,
         total_pointer_labels_height,
-    } = measure_grid(pen, grid, rect.width());
+    } = *dimensions;
     let area = Rect::from_min_max(
         rect.min + vec2(row_heading_width, column_header_height),
         rect.max - vec2(2.0, 0.0),
     );
-    let visible_range = visible_columns(grid, (((area.width() + 0.5) / column_width) as usize).max(1));
-    let column_width =
-        (area.width() / visible_range.len().max(1) as f32).min(column_width.max(56.0) * 1.25).floor();
     let row_height = ((area.height() - total_pointer_labels_height) / grid.rows.len().max(1) as f32)
-        .within(min_row_height, min_row_height + 14.0)
+        .within(min_row_height, min_row_height + 24.0)
         .floor();
     let column_left_x = |index: usize| {
         area.left()
@@ -170,6 +204,7 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
     {
         pen.draw_vertical_marker(column_left_x(*index), lines, item, rect);
     }
+    y
 }
 
 /// Draws a row's column pointers (labelled triangles that each mark a column) in `area_below_row`. If a column is out of view,
@@ -209,7 +244,7 @@ mod tests {
             focused_column,
             ..Grid::default()
         };
-        assert_eq!(visible_columns(&log(None), 6), 0..20);
+        assert_eq!(column_bands(&log(None), 9), [0..7, 7..14, 14..20], "a table wraps instead");
         assert_eq!(visible_columns(&log(Some(10)), 6), 7..13);
         for focused_column in 0..20 {
             for fit in 1..25 {

@@ -35,8 +35,13 @@ fn stacked_bar_row_count(bars: &[(&IntervalBar, usize)]) -> f32 {
 
 /// The minimum height of a lane, in points: enough for its heading, and for its stacked `bars` plus a row of dots if it marks
 /// points in time.
-fn lane_height(lane: &Lane, bars: &[(&IntervalBar, usize)]) -> f32 {
-    let heading = if lane.heading.text.contains('\n') { 30.0 } else { BAR_HEIGHT + 3.0 };
+fn lane_height(
+    pen: &mut DiagramPainter<'_, '_>,
+    lane: &Lane,
+    bars: &[(&IntervalBar, usize)],
+    heading_width: f32,
+) -> f32 {
+    let heading = pen.heading_height(&lane.heading, heading_width).max(BAR_HEIGHT + 3.0);
     (stacked_bar_row_count(bars) * BAR_HEIGHT
         + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
     .max(heading)
@@ -46,19 +51,24 @@ fn time_marker_labels_height(lanes: &Swimlanes) -> f32 {
     lanes.time_markers.len().min(2) as f32 * LABEL_LINE_HEIGHT + 2.0
 }
 
-pub(super) fn size_hint(lanes: &Swimlanes) -> DiagramSizeHint {
-    let height: f32 =
-        lanes.lanes.iter().map(|lane| lane_height(lane, &stack_visible_bars(lane, lanes))).sum();
+pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, lanes: &Swimlanes, width: f32) -> DiagramSizeHint {
+    let heading = pen.heading_column_width(&mut lanes.lanes.iter().map(|lane| &lane.heading), width);
+    let height: f32 = lanes
+        .lanes
+        .iter()
+        .map(|lane| lane_height(pen, lane, &stack_visible_bars(lane, lanes), heading))
+        .sum();
     DiagramSizeHint {
-        min_size: vec2(320.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
+        min_size: vec2(300.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
         preferred_width: 640.0,
     }
 }
 
 pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes: &'a Swimlanes) {
     let heading = pen.heading_column_width(&mut lanes.lanes.iter().map(|lane| &lane.heading), rect.width());
-    let spare =
-        ((rect.height() - size_hint(lanes).min_size.y) / lanes.lanes.len().max(1) as f32).within(0.0, 26.0);
+    let spare = ((rect.height() - size_hint(pen, lanes, rect.width()).min_size.y)
+        / lanes.lanes.len().max(1) as f32)
+        .within(0.0, 80.0);
     let across = Rangef::new(rect.left() + heading, rect.right() - 6.0);
     let scale =
         AxisScale { from: lanes.start_time.seconds(), to: lanes.end_time.seconds(), log: false, across };
@@ -72,7 +82,8 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     let mut anchors = Vec::new();
     for lane in &lanes.lanes {
         let bars = stack_visible_bars(lane, lanes);
-        let band = Rect::from_x_y_ranges(rect.x_range(), y..=y + lane_height(lane, &bars) + spare);
+        let band =
+            Rect::from_x_y_ranges(rect.x_range(), y..=y + lane_height(pen, lane, &bars, heading) + spare);
         let first = y + spare / 2.0 + 1.0;
         pen.painter.shapes.push(Shape::hline(rect.x_range(), y, (1.0, pen.painter.palette.hairline)));
         pen.draw_row_heading(band.with_max_x(across.min), &lane.heading);
@@ -136,8 +147,7 @@ fn draw_interval_bar<'a>(
     item: &'a DiagramItem,
 ) -> Option<Vec<(Pos2, Align2)>> {
     let is_covered = pen.text_rects.iter().any(|text| text.intersects(bar_rect.shrink(1.0)));
-    let fits = !is_covered
-        && (pen.item_width(diagram_painter::label_font(), item) + 4.0).min(110.0) <= bar_rect.width();
+    let fits = !is_covered && pen.item_width(diagram_painter::label_font(), item) + 4.0 <= bar_rect.width();
     pen.label_obstacles.push(bar_rect);
     if fits {
         pen.draw_labelled_box(bar_rect, item);

@@ -5,15 +5,19 @@ use sim::whiteboard::MeterBar;
 
 use super::DiagramSizeHint;
 use super::diagram_painter::{self, DiagramPainter};
-use crate::within::Within;
 
-fn min_row_height(meters: &[MeterBar]) -> f32 {
-    if meters.iter().any(|meter| meter.heading.text.contains('\n')) { 30.0 } else { 20.0 }
+fn min_row_height(pen: &mut DiagramPainter<'_, '_>, meters: &[MeterBar], width: f32) -> f32 {
+    let heading = pen.heading_column_width(&mut meters.iter().map(|meter| &meter.heading), width);
+    meters.iter().map(|meter| pen.heading_height(&meter.heading, heading)).fold(20.0, f32::max)
 }
 
-pub(super) fn size_hint(meters: &[MeterBar]) -> DiagramSizeHint {
+pub(super) fn size_hint(
+    pen: &mut DiagramPainter<'_, '_>,
+    meters: &[MeterBar],
+    width: f32,
+) -> DiagramSizeHint {
     DiagramSizeHint {
-        min_size: vec2(290.0, meters.len() as f32 * min_row_height(meters)),
+        min_size: vec2(290.0, meters.len() as f32 * min_row_height(pen, meters, width)),
         preferred_width: 400.0,
     }
 }
@@ -26,7 +30,10 @@ pub(super) fn draw_meters<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, mete
         meters.iter().map(|meter| total(meter).max(meter.capacity.unwrap_or(0.0))).fold(1e-9, f64::max);
     let (left, length) = (rect.left() + heading, rect.width() - heading - value);
     let x = |amount: f64| left + length * (amount / greatest) as f32;
-    let height = (rect.height() / meters.len().max(1) as f32).within(min_row_height(meters), 38.0).floor();
+    let height = (rect.height() / meters.len().max(1) as f32)
+        .min(44.0)
+        .max(min_row_height(pen, meters, rect.width()))
+        .floor();
     for (index, meter) in meters.iter().enumerate() {
         let row =
             Rect::from_min_size(rect.min + vec2(0.0, index as f32 * height), vec2(rect.width(), height));

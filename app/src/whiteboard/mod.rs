@@ -11,18 +11,18 @@ mod lanes;
 mod meters;
 mod panel_layout;
 mod pointer;
+mod selection;
 
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
 use sim::RunPosition;
-use sim::whiteboard::{Diagram, ItemStyle, Panel};
 
-use crate::action::{OVERVIEW_TAB_ID, Selection, UiAction};
+use crate::action::{OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::chart_painter::ChartPainter;
 use crate::strip::{self, LabViewLayout as _};
 use crate::theme;
-use panel_layout::{CachedShapeLayer, LaidOutPanel, OmittedCaptions};
+use panel_layout::{CachedShapeLayer, LaidOutPanel, LayoutOptions, OmittedCaptions};
 use pointer::WhiteboardInteraction;
 
 /// The preferred height, in points, of the Overview tab, including its header.
@@ -31,6 +31,9 @@ pub const PREFERRED_WHITEBOARD_HEIGHT: f32 = 330.0;
 const PANELS_MARGIN: Vec2 = vec2(16.0, 4.0);
 /// The minimum time between two layouts of the Overview tab's diagrams while playback is moving.
 const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
+
+/// A second panel is shown only if the view has this much height, in points, for each word in the two panels.
+const MIN_HEIGHT_PER_WORD: f32 = 9.5;
 
 /// The space that a diagram needs.
 #[derive(Clone, Copy)]
@@ -60,22 +63,15 @@ struct LayoutCacheKey {
 /// Which parts of the whiteboard are shown.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub(crate) struct Presentation {
-    /// Whether only one panel is shown: the chosen one, or else the most telling.
+    /// Whether only one panel is shown: the chosen one, or else the most telling. A small one gets a second below it.
     pub has_one_panel: bool,
     pub chosen_panel: Option<usize>,
     /// Whether the sentence about a violation is left out, because a story beside the picture tells it.
     pub hides_violation_notes: bool,
-}
-
-/// The panel to show by default: the first that marks a violation, or else the first that shows the present state, since the time
-/// bar covers the past.
-fn most_telling_panel(panels: &[Panel]) -> usize {
-    let rank = |panel: &Panel| {
-        let mut items = panel.notes.iter().chain(panel.diagram.items());
-        let has_violation = items.any(|item| item.style == ItemStyle::Violation);
-        (!has_violation, !has_violation && matches!(panel.diagram, Diagram::Lanes(_) | Diagram::Chart(_)))
-    };
-    (0..panels.len()).min_by_key(|index| rank(&panels[*index])).unwrap_or(0)
+    /// Whether the default panel should show the present state, because the timeline's lanes already show the past.
+    pub avoids_time_axis: bool,
+    /// The period, in seconds, that the picture of a compared run shows.
+    pub period: Option<(f64, f64)>,
 }
 
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
@@ -87,9 +83,9 @@ pub struct OverviewTab {
     /// The width that the widest diagram so far has needed to be shown whole. It never shrinks, so the panes stay in place.
     pub(crate) needed_width: f32,
     /// The index of the first panel that is shown.
-    shown_panel: usize,
-    /// The titles of all panels, as of the last layout.
-    pub(crate) panel_titles: Vec<String>,
+    pub(crate) shown_panel: usize,
+    /// The period, in seconds, of the first time axis that is shown.
+    pub(crate) period: Option<(f64, f64)>,
     label_cache: LabelCache,
     interaction: WhiteboardInteraction,
     text_rects: Vec<Rect>,
@@ -136,16 +132,14 @@ impl OverviewTab {
         if body.is_positive() {
             self.relayout_if_stale(ui, playback, body.size(), !tabs.is_empty());
             if !tabs.is_empty() {
-                let prefix = format!("{OVERVIEW_TAB_ID}/{}/", self.shown_panel);
-                let active_view_id =
-                    tabs.iter().find(|id| id.starts_with(&prefix)).unwrap_or(&OVERVIEW_TAB_ID);
-                let lab_display_names = playback.lab().names();
-                strip::ViewTabs { lab_display_names, view_ids: tabs, active_view_id }.show(
-                    ui,
-                    head,
-                    "",
-                    &mut actions,
-                );
+                let has_one_panel = self.presentation.has_one_panel;
+                let shown = self.panels.first().filter(|_| has_one_panel);
+                let menu = strip::ViewTabs {
+                    active_picture: shown.map(|panel| (PictureId(self.shown_panel), &*panel.title)),
+                    pictures_of: has_one_panel.then_some(playback),
+                    ..strip::ViewTabs::new(playback.lab().names(), tabs, OVERVIEW_TAB_ID)
+                };
+                menu.show(ui, head, "", &mut actions);
             }
             let mut inside = ui.new_child(UiBuilder::new().max_rect(body).id_salt("whiteboard"));
             ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(&mut inside, |ui| {
@@ -180,29 +174,47 @@ impl OverviewTab {
             Some((_, moment, _)) if *moment == shown => {}
             Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => ui.ctx().request_repaint(),
             _ => {
-                let all = playback.overview_diagrams().map_or(&[][..], |whiteboard| &whiteboard.panels);
-                let Presentation { has_one_panel, chosen_panel, hides_violation_notes } = self.presentation;
-                let chosen = chosen_panel.filter(|index| *index < all.len());
-                self.shown_panel =
-                    if has_one_panel { chosen.unwrap_or_else(|| most_telling_panel(all)) } else { 0 };
-                let panels = if has_one_panel {
-                    &all[self.shown_panel..all.len().min(self.shown_panel + 1)]
-                } else {
-                    all
-                };
-                // The header's menu has the title of a single panel.
-                let omitted =
-                    OmittedCaptions { title: has_one_panel && has_header, violation: hides_violation_notes };
-                (self.panels, self.whiteboard_size) =
-                    panel_layout::lay_out_panels(ui, &mut self.label_cache, (panels, omitted), view_size);
-                let cramped =
-                    self.panels.iter().filter(|it| it.diagram_size.x > it.diagram_viewport.width() + 1.0);
-                let widths = cramped.map(|it| it.diagram_size.x + 2.0 * PANELS_MARGIN.x + 2.0);
-                self.needed_width = widths.fold(self.needed_width, f32::max);
-                self.panel_titles = all.iter().map(|panel| panel.title.clone()).collect();
+                self.lay_out(ui, playback, view_size, has_header);
                 self.last_layout_stamp = Some((cache_key, shown, now));
             }
         }
+    }
+
+    fn lay_out(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, has_header: bool) {
+        let all = playback.overview_diagrams().map_or(&[][..], |whiteboard| &whiteboard.panels);
+        let Presentation { has_one_panel, hides_violation_notes, .. } = self.presentation;
+        let (first, mut panels) = selection::panels_to_show(all, self.presentation);
+        // While a run plays, a picture may shrink or lose its second panel, but never the reverse, so that it does not flicker.
+        let is_continued = std::mem::replace(&mut self.shown_panel, first) == first
+            && self.last_layout_stamp.as_ref().is_some_and(|(before, ..)| before.view_size == view_size);
+        let max_zooms: Vec<f32> = self.panels.iter().filter(|_| is_continued).map(|it| it.zoom).collect();
+        if has_one_panel && (max_zooms.len() == 1 || !has_header) {
+            panels.truncate(1);
+        }
+        // The header's menu has the title of the first panel.
+        let omitted =
+            OmittedCaptions { title: has_one_panel && has_header, violation: hides_violation_notes };
+        let mut options = LayoutOptions { omitted, is_stacked: has_one_panel, max_zooms: &max_zooms };
+        loop {
+            (self.panels, self.whiteboard_size) =
+                panel_layout::lay_out_panels(ui, &mut self.label_cache, &panels, options, view_size);
+            if !has_one_panel || panels.len() < 2 || self.is_calm_within(view_size) {
+                break;
+            }
+            panels.pop();
+            options.max_zooms = &[];
+        }
+        self.period = panels.iter().find_map(|panel| selection::period_of(panel));
+        let widths = self.panels.iter().map(|it| it.needed_width + 2.0 * PANELS_MARGIN.x + 2.0);
+        self.needed_width = widths.fold(self.needed_width, f32::max);
+    }
+
+    /// Whether the laid-out panels fit in a view of this size without scrolling, and without filling it with text.
+    fn is_calm_within(&self, view_size: Vec2) -> bool {
+        let words: usize = self.panels.iter().map(LaidOutPanel::word_count).sum();
+        self.whiteboard_size.y <= view_size.y + 0.5
+            && self.panels.iter().all(|panel| panel.needed_width <= view_size.x)
+            && words as f32 * MIN_HEIGHT_PER_WORD <= view_size.y
     }
 
     fn show_panels(

@@ -3,13 +3,15 @@
 //! Panels share a row while they fit. A panel has its title and any violation at the top, where they are always in view, then its
 //! diagram, then its other notes.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
+use eframe::egui::emath::TSTransform;
 use eframe::egui::epaint::{TessellationOptions, Tessellator};
 use eframe::egui::{Color32, Galley, Mesh, Painter, Pos2, Rect, Shape, Ui, Vec2, pos2, vec2};
 use sim::view::HashRingView;
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Panel};
+use sim::whiteboard::{Diagram, DiagramItem, GraphLayout, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
 use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer};
@@ -19,12 +21,14 @@ use crate::strip;
 use crate::theme::{self, FontWeight, TextSize};
 
 /// The gap between two panels.
-const PANEL_GAP: Vec2 = vec2(24.0, 10.0);
+const PANEL_GAP: Vec2 = vec2(24.0, 12.0);
 /// The gap after a title or a note.
 const PANEL_CAPTION_GAP: f32 = 3.0;
 /// The maximum height, in points, to which a panel grows to fill spare space. A panel can still be taller if its row's content
 /// needs it.
-const MAX_STRETCHED_PANEL_HEIGHT: f32 = 420.0;
+const MAX_STRETCHED_PANEL_HEIGHT: f32 = 560.0;
+/// The factors by which a diagram with room to spare may be enlarged, largest first. They give text of 15, 14 and 13 points.
+const ZOOM_STEPS: [f32; 3] = [15.0 / 12.0, 14.0 / 12.0, 13.0 / 12.0];
 
 /// Shapes that are built once during layout and reused in later frames, with the bounding rectangles of the text among them.
 #[derive(Default)]
@@ -48,6 +52,10 @@ pub(super) struct LaidOutPanel {
     pub diagram_viewport: Rect,
     /// The full size of the diagram, in points. It may be wider than `diagram_viewport`.
     pub diagram_size: Vec2,
+    /// The width that the diagram needs in order to be shown without wrapping or scrolling.
+    pub needed_width: f32,
+    /// The factor by which the diagram was enlarged.
+    pub zoom: f32,
     /// The diagram's cached shapes, laid out relative to the diagram's top-left corner.
     pub diagram_layer: CachedShapeLayer,
     /// The diagram's items that can be hovered or clicked, each with its rectangle relative to the diagram's top-left corner.
@@ -57,14 +65,36 @@ pub(super) struct LaidOutPanel {
     pub hash_ring: Option<HashRingView>,
 }
 
+impl LaidOutPanel {
+    /// The number of words in the panel, not counting numbers and IDs such as `n1`.
+    pub fn word_count(&self) -> usize {
+        let is_word = |word: &&str| word.chars().filter(|letter| letter.is_alphabetic()).count() > 1;
+        let count = |shape: &Shape| match shape {
+            Shape::Text(text) => text.galley.text().split(' ').filter(is_word).count(),
+            _ => 0,
+        };
+        self.caption_layer.shapes.iter().chain(&self.diagram_layer.shapes).map(count).sum()
+    }
+}
+
 /// A panel's title or one of its notes: the text, already wrapped to the panel's width, and its style.
 type Caption = (Arc<Galley>, ItemStyle);
 
 /// Which of a panel's captions are shown elsewhere.
 #[derive(Clone, Copy)]
 pub(super) struct OmittedCaptions {
+    /// The first panel's title.
     pub title: bool,
     pub violation: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct LayoutOptions<'a> {
+    pub omitted: OmittedCaptions,
+    /// Whether each panel has a row to itself.
+    pub is_stacked: bool,
+    /// The greatest zoom for each panel. Panels beyond the end of the list have no limit.
+    pub max_zooms: &'a [f32],
 }
 
 /// Wraps a panel's title and notes to `width`. Returns `[above, below]`: the title and any violation notes go above the diagram,
@@ -108,19 +138,28 @@ fn captions_height(captions: &[Caption]) -> f32 {
 pub(super) fn lay_out_panels(
     ui: &Ui,
     labels: &mut LabelCache,
-    (panels, omitted): (&[Panel], OmittedCaptions),
+    panels: &[Cow<'_, Panel>],
+    LayoutOptions { omitted, is_stacked, max_zooms }: LayoutOptions<'_>,
     size: Vec2,
 ) -> (Vec<LaidOutPanel>, Vec2) {
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), theme::palette(ui), labels));
     let size_hints: Vec<DiagramSizeHint> =
         panels.iter().map(|panel| diagram_size_hint(&mut pen, &panel.diagram, size.x)).collect();
-    let rows = break_panels_into_rows(&size_hints, size.x);
+    let rows = break_panels_into_rows(&size_hints, if is_stacked { 0.0 } else { size.x });
     let widths: Vec<f32> =
         rows.iter().flat_map(|row| panel_widths_in_row(&size_hints[row.clone()], size.x)).collect();
     let captions: Vec<_> = panels
         .iter()
         .zip(&widths)
-        .map(|(panel, width)| captions_above_and_below(ui, panel, *width, omitted))
+        .enumerate()
+        .map(|(index, (panel, width))| {
+            captions_above_and_below(
+                ui,
+                panel,
+                *width,
+                OmittedCaptions { title: omitted.title && index == 0, ..omitted },
+            )
+        })
         .collect();
     let min_height = |index: usize| {
         size_hints[index].min_size.y
@@ -139,14 +178,31 @@ pub(super) fn lay_out_panels(
                 pos2(x, y),
                 vec2(widths[index], row_height.min(size.y.max(min_height(index)))),
             );
-            let pen =
+            let mut pen =
                 DiagramPainter::new(ChartPainter::new(ui.painter().clone(), theme::palette(ui), labels));
+            let room = rect.size() - vec2(0.0, min_height(index) - size_hints[index].min_size.y);
+            let max_zoom = max_zooms.get(index).copied().unwrap_or(f32::MAX);
+            pen.zoom = zoom_to_fill(&mut pen, &panels[index].diagram, room, max_zoom);
             composed.push(lay_out_panel(pen, &panels[index], rect, size_hints[index], &captions[index]));
             x += widths[index] + PANEL_GAP.x;
         }
         y += row_height + PANEL_GAP.y;
     }
     (composed, vec2(size.x, (y - PANEL_GAP.y).max(0.0)))
+}
+
+/// The largest zoom, up to `max_zoom`, at which a diagram has all the space that it wants within `room`.
+fn zoom_to_fill(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, room: Vec2, max_zoom: f32) -> f32 {
+    // These fill any space by themselves.
+    if matches!(diagram, Diagram::Chart(_) | Diagram::Ring(_) | Diagram::MeterBars(_)) {
+        return 1.0;
+    }
+    let fits = |zoom: &f32| {
+        let room = room / *zoom;
+        let hint = diagram_size_hint(pen, diagram, room.x);
+        hint.preferred_width <= room.x && hint.min_size.y <= room.y
+    };
+    ZOOM_STEPS.into_iter().filter(|zoom| *zoom <= max_zoom).find(fits).unwrap_or(1.0)
 }
 
 fn lay_out_panel<'a>(
@@ -161,7 +217,17 @@ fn lay_out_panel<'a>(
         panel_rect.top() + captions_height(above)..=panel_rect.bottom() - captions_height(below),
     );
     let diagram_size = vec2(diagram_viewport.width().max(size_hint.min_size.x), diagram_viewport.height());
-    draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, diagram_size), &panel.diagram);
+    let zoom = pen.zoom;
+    draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, diagram_size / zoom), &panel.diagram);
+    let item_rects = pen.interactive_item_rects.iter_mut().map(|(rect, _)| rect);
+    for rect in item_rects.chain(&mut pen.text_rects).chain(&mut pen.label_obstacles) {
+        *rect = *rect * zoom;
+    }
+    let needed_width = match &panel.diagram {
+        Diagram::Grid(table) if table.focused_column.is_none() => size_hint.preferred_width,
+        Diagram::Graph(graph) if graph.layout == GraphLayout::FixedGrid => size_hint.preferred_width,
+        _ => size_hint.min_size.x,
+    };
     // The notes follow the diagram directly, which may not need all of its room.
     let drawn = pen
         .interactive_item_rects
@@ -189,7 +255,7 @@ fn lay_out_panel<'a>(
     let interactive_item_rects =
         pen.interactive_item_rects.into_iter().map(|(rect, item)| (rect, item.clone())).collect();
     let diagram_layer = CachedShapeLayer {
-        shapes: merge_non_text_into_mesh(&pen.painter.painter, pen.painter.shapes),
+        shapes: merge_non_text_into_mesh(&pen.painter.painter, pen.painter.shapes, zoom),
         text_rects: pen.text_rects,
         translation_since_layout: Vec2::ZERO,
     };
@@ -197,6 +263,8 @@ fn lay_out_panel<'a>(
         if let Diagram::Ring(hash_ring) = &panel.diagram { Some(hash_ring.clone()) } else { None };
     LaidOutPanel {
         hash_ring,
+        needed_width,
+        zoom,
         title: panel.title.clone(),
         accessible_description: accessible_description(panel),
         caption_layer,
@@ -207,8 +275,9 @@ fn lay_out_panel<'a>(
     }
 }
 
-/// Turns all shapes except text into a single mesh, so that frames do not tessellate them again. The text goes on top.
-fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>) -> Vec<Shape> {
+/// Scales all shapes except text by `zoom` and turns them into a single mesh, so that frames do not tessellate them again. The
+/// text goes on top.
+fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>, zoom: f32) -> Vec<Shape> {
     let options = TessellationOptions {
         coarse_tessellation_culling: false,
         ..painter.ctx().tessellation_options(|it| *it)
@@ -216,10 +285,13 @@ fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>) -> Vec<Shape>
     // Only text and prepared discs use the font texture, so its size does not matter here.
     let mut tessellator = Tessellator::new(painter.pixels_per_point(), options, [1, 1], Vec::new());
     let (mut mesh, mut texts) = (Mesh::default(), Vec::new());
-    for shape in shapes {
+    for mut shape in shapes {
         match shape {
             Shape::Text(_) => texts.push(shape),
-            _ => tessellator.tessellate_shape(shape, &mut mesh),
+            _ => {
+                shape.transform(TSTransform::from_scaling(zoom));
+                tessellator.tessellate_shape(shape, &mut mesh);
+            }
         }
     }
     texts.insert(0, Shape::mesh(mesh));
@@ -229,9 +301,9 @@ fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>) -> Vec<Shape>
 fn diagram_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width: f32) -> DiagramSizeHint {
     match diagram {
         Diagram::Grid(grid) => grid::size_hint(pen, grid, width),
-        Diagram::Lanes(lanes) => lanes::size_hint(lanes),
+        Diagram::Lanes(lanes) => lanes::size_hint(pen, lanes, width),
         Diagram::Graph(graph) => graph::size_hint(pen, graph, width),
-        Diagram::MeterBars(meters) => meters::size_hint(meters),
+        Diagram::MeterBars(meters) => meters::size_hint(pen, meters, width),
         Diagram::Ring(ring) => DiagramSizeHint {
             min_size: vec2(340.0, strip::ring::preferred_height(ring)),
             preferred_width: 420.0,

@@ -20,13 +20,23 @@ pub struct FaultChipResponse {
     pub mend: Response,
 }
 
+const CHIP_PADDING: f32 = 12.0;
+const TEXT_TO_BUTTON_GAP: f32 = 16.0;
+
+/// The width of a [`fault_chip`] whose text is not shortened.
+pub(crate) fn fault_chip_width(ui: &Ui, text: &str, heal_label: &str) -> f32 {
+    let (palette, font) = (theme::palette(ui), theme::text_font(TextSize::Body, FontWeight::Medium));
+    layout_single_line(ui, text, font, palette.text, f32::INFINITY).size().x
+        + layout_single_line(ui, heal_label, label_font(), palette.act, f32::INFINITY).size().x
+        + 2.0 * CHIP_PADDING
+        + TEXT_TO_BUTTON_GAP
+}
+
 /// Shows an active fault with a button that heals it: `n1 | n2 n3   reconnect`.
 ///
 /// The button's accessible name includes the fault, so that screen reader users can tell chips apart. The chip is at most `max_width`
 /// wide. In a scrolling row, pass the row's whole width rather than the remaining width.
 pub fn fault_chip(ui: &mut Ui, text: &str, heal_label: &str, max_width: f32) -> FaultChipResponse {
-    const CHIP_PADDING: f32 = 12.0;
-    const TEXT_TO_BUTTON_GAP: f32 = 16.0;
     let palette = theme::palette(ui);
     let mend = layout_single_line(ui, heal_label, label_font(), palette.act, max_width);
     let mend_width = mend.size().x + CHIP_PADDING + TEXT_TO_BUTTON_GAP / 2.0;
@@ -36,7 +46,7 @@ pub fn fault_chip(ui: &mut Ui, text: &str, heal_label: &str, max_width: f32) -> 
         text,
         font,
         palette.text,
-        (max_width - mend_width - CHIP_PADDING - TEXT_TO_BUTTON_GAP).max(24.0),
+        (max_width - mend_width - CHIP_PADDING - TEXT_TO_BUTTON_GAP / 2.0 + 1.0).max(24.0),
     );
     let height = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { spacing::ROW_HEIGHT };
     let size = vec2(body.size().x + CHIP_PADDING + TEXT_TO_BUTTON_GAP / 2.0 + mend_width, height);

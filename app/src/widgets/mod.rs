@@ -18,6 +18,7 @@ pub use button::{
     Button, dropdown_button, dropdown_width, icon_button, primary_button, round_button, search_button,
     secondary_button, shortcut_button, text_link, wrapped_link,
 };
+pub(crate) use chip::fault_chip_width;
 pub use chip::{
     FaultChipResponse, fault_chip, glossary_term_pill, verdict_badge, verdict_badge_width, verdict_icon,
     width_limited_verdict_badge,

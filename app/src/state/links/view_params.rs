@@ -18,7 +18,7 @@ use super::State;
 use super::percent_encoding::{percent_decode, percent_encode};
 use super::saved_state::MAX_CHARTS_SHOWN;
 use super::view_tabs::to_kebab_case;
-use crate::action::{OVERVIEW_TAB_ID, Selection, SidePanelTab, UiAction, WindowLayoutMode};
+use crate::action::{PictureId, Selection, SidePanelTab, UiAction, WindowLayoutMode};
 
 /// The side panel tabs that a link can open, each with its name in the `panel=` parameter.
 const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
@@ -147,7 +147,7 @@ impl State {
         match key {
             "view" => self.linkable_view_state.tab_name_to_open = Some(text.to_owned()),
             "picture" => {
-                self.show_view(&format!("{OVERVIEW_TAB_ID}/{}", text.parse::<u8>().ok()?.checked_sub(1)?))
+                self.show_view(&PictureId(text.parse::<u8>().ok()?.checked_sub(1)?.into()).to_view_id())
             }
             "charts" => {
                 self.saved.layout.tab_selection_mut(self.playback.lab()).plots =

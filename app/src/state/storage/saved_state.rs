@@ -118,7 +118,7 @@ pub struct PanelLayout {
     pub tab: SidePanelTab,
     /// The selected tab of the bottom sheet in the phone layout.
     pub sheet: SidePanelTab,
-    /// Whether the user chose the lab's views more recently than the timeline. The layout does not depend on it.
+    /// Unused. It remains because it is public API.
     pub logs_before_time: bool,
     /// Whether the tabs below the cluster diagram include the Charts tab.
     pub figures: bool,
@@ -188,8 +188,8 @@ impl PanelLayout {
     pub(super) fn show_tab(&mut self, tab: SidePanelTab) {
         self.sheet = tab;
         match tab {
-            SidePanelTab::LabSpecificViews => (self.logs, self.logs_before_time) = (true, true),
-            SidePanelTab::Timeline => (self.time, self.logs_before_time) = (true, false),
+            SidePanelTab::LabSpecificViews => self.logs = true,
+            SidePanelTab::Timeline => self.time = true,
             SidePanelTab::Lesson | SidePanelTab::Cluster => {}
             SidePanelTab::Verdict
             | SidePanelTab::Inspector

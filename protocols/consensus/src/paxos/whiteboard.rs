@@ -36,7 +36,8 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     let slot = slot.unwrap_or(Slot(1));
     let mut ballots = ballots_panel(cluster.settings, &recent_rounds(&facts, slot), slot, on_violation);
     whiteboard_helpers::add_violation_note(&mut ballots, past);
-    Whiteboard { panels: vec![ballots, slots_panel(cluster, on_violation.then_some(slot))] }
+    let logs = slots_panel(cluster, on_violation.then_some(slot));
+    Whiteboard { panels: vec![logs, ballots] }
 }
 
 /// Summarises from `facts` how the acceptors voted on `shown_slot` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]

@@ -65,7 +65,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
         let style = if past.violation().is_some() { Violation } else { InTransition };
         phases.add_note(&text, style);
     }
-    Whiteboard { panels: vec![request_order_panel(cluster.settings, past, &facts), phases] }
+    Whiteboard { panels: vec![phases, request_order_panel(cluster.settings, past, &facts)] }
 }
 
 /// Whether `replica` is Byzantine at the time that the diagram shows. It is if a `lie` command, which makes a node misbehave, is

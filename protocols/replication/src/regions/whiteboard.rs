@@ -68,7 +68,7 @@ fn blame_leader_for_lost_write(
     })
 }
 
-/// Draws one card per region, listing its replicas and highlighting `violating_replica`. The middle card is the region of the
+/// Draws one card per region, listing its replicas and highlighting `violating_replica`. The top left card is the region of the
 /// leader of [`RangeId::AnyRegion`], or the east region if there is no leader. Arrows from it show replication to the other two
 /// regions, labelled with the one-way latency.
 fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<ViolatingReplica>) -> Panel {
@@ -79,9 +79,9 @@ fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<Viol
         _ => [Region::West, Region::East, Region::Europe],
     };
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
-    for (column, region) in (0..).zip(order) {
+    for ((column, row), region) in [(1, 0), (0, 0), (0, 1)].into_iter().zip(order) {
         let title = if region == Region::Europe { "Europe" } else { &format!("US {}", region.short_id()) };
-        let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, 0);
+        let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, row);
         for range in RangeId::ALL {
             for id in all_node_ids().filter(|id| Region::of_actor(*id) == region) {
                 let caused_violation = violating_replica == Some(ViolatingReplica { node: id, range });
