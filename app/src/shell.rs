@@ -537,9 +537,7 @@ impl App {
         let has_details = is_open && !has_editor;
         // A failure's story, and the search for one, go beside the picture that they refer to. The inspector goes beside the rules,
         // because they mark the rule that it shows. Two runs have no room for any panel.
-        let goes_beside =
-            matches!(self.state.saved.layout.tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch)
-                || self.state.active_view_id() == RULES_TAB_ID;
+        let goes_beside = self.is_result_open() || self.state.active_view_id() == RULES_TAB_ID;
         let wants_column = has_details && (self.state.beside.is_some() || !has_lesson && goes_beside);
         let width = match ui.available_width() {
             ..760.0 => 240.0,
@@ -549,7 +547,7 @@ impl App {
         let top = if ui.available_height() < 440.0 || wants_column && !has_lesson { 8 } else { 20 };
         let frame = theme::panel_frame(ui).inner_margin(Margin { left: 20, right: 16, top, bottom: 8 });
         let column = |panel: Panel| panel.exact_size(width).resizable(false).frame(frame);
-        if has_lesson && lesson_fits {
+        if has_lesson && lesson_fits && !self.is_story_beside_editor() {
             column(Panel::left("lesson")).show(ui, |ui| self.lesson_column_ui(ui, actions));
         }
         if wants_column {

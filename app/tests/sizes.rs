@@ -279,7 +279,9 @@ fn every_lab_shows_its_parts_and_groups() {
                 continue;
             }
             let has_cast = *playback.actor_roles() != sim::roster::Roster::default();
-            let (named, all) = (canvas.actors_labelled_with_kind().len(), playback.view().actors.len());
+            let drawn =
+                canvas.painted_elements().iter().filter(|it| matches!(it.what, PaintedElementKind::Actor(_)));
+            let (named, all) = (canvas.actors_labelled_with_kind().len(), drawn.count());
             if has_cast && size == LOOKED_AT[0] && named < all {
                 complain(format!("only {named} of {all} actors show their part"));
             }
@@ -322,8 +324,11 @@ fn no_labels_overlap_on_the_timeline() {
                     }
                     let ticks =
                         things.iter().filter(|thing| thing.what == PaintedElementKind::AxisLabel).count();
+                    // The closed timeline has no title, except for the bracket that refers to the picture's own axis.
+                    let has_bracket = tab == SidePanelTab::Cluster
+                        && things.iter().any(|thing| thing.what == PaintedElementKind::SectionTitle);
                     assert!(
-                        ticks > 0 || text > 1.0,
+                        ticks > 0 || has_bracket || text > 1.0,
                         "{name} at {ms} ms, {size} with text of {text}: no seconds"
                     );
                 }

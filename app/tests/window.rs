@@ -6,6 +6,8 @@ mod budgets;
 mod cards;
 #[path = "window/instruments.rs"]
 mod instruments;
+#[path = "window/labels.rs"]
+mod labels;
 #[path = "window/layout.rs"]
 mod layout;
 

@@ -366,11 +366,11 @@ impl TextPlacer<'_> {
             frame.intersects(rect) && !frame.contains(above.center())
         };
         let is_free = room.expand(2.0).contains_rect(rect)
-            && !self
-                .placed_texts
-                .things
-                .iter()
-                .any(|thing| thing.outline.overlap_depth_with_rect(rect) > 0.5)
+            && !self.placed_texts.things.iter().any(|thing| {
+                // Two captions that touch would read as one.
+                let gap = if matches!(thing.what, PaintedElementKind::Caption(_)) { 6.0 } else { 0.0 };
+                thing.outline.overlap_depth_with_rect(rect.expand2(vec2(gap, 0.0))) > 0.5
+            })
             && !self.inputs.placed.regions.iter().any(crosses);
         is_free.then_some((rect, align))
     }
@@ -439,6 +439,11 @@ impl TextPlacer<'_> {
     fn place_captions(&mut self) {
         let view = self.inputs.scene.view;
         let positions: Vec<ActorPosition> = self.actors_on_screen().map(|(position, _)| position).collect();
+        let folded = view.actors.len().saturating_sub(positions.len());
+        let stand_in = positions.iter().rfind(|position| position.actor.is_node()).filter(|_| folded > 0);
+        if let Some(position) = stand_in {
+            self.place_folded_count(position, folded);
+        }
         for position in positions.iter().filter(|position| position.actor.is_client()) {
             let Some(actor) = view.actor(position.actor) else { continue };
             if let Some((what, whom)) = &actor.waiting {
@@ -450,7 +455,9 @@ impl TextPlacer<'_> {
             }
         }
         for position in positions.iter().filter(|position| position.actor.is_node()) {
-            if let Some(actor) = view.actor(position.actor) {
+            if let Some(actor) =
+                view.actor(position.actor).filter(|actor| stand_in.is_none_or(|it| it.actor != actor.id))
+            {
                 self.place_node_caption(position, actor);
             }
         }
@@ -461,6 +468,22 @@ impl TextPlacer<'_> {
             if let Some(actor) = view.actor(position.actor).filter(|actor| actor.queue > 0) {
                 self.place_queue_indicator(position, actor.queue);
             }
+        }
+    }
+
+    /// Places the number of idle nodes that are not drawn next to the node that stands for them.
+    fn place_folded_count(&mut self, position: &ActorPosition, count: usize) {
+        let (text, ink) = (format!("+{count} idle"), TextEmphasis::Secondary);
+        if self.try_place_wrapped_caption(position, &text, ink) {
+            return;
+        }
+        let galley = self.lay_out_text(LabelStyle::monospace(TextSize::Small), &text);
+        let offsets = (2..14_u8)
+            .flat_map(|step| [Vec2::DOWN, Vec2::RIGHT, Vec2::LEFT].map(|way| way * 8.0 * f32::from(step)));
+        let mut places = offsets.map(|by| Rect::from_center_size(position.at + by, galley.size()));
+        if let Some(rect) = places.find(|rect| self.is_area_free(*rect)) {
+            let text = PlacedText { of: Some(position.actor), rect, galley, ink, ground: true };
+            self.add_text(PaintedElementKind::Caption(position.actor), text);
         }
     }
 
@@ -523,17 +546,7 @@ impl TextPlacer<'_> {
     /// to show.
     fn status_caption(&self, actor: &ActorView) -> String {
         let mut text = String::new();
-        let (spots, actors) = (&self.inputs.scene.arrangement.spots, &self.inputs.scene.view.actors);
-        let folded = actors.len().saturating_sub(spots.len());
         match (actor.status, actor.role) {
-            _ if folded > 0
-                && spots
-                    .iter()
-                    .rfind(|spot| spot.actor.is_node())
-                    .is_some_and(|last| last.actor == actor.id) =>
-            {
-                let _ = write!(text, "+{folded} idle");
-            }
             (ActorStatus::Down, _) => text.push_str("down"),
             (ActorStatus::NotStarted, _) => {
                 text.push_str(unstarted_node_label(self.inputs.scene.view.moment.at))

@@ -1,15 +1,15 @@
 //! The top bar: the lab menu, the verdict, search and sharing. It also has the playback controls, which other bars use.
 
+use eframe::egui::text::LayoutJob;
 use eframe::egui::{
-    Align, Label, Layout, Popup, Response, RichText, ScrollArea, TextStyle, TextWrapMode, Ui, WidgetText,
-    vec2,
+    Align, Layout, Popup, Response, RichText, ScrollArea, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
 };
 
 use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::icons::{self, Icon};
 use crate::state::State;
-use crate::theme::{self, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets;
 
 /// The minimum width of the desktop top bar, in points, at which no label is shortened.
@@ -81,7 +81,14 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             match &state.lesson {
                 Some(open) => super::lesson::show_title_and_step(ui, open),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                    ui.add(Label::new(theme::subtitle_text(state.lab().about().title)).truncate());
+                    let (title, font) = (
+                        state.lab().about().title.to_owned(),
+                        theme::text_font(TextSize::Subtitle, FontWeight::Semibold),
+                    );
+                    let mut job =
+                        LayoutJob::simple(title, font, theme::palette(ui).text, ui.available_width());
+                    job.wrap.max_rows = 2;
+                    ui.label(ui.painter().layout_job(job));
                 })),
             }
         });
@@ -95,6 +102,8 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     const STEP_COUNTER_WIDTH: f32 = 52.0;
     /// The maximum fraction of the bar that the badge takes to report a problem.
     const MAX_BADGE_WIDTH_FRACTION: f32 = 0.66;
+    /// The width in which any lab's title fits on two lines.
+    const WRAPPED_TITLE_WIDTH: f32 = 140.0;
     if !state.is_headline_shown() {
         return;
     }
@@ -106,7 +115,8 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let title = WidgetText::from(theme::subtitle_text(title));
     let title = title.into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Body).size().x;
     let line = ui.available_width() - 2.0 * spacing::STANDARD_GAP;
-    let room = line - beside - title;
+    // A lab's title can take two lines.
+    let room = line - beside - if state.lesson.is_some() { title } else { title.min(WRAPPED_TITLE_WIDTH) };
     let shortest = match headline.verdict {
         Verdict::Violated => "Violated",
         Verdict::Holds => "OK",

@@ -113,10 +113,10 @@ fn show_invariant_violation(
 ) {
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
     ui.add_space(spacing::TIGHT_GAP);
-    ui.label(theme::body_text(prefix_actor_ids_with_roles(
-        state,
-        &clause_to_sentence(&violation.description),
-    )));
+    let sentence = prefix_actor_ids_with_roles(state, &clause_to_sentence(&violation.description));
+    if state.story().is_none_or(|builder| builder.story().headline != sentence) {
+        ui.label(theme::body_text(sentence));
+    }
     ui.add_space(spacing::STANDARD_GAP);
     show_story(ui, state, actions);
     if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {

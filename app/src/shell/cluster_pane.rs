@@ -82,7 +82,7 @@ impl App {
         with_clipped_ui(ui, line, "story", |ui| {
             let message = match &state.preview {
                 Some((_, message)) => message.clone(),
-                None if state.is_prediction_pending() => String::new(),
+                None if state.is_prediction_pending() || is_told_by_story(state) => String::new(),
                 None => state.isolated_leader_hint().unwrap_or_else(|| state.narration_line()),
             };
             let font = theme::text_font(TextSize::Label, FontWeight::Regular);
@@ -94,6 +94,11 @@ impl App {
             ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(egui::accesskit::Live::Polite));
         });
     }
+}
+
+/// Whether the run is paused after a failure whose story is open, so that narrating the latest event would only distract.
+fn is_told_by_story(state: &State) -> bool {
+    !state.pace.is_playing() && state.playback.harm().is_some() && state.is_story_beside_picture()
 }
 
 /// Shows the cluster diagram. `top_inset` and `bottom_inset` are the heights, in points, to keep clear for the status

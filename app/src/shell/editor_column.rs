@@ -67,11 +67,10 @@ impl App {
         let bar = (available.width() - width < MIN_TIME_BAR_WIDTH).then(|| self.reserve_time_bar(ui));
         let available = ui.available_rect_before_wrap();
         // A test's result takes the picture's place if there is room, so that the editor keeps its height.
-        let has_result =
-            matches!(self.state.saved.layout.tab, SidePanelTab::ViolationSearch | SidePanelTab::Verdict)
-                && available.width() - width >= MIN_RESULT_WIDTH
-                && self.state.beside.is_none()
-                && self.panel_states.language_reference_opened_in_run.is_none();
+        let has_result = self.is_result_open()
+            && available.width() - width >= MIN_RESULT_WIDTH
+            && self.state.beside.is_none()
+            && self.panel_states.language_reference_opened_in_run.is_none();
         let frame = Frame::new().fill(theme::palette(ui).panel);
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             self.editor_column_ui(ui, has_lesson_tab, has_result, actions);
@@ -80,7 +79,11 @@ impl App {
         if self.panel_states.language_reference_opened_in_run.is_some() {
             self.language_reference_ui(ui);
         } else {
-            self.central_stage_ui(ui, has_result, actions);
+            self.central_stage_ui(
+                ui,
+                has_result || !has_lesson_tab && self.is_story_beside_editor(),
+                actions,
+            );
         }
         // The divider comes last, so that it lies above the canvas.
         let edge = available.right() - width;
@@ -93,6 +96,18 @@ impl App {
             &mut self.panel_states.editor_column_sizes.width,
         );
         bar
+    }
+
+    /// Whether the open panel is the verdict or the search for a violation.
+    pub(super) fn is_result_open(&self) -> bool {
+        matches!(self.state.saved.layout.tab, SidePanelTab::ViolationSearch | SidePanelTab::Verdict)
+    }
+
+    /// Whether a link's story takes the picture's place, because the editor is the side column.
+    pub(super) fn is_story_beside_editor(&self) -> bool {
+        let state = &self.state;
+        let has_story = state.lesson.is_none() && state.beside.is_none() && state.visible_summary().is_some();
+        has_story && state.has_editor() && state.is_inspector_shown()
     }
 
     /// Shows the narrow bar that replaces a hidden editor, with a button that reopens it.

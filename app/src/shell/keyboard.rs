@@ -38,7 +38,7 @@ impl App {
         let escaped = context.input(|input| input.key_pressed(Key::Escape));
         let chosen = self.state.selection != Selection::None || self.state.why.is_some();
         if escaped && chosen && !egui::Popup::is_any_open(context) {
-            self.state.apply_action(UiAction::Select(Selection::None));
+            self.apply_action(UiAction::Select(Selection::None));
         }
     }
 

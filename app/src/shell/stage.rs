@@ -23,7 +23,7 @@ const MIN_WIDTH_FOR_TWO_PANES: f32 = 660.0;
 /// In a stage at least this wide, the cluster gets more than half of the width.
 const MIN_WIDTH_FOR_LARGER_CLUSTER: f32 = 1_200.0;
 /// A wide picture may take width from the cluster, down to this.
-const MIN_CLUSTER_WIDTH: f32 = 560.0;
+const MIN_CLUSTER_WIDTH: f32 = 440.0;
 /// Dragging the line between the cluster and the picture leaves each this much width.
 const MIN_PANE_WIDTH: f32 = 240.0;
 /// The maximum width of a panel of text, such as the inspector, in the picture's place.
@@ -76,7 +76,13 @@ impl App {
         if has_details {
             ui.painter().rect_filled(pane, 0.0, theme::palette(ui).panel);
             let inside = pane.shrink2(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP));
-            with_clipped_ui(ui, inside, "details", |ui| self.side_panel_ui(ui, MAX_DETAILS_WIDTH, actions));
+            with_clipped_ui(ui, inside, "details", |ui| {
+                if self.is_story_beside_editor() && !self.is_result_open() {
+                    self.lesson_column_ui(ui, actions)
+                } else {
+                    self.side_panel_ui(ui, MAX_DETAILS_WIDTH, actions)
+                }
+            });
         } else if has_picture {
             let Self { state, panel_states, .. } = self;
             with_clipped_ui(ui, pane, "strip", |ui| {

@@ -1,12 +1,18 @@
 //! Pauses a playing run when the user isolates the selected leader. Such a leader steps down within moments, which would leave
 //! no time to send it a request.
 
+use run::Playback;
 use sim::timeline_data::RoleCategory;
-use sim::{ActorId, Command};
+use sim::{ActorId, Command, Span};
 
-use super::State;
 use super::playback_speed::PlaybackDirection;
+use super::{State, faults};
 use crate::action::{Selection, UiAction};
+use crate::command::Command as Key;
+
+/// How far the run may play on before the partition, so that a client is free to send a request.
+const MAX_WAIT_FOR_CLIENT: Span = Span::millis(200);
+const MAX_EVENTS_WHILE_WAITING: u64 = 500;
 
 impl State {
     /// Like [`State::apply_action`], but pauses if the action isolates the selected leader. The run resumes when the user issues
@@ -22,19 +28,27 @@ impl State {
         if !keeps_waiting && self.isolated_leader.take().is_some() && resumes {
             self.pace.motion = PlaybackDirection::Forwards;
         }
-        let (leader, count) = (self.selected_leader(), self.playback.run().commands.len());
-        self.apply_action(action);
-        let added = self.playback.run().commands.get(count);
-        let is_cut = added.is_some_and(|timed| matches!(timed.command, Command::Cut { .. }));
-        if is_cut
-            && leader.is_some()
-            && leader == self.selected_leader()
-            && self.pace.is_playing()
-            && self.lesson.is_none()
-        {
+        let isolates = |leader: &ActorId| {
+            let toggle = faults::toggle_partition_command(&[*leader], self.playback.view());
+            matches!(toggle, Command::Cut { .. })
+                && [UiAction::Window(Key::PartitionNodes), UiAction::Do(toggle)].contains(&action)
+        };
+        let is_free_play = self.pace.motion == PlaybackDirection::Forwards && self.lesson.is_none();
+        if let Some(leader) = self.selected_leader().filter(|leader| is_free_play && isolates(leader)) {
+            self.play_until_a_client_is_idle();
             self.pause_playback();
-            self.isolated_leader = leader;
+            self.isolated_leader = Some(leader);
         }
+        self.apply_action(action);
+    }
+
+    /// A client that is waiting for the leader when it is isolated could send nothing until the leader had stepped down.
+    fn play_until_a_client_is_idle(&mut self) {
+        let has_idle_client = |playback: &Playback| {
+            playback.view().actors.iter().any(|it| it.id.is_client() && it.waiting.is_none())
+        };
+        let limit = (self.playback.shown_moment().at + MAX_WAIT_FOR_CLIENT).min(self.playback.run().end);
+        self.playback.run_until(&has_idle_client, limit, MAX_EVENTS_WHILE_WAITING);
     }
 
     fn selected_leader(&self) -> Option<ActorId> {

@@ -33,6 +33,20 @@ fn axis_length(needed: Time, whole: Time) -> Time {
     lengths.find(|length| *length > needed).map_or(whole, |length| length.min(whole))
 }
 
+/// Merges the markers of a story's steps that are too close to tell apart into one, labelled such as `2–5`.
+fn merge_close_steps(markers: &[(Time, String)], x: impl Fn(Time) -> f32) -> Vec<(Time, String)> {
+    const MIN_STEP_DISTANCE: f32 = 14.0;
+    let is_close = |one: &(Time, String), next: &(Time, String)| {
+        [one, next].iter().all(|(_, label)| label.parse::<u8>().is_ok())
+            && (x(next.0) - x(one.0)).abs() < MIN_STEP_DISTANCE
+    };
+    let merge = |group: &[(Time, String)]| match group {
+        [(at, first), .., (_, last)] => (*at, format!("{first}–{last}")),
+        _ => group[0].clone(),
+    };
+    markers.chunk_by(is_close).map(merge).collect()
+}
+
 impl Timeline {
     /// Shows the closed timeline. Clicking or dragging on it seeks.
     pub(crate) fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>) -> Vec<UiAction> {
@@ -68,7 +82,8 @@ impl Timeline {
         if let Some((at, icon)) = broken_at.zip(icon) {
             brush.paint_violation_marker(at, icon, track.bottom());
         }
-        brush.paint_time_marker_lines(inputs.notches, track.top(), track.bottom());
+        let steps = merge_close_steps(inputs.notches, |at| axis.time_to_x(at));
+        brush.paint_time_marker_lines(&steps, track.top(), track.bottom());
         let flags = brush.paint_command_markers(&inputs.story.marks, rect.top() + FLAGS_Y, track.bottom());
         match self.picture_period.take() {
             Some((from, to)) => {
@@ -83,15 +98,19 @@ impl Timeline {
         let (line, index) = (axis.time_to_x(playhead), brush.things.len());
         let line = Rect::from_x_y_ranges(line..=line, track.y_range());
         brush.things.push(PaintedElement::from_rect(PaintedElementKind::TimeMarker, line));
-        brush.paint_time_marker_captions(inputs.notches, track.bottom() + 1.0);
+        brush.paint_time_marker_captions(&steps, track.bottom() + 1.0);
         brush.things.remove(index);
         for (band, name) in leaders {
             let style = LabelStyle::proportional(TextSize::Label, FontWeight::Medium);
             let size = brush.labels.cached_galley(&painter, style, &name).size();
             let inside = band.shrink2(vec2(8.0, 0.0));
-            let places = [Align2::LEFT_CENTER, Align2::CENTER_CENTER]
+            let places = [Align2::LEFT_CENTER, Align2::CENTER_CENTER, Align2::RIGHT_CENTER]
                 .map(|at| at.align_size_within_rect(size, inside));
-            if let Some(place) = places.into_iter().find(|place| brush.is_clear_of_labels(*place)) {
+            let is_crossed =
+                |place: &Rect| steps.iter().any(|(at, _)| place.x_range().contains(axis.time_to_x(*at)));
+            if let Some(place) =
+                places.into_iter().find(|place| brush.is_clear_of_labels(*place) && !is_crossed(place))
+            {
                 let place = (place.center(), Align2::CENTER_CENTER);
                 brush.paint_text_unless_overlapping(
                     PaintedElementKind::EventLabel,
@@ -173,6 +192,14 @@ fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn close_steps_share_a_marker() {
+        let markers = [(0, "1"), (50, "2"), (55, "3"), (60, "4"), (61, "diverges")]
+            .map(|(at, label)| (Time(at), label.to_owned()));
+        let merged = merge_close_steps(&markers, |at| at.0 as f32);
+        assert!(merged.iter().map(|(_, label)| label).eq(["1", "2–4", "diverges"]), "{merged:?}");
+    }
 
     #[test]
     fn the_axis_grows_in_jumps_and_ends_with_the_run() {

@@ -574,7 +574,10 @@ impl<'a> TimelinePainter<'a> {
             let sides = [(x + 4.0).min(self.room.right() - wide), (x - 4.0 - wide).max(self.room.left())];
             let places = (1..=6).flat_map(|line| sides.map(|left| pos2(left, bottom - 17.0 * line as f32)));
             let mut places = places.map(|corner| Rect::from_min_size(corner, vec2(wide, 16.0)));
-            let Some(rect) = places.find(|rect| self.is_clear_of_labels(*rect)) else { continue };
+            let top = self.painter.clip_rect().top();
+            let Some(rect) = places.find(|rect| rect.top() >= top && self.is_clear_of_labels(*rect)) else {
+                continue;
+            };
             self.things.push(PaintedElement::from_rect(PaintedElementKind::EventLabel, rect));
             self.shapes.push(Shape::rect_filled(rect, CornerRadius::same(4), palette.canvas));
             self.paint_text(rect.center(), Align2::CENTER_CENTER, style, word, palette.text);

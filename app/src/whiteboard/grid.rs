@@ -23,7 +23,10 @@ const MIN_MERGED_CELLS: usize = 4;
 /// The sizes of a grid diagram's headings, columns and rows, in points. None of them depends on the height available to the grid.
 struct GridDimensions {
     row_heading_width: f32,
+    /// The mean width of a column.
     column_width: f32,
+    /// Each column's width relative to the mean, if the table fits only with unequal columns. Empty otherwise.
+    column_shares: Vec<f32>,
     /// The minimum height of a row of cells.
     min_row_height: f32,
     /// The height of the area above the first row, which holds the column headings and the labels of the vertical marker lines.
@@ -39,21 +42,26 @@ fn column_pointer_labels_height(row: &GridRow) -> f32 {
 
 fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> GridDimensions {
     let heading = pen.heading_column_width(&mut grid.rows.iter().map(|row| &row.heading), width);
-    let mut widest = grid
-        .column_headings
-        .iter()
-        .map(|name| pen.painter.text_width(diagram_painter::small_font(), name))
-        .fold(0.0, f32::max);
-    let mut two_lines = false;
-    for cell in grid.rows.iter().flat_map(|row| row.cells.iter().flatten()) {
-        widest = widest.max(pen.item_width(diagram_painter::label_font(), cell));
-        two_lines |= cell.text.contains('\n');
+    let corner = pen.painter.text_width(diagram_painter::small_font(), &grid.corner_label);
+    let row_heading_width = heading.max(corner.min(width * 0.3) + 8.0);
+    let (mut widths, mut two_lines) = (Vec::new(), false);
+    for (index, name) in grid.column_headings.iter().enumerate() {
+        let mut widest = pen.painter.text_width(diagram_painter::small_font(), name);
+        for cell in grid.rows.iter().filter_map(|row| row.cells.get(index)?.as_ref()) {
+            widest = widest.max(pen.item_width(diagram_painter::label_font(), cell));
+            two_lines |= cell.text.contains('\n');
+        }
+        widths.push((widest + 9.0).ceil().within(COLUMN_WIDTH_RANGE[0], COLUMN_WIDTH_RANGE[1]));
     }
+    let (count, widest) =
+        (widths.len().max(1) as f32, widths.iter().copied().fold(COLUMN_WIDTH_RANGE[0], f32::max));
+    let (mean, room) = (widths.iter().sum::<f32>() / count, (width - row_heading_width - 2.0) / count);
+    let is_uneven =
+        grid.focused_column.is_none() && widths.len() > 1 && (mean.ceil()..widest).contains(&room);
     GridDimensions {
-        row_heading_width: heading.max(
-            pen.painter.text_width(diagram_painter::small_font(), &grid.corner_label).min(width * 0.3) + 8.0,
-        ),
-        column_width: (widest + 9.0).ceil().within(COLUMN_WIDTH_RANGE[0], COLUMN_WIDTH_RANGE[1]),
+        row_heading_width,
+        column_width: if is_uneven { mean.ceil() } else { widest },
+        column_shares: widths.iter().filter(|_| is_uneven).map(|width| width / mean).collect(),
         min_row_height: grid
             .rows
             .iter()
@@ -121,6 +129,7 @@ fn draw_band<'a>(
     let GridDimensions {
         row_heading_width,
         column_width,
+        ref column_shares,
         min_row_height,
         column_header_height,
         total_pointer_labels_height,
@@ -133,9 +142,9 @@ fn draw_band<'a>(
         .within(min_row_height, min_row_height + 24.0)
         .floor();
     let column_left_x = |index: usize| {
+        let before = index.max(visible_range.start).min(visible_range.end) - visible_range.start;
         area.left()
-            + (index.max(visible_range.start).min(visible_range.end) - visible_range.start) as f32
-                * column_width
+            + column_width * column_shares.get(..before).map_or(before as f32, |shares| shares.iter().sum())
     };
 
     let (faint, y) = (pen.painter.palette.faint, area.top() - LABEL_LINE_HEIGHT / 2.0 - 1.0);
@@ -148,14 +157,15 @@ fn draw_band<'a>(
         row_heading_width - 4.0,
     );
     for index in visible_range.clone() {
-        let at = pos2(column_left_x(index) + column_width / 2.0, y);
+        let (left, right) = (column_left_x(index), column_left_x(index + 1));
+        let at = pos2(left.midpoint(right), y);
         pen.draw_text(
             at,
             Align2::CENTER_CENTER,
             diagram_painter::small_font(),
             &grid.column_headings[index],
             faint,
-            column_width - 2.0,
+            right - left - 2.0,
         );
     }
     let mut y = area.top();

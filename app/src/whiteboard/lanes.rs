@@ -58,9 +58,11 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, lanes: &Swimlanes, wid
         .iter()
         .map(|lane| lane_height(pen, lane, &stack_visible_bars(lane, lanes), heading))
         .sum();
+    let items = lanes.arrows.len()
+        + lanes.lanes.iter().map(|lane| lane.bars.len() + lane.points.len()).sum::<usize>();
     DiagramSizeHint {
         min_size: vec2(300.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
-        preferred_width: 640.0,
+        preferred_width: (380.0 + 12.0 * items as f32).min(640.0),
     }
 }
 

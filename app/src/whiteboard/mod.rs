@@ -32,8 +32,8 @@ const PANELS_MARGIN: Vec2 = vec2(16.0, 4.0);
 /// The minimum time between two layouts of the Overview tab's diagrams while playback is moving.
 const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
 
-/// A second panel is shown only if the view has this much height, in points, for each word in the two panels.
-const MIN_HEIGHT_PER_WORD: f32 = 9.5;
+/// A second panel is shown only if the view has this much area, in square points, for each word in the two panels.
+const MIN_AREA_PER_WORD: f32 = 4_700.0;
 
 /// The space that a diagram needs.
 #[derive(Clone, Copy)]
@@ -214,7 +214,7 @@ impl OverviewTab {
         let words: usize = self.panels.iter().map(LaidOutPanel::word_count).sum();
         self.whiteboard_size.y <= view_size.y + 0.5
             && self.panels.iter().all(|panel| panel.needed_width <= view_size.x)
-            && words as f32 * MIN_HEIGHT_PER_WORD <= view_size.y
+            && words as f32 * MIN_AREA_PER_WORD <= view_size.x * view_size.y
     }
 
     fn show_panels(

@@ -108,3 +108,48 @@ fn a_phone_sends_a_request_to_the_selected_node_without_scrolling() {
     click(&mut window, "Send");
     assert!(last_command(&window).ends_with("list=milk to n3"));
 }
+
+#[test]
+fn a_playing_run_waits_for_a_request_to_the_leader_that_was_just_isolated() {
+    for size in [DESK, PHONE] {
+        let mut state = lab();
+        // Both clients are waiting for the leader, and the run plays too slowly for that to change before the click.
+        state.playback = Playback::new(Run::new(catalog::LABS[0]));
+        state.playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+        assert_eq!(state.playback.view().actors.iter().filter(|it| it.waiting.is_some()).count(), 2);
+        state.pace.factor = 0.001;
+        let leads = |actor: &sim::view::ActorView| actor.role.is_some_and(|role| role.label == "leader");
+        let leader = state.playback.view().actors.iter().find(|it| leads(it)).unwrap().id;
+        state.apply_action(UiAction::Select(Selection::Actor(leader)));
+        state.apply_action(UiAction::Window(Command::PlayOrPause));
+        let mut window = harness(size, state);
+        pass(&mut window, 3);
+        // This fails unless the window comes to rest.
+        click(&mut window, "Partition");
+        assert!(leads(window.state().state().playback.view().actor(leader).unwrap()));
+        window.get_by_role_and_label(Role::Button, "Send").click();
+        pass(&mut window, 2);
+        assert!(
+            last_command(&window).ends_with(&format!("to {leader}"))
+                && window.state().state().pace.is_playing()
+        );
+        let playback = &mut window.state_mut().state_mut().playback;
+        playback.jump_to(RunPosition::end_of(playback.shown_moment().at + sim::Span::millis(50)));
+        let request = playback.timeline().operations.last().unwrap();
+        assert!(&*request.label == "write milk" && request.completed.is_none(), "{request:?}");
+        assert!(leads(playback.view().actor(leader).unwrap()));
+    }
+}
+
+#[test]
+fn idle_nodes_are_folded_until_one_of_them_is_selected() {
+    let mut state = lab();
+    state.playback = Playback::new(Run::new(catalog::lab("functions").unwrap()));
+    state.playback.jump_to(RunPosition::end_of(Time::millis(5_000)));
+    let mut window = harness(DESK, state);
+    pass(&mut window, 2);
+    assert!(window.query_by_label_contains(" n12").is_none());
+    window.get_by_label_contains("Node n10").click();
+    pass(&mut window, 3);
+    window.get_by_label_contains("Node n12");
+}

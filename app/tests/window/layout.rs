@@ -120,3 +120,20 @@ fn a_story_scrolls_on_a_phone() {
     pass(&mut window, 10);
     assert!(window.get_by_label("Copy as Markdown").rect().bottom() < PHONE.y);
 }
+
+#[test]
+fn the_editor_keeps_its_height_beside_the_result_of_a_test() {
+    let mut state = lab();
+    state.apply_action(UiAction::OpenLab("yours"));
+    let mut window = harness(DESK, state);
+    pass(&mut window, 2);
+    let tabs = window.get_by_role_and_label(Role::Tab, "Log").rect();
+    for result in [SidePanelTab::ViolationSearch, SidePanelTab::Verdict] {
+        window.state_mut().state_mut().apply_action(UiAction::ShowTab(result));
+        pass(&mut window, 2);
+        assert_eq!(window.get_by_role_and_label(Role::Tab, "Log").rect(), tabs);
+        window.get_by_label("Close").click();
+        pass(&mut window, 2);
+        window.get_by_label_contains("View: ");
+    }
+}

@@ -114,7 +114,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     }
     let mut graph = scene.build_graph(*heights.start());
     graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridClippedOnLeft };
-    let title = format!("Block tree (the top row is the chain of the shop, {})", shop_chain.node_id);
+    let title = format!("Block tree (the first branch is the chain of the shop, {})", shop_chain.node_id);
     let mut panel = Panel::new(&title, Diagram::Graph(graph));
     scene.add_explanatory_notes(&mut panel, past, fork_height);
     panel
