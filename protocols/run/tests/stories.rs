@@ -215,7 +215,7 @@ fn one_of_two_redundant_faults_is_necessary() {
 #[test]
 fn a_loss_that_the_settings_allow_names_the_value_and_the_setting() {
     let story = tell(&gallery("kafka-acks-one"));
-    assert_eq!(story.headline, "Producer c1's “send tea” was acknowledged and then lost.");
+    assert_eq!(story.headline, "Client c1's “send tea” was acknowledged and then lost.");
     assert_eq!((story.promised, story.fix.unwrap().set.as_str()), (false, "acks=all"));
     assert!(story.steps.iter().any(|step| step.values == ["tea"] && step.text.contains("acks=1")));
 }

@@ -62,7 +62,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let clients = client_ids(settings.clients);
     let consumers = node_ids(settings.brokers + 2, settings.consumers);
     let cast = Roster::default()
-        .with_kind("producer", ActorIcon::Client, &clients)
+        .with_kind("client", ActorIcon::Client, &clients)
         .with_kind("broker", ActorIcon::Log, &brokers)
         .with_kind("controller", ActorIcon::Controller, &controller)
         .with_kind("consumer", ActorIcon::Worker, &consumers)

@@ -161,6 +161,9 @@ pub(super) async fn add_links(
     score(narrator, (misfire, remedy), counterfactuals, beats, &mut clues);
 
     let cued = cues.add_events(&clues, beats);
+    for consequence in &counterfactuals.consequences {
+        consequence.add_to(narrator, beats);
+    }
     clues.retain(|clue| !clue.is_routine && !surges.contains(&clue.kind));
 
     let room = MAX_STEPS.saturating_sub(narrator.group(beats.clone()).len()).max(MIN_LINKS - cued.min(2));

@@ -1,6 +1,7 @@
 //! Says what each fault did: which messages it cost, what a node forgot, and what would have happened without it.
 
 use super::conditions::is_request;
+use super::consequences::Consequence;
 use super::fix::Remedy;
 use super::investigation::Failure;
 use super::replay::Replay;
@@ -38,6 +39,8 @@ pub(super) struct Counterfactuals {
     pub without_fault: Vec<(EventId, SortedSet<String>)>,
     /// The facts of the rerun with the fix.
     pub with_fix: Option<SortedSet<String>>,
+    /// What the faults led to, for those whose beats do not say so already.
+    pub consequences: Vec<Consequence>,
 }
 
 /// The sentences of the last facts between two times.
@@ -57,7 +60,7 @@ pub(super) async fn add_faults(
     let Failure { run, trace, harm, .. } = narrator.failure;
     let end = harm.at + SLACK;
     let with_fix = remedy.map(|remedy| facts_between(&remedy.rerun.trace, Time::ZERO, end));
-    let mut counterfactuals = Counterfactuals { without_fault: Vec::new(), with_fix };
+    let mut counterfactuals = Counterfactuals { with_fix, ..Counterfactuals::default() };
     let faults: Vec<_> = narrator.failure.commands().filter(|(_, it, _)| !is_request(&it.command)).collect();
     let reruns = Reruns { until: reruns.until.min(harm.at + super::mechanism::TOLERANCE), ..reruns.clone() };
     let happened = facts_between(trace, Time::ZERO, end);
@@ -97,6 +100,10 @@ pub(super) async fn add_faults(
             let first = prevented
                 .next()
                 .filter(|text| !narrator.witnesses.iter().any(|it| mentions(text, &it.client.to_string())));
+            let is_repair = matches!(&*mark.word, "restart" | "heal" | "mend" | "resume" | "release");
+            if first.is_none() && !is_repair && !harm.is_gradual() {
+                counterfactuals.consequences.push(Consequence::find(narrator, mark.event, &rerun.trace));
+            }
             beat.sentences.extend(first.map(|fact| format!("in a rerun without this, {fact}")));
             counterfactuals.without_fault.push((mark.event, facts_between(&rerun.trace, mark.at, end)));
         }
@@ -203,8 +210,14 @@ fn add_lost_messages(
     let receivers: SortedSet<ActorId> = copies().map(|(_, arrow)| arrow.to).collect();
     let (from, to, noun) = (first.from, join_as_prose_list(&receivers), explainer.message_type_noun(first));
     beat.sentences.extend(match command {
-        // The description of a drop already names its message.
-        Command::Drop(_) | Command::DropNext { .. } => None,
+        Command::Drop(_) | Command::DropNext { .. } => {
+            let is_named =
+                beat.sentences[0].contains(&noun) && mentions(&beat.sentences[0], &from.to_string());
+            let which = if lost.len() == 1 { "it is" } else { "one of them is" };
+            (!is_named).then(|| format!("{which} the {noun} that {from} sends to {to} at {}", first.sent))
+        }
+        // What a crashed node misses matters less than the state that it loses.
+        Command::Crash { .. } if first.rank != RoleCategory::Leader => None,
         _ if carrier.is_some() => {
             Some(format!("as a result, the {noun} that {from} sends at {} never reaches {to}", first.sent))
         }

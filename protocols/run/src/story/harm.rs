@@ -164,10 +164,14 @@ impl Harm {
                 format!("{}'s “{}” was acknowledged and then lost", write.client, write.label)
             }
             (None, [request, ..]) if *id == "progress" => format!(
-                "{}'s request “{}” had no response after {}, although no fault was active",
+                "{}'s request “{}” had no response after {}, although {}",
                 request.client,
                 request.label,
-                violation.at.since(request.invoked).rounded()
+                violation.at.since(request.invoked).rounded(),
+                match trace.story.marks.iter().any(|it| &*it.word == "lie" && it.event < violation.event) {
+                    true => "the network was healthy",
+                    false => "no fault was active",
+                }
             ),
             _ => opening_of(&violation.sentence).to_owned(),
         };

@@ -217,6 +217,9 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
             .await;
         effects::add_fates_of_messages(&failure, &mut beats);
     }
+    if let Some(remedy) = &remedy {
+        mechanism::confirm_strikes(&reruns, &failure, (&misfire, remedy), &mut beats).await;
+    }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
     story.steps = groups.iter().map(|group| narrator.step(group)).collect();

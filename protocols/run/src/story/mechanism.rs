@@ -9,6 +9,7 @@ use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
+use super::steps::{Beat, Purpose};
 use super::terms::{Terms, mentions};
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
@@ -74,6 +75,37 @@ pub(super) async fn bisect(reruns: &Reruns, failure: &Failure, change: Change) -
             None if events < too_late => in_time = events,
             Some(_) if events > in_time => too_late = events,
             _ => return None,
+        }
+    }
+}
+
+/// Withdraws the blame from each further strike of the bug that the harm does not depend on. A strike keeps it only if a rerun with
+/// the fix in force for just that event avoids or postpones the harm.
+pub(super) async fn confirm_strikes(
+    reruns: &Reruns,
+    failure: &Failure,
+    (misfire, remedy): (&Misfire, &Remedy),
+    beats: &mut [Beat],
+) {
+    let (Failure { run, harm, .. }, change) = (failure, remedy.change);
+    let Some((first, value)) = misfire.firing.as_ref().zip(run.parameters.value_at(change.index)) else {
+        return;
+    };
+    // No single strike decides a harm that builds up.
+    if harm.is_gradual() || !run.parameters.specs()[change.index].live {
+        return;
+    }
+    let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
+    for beat in beats.iter_mut().filter(|it| it.purpose == Purpose::Misfire && it.event != first.event) {
+        let before = failure.position_after_events(beat.event.0);
+        let after = failure.trace.event(beat.event).map_or(harm.at, |it| it.at) + Span(1);
+        let mended = changed_from(
+            &changed_from(run, change, before),
+            Change { value, ..change },
+            RunPosition::at(after),
+        );
+        if reruns.test(&mended).await.is_none_or(|it| it.harm.is_some_and(|again| again.at == harm.at)) {
+            beat.purpose = Purpose::Link;
         }
     }
 }

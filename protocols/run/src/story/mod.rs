@@ -12,12 +12,13 @@
 //! | `fix` | Which setting prevents it? |
 //! | `mechanism` | Which rule did the damage, and when? |
 //! | `replay` | What did the nodes compare, hold and send at that moment? |
-//! | `effects`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
+//! | `effects`, `consequences`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
 //! | `cues`, `signs`, `terms` | Which other events are worth telling, and are two sentences about the same thing? |
 //! | `steps`, `markdown` | How is it told? |
 
 pub mod anomaly;
 mod conditions;
+mod consequences;
 mod context;
 mod cues;
 mod effects;

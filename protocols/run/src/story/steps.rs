@@ -201,7 +201,7 @@ impl<'a> Narrator<'a> {
         self
     }
 
-    fn is_on_topic(&self, text: &str) -> bool {
+    pub fn is_on_topic(&self, text: &str) -> bool {
         !Terms::of(text).strays_from(&self.topic)
     }
 
@@ -553,6 +553,13 @@ impl<'a> Narrator<'a> {
             let rule = self.rules_in(harm.event).last().map(describe_rule);
             sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule).filter(|it| !is_gauge(it)));
         }
+        // The last strike may be too late for a fix to help, but it is the one that does the harm.
+        let mut strikes =
+            self.rules_in(harm.event).iter().filter(|it| self.buggy_rules.contains(&it.rule_id));
+        sentences.splice(
+            ..0,
+            strikes.find(|it| is_lapse(it)).map(describe_rule).filter(|it| self.is_on_topic(it)),
+        );
         if harm.lost_value.is_some() {
             sentences.push(harm.evidence.clone());
         }
