@@ -1,1 +1,33 @@
-//! A deterministic, metered and cloneable interpreter for a subset of Python.
+//! An interpreter for a subset of Python 3.11 that is deterministic, metered and cheap to clone. `README.md` states the subset.
+//!
+//! `syntax` parses a file, `compiler` turns it into `bytecode`, and `vm` runs that on a `heap`. The standard library is split
+//! between `builtins`, written in Rust, and `library`, written in Python. `machine` is the embedder's interface, which only
+//! Potholes' own crates use and which may change in any release.
+
+mod builtins;
+mod bytecode;
+mod compiler;
+mod error;
+mod fault;
+mod heap;
+mod library;
+mod limits;
+mod machine;
+mod names;
+mod parcel;
+mod program;
+mod syntax;
+mod types;
+mod view;
+mod vm;
+
+#[doc(hidden)]
+pub use {
+    error::{Error, ErrorKind, TraceEntry},
+    heap::Value,
+    limits::{Limits, Usage},
+    machine::{Host, Location, Machine},
+    parcel::Parcel,
+    program::{Module, Program},
+    view::View,
+};

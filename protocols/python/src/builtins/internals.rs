@@ -1,0 +1,128 @@
+//! The primitives that the library is built on. A learner's code cannot name them, but they check their arguments all the same.
+
+use num_traits::{Signed, Zero};
+
+use super::elementary;
+use super::native::{Args, Native, native, none};
+use crate::fault::{Outcome, raise, unsupported, value_error};
+use crate::heap::{Object, Value};
+use crate::names::name;
+use crate::syntax::KEYWORDS;
+use crate::types;
+use crate::vm::Vm;
+use crate::vm::numbers::quadratic_cost;
+
+pub const FUNCTIONS: &[Native] = &[
+    native("_host(name, *)", |vm, args| vm.call_host(&vm.expect_str(args[0])?, &args.all[1..])),
+    native("_write(text)", |vm, args| {
+        let text = vm.scan_str(args[0])?;
+        Ok(vm.host.print(&text, vm.location()).map(none)?)
+    }),
+    native("_random_word()", |vm, _| Ok(Value::Int((vm.host.random() >> 32) as i64))),
+    native("_unsupported(feature)", |vm, args| unsupported(&vm.expect_str(args[0])?)),
+    native("_modules()", |vm, _| Ok(vm.machine.modules)),
+    native("_user_module()", |vm, _| {
+        let globals = vm.user_frames().next_back().unwrap_or(&vm.frame).globals;
+        Ok(vm.heap.lookup(globals, name!("__name__")).unwrap_or(Value::None))
+    }),
+    native("_recursion_limit(limit?)", |vm, args| {
+        vm.machine.recursion_limit =
+            vm.index_or(args[0], vm.machine.recursion_limit as i64)?.clamp(1, i32::MAX.into()) as usize;
+        Ok(vm.machine.recursion_limit.into())
+    }),
+    native("_handled_exception()", |vm, _| Ok(vm.handled_exception().unwrap_or(Value::None))),
+    native("_allocate(class, **)", |vm, args| {
+        vm.allocate_instance(vm.expect_class(args[0])?, &args.all[1..], args.keywords)
+    }),
+    native("_allocate_class(metaclass, bases, ancestors, slots)", |vm, args| {
+        vm.allocate_class(args[0], args[1], args[2], args[3])
+    }),
+    native("_wrap(class, payload)", |vm, args| match vm.expect_class(args[0])? {
+        class
+            if matches!(vm.heap.get(args[1]), Object::DictView(..))
+                && !types::is_builtin(class)
+                && vm.heap.class(class).layout == vm.heap.class_of(args[1]) =>
+        {
+            Ok(vm.heap.new_instance(class, args[1]))
+        }
+        _ => value_error("expected a dictionary view and a subclass of its class"),
+    }),
+    native("_is_keyword(word)", |vm, args| Ok(Value::Bool(KEYWORDS.contains(&&*vm.expect_str(args[0])?)))),
+    native("_define(class, name, value)", |vm, args| {
+        vm.define(vm.expect_class(args[0])?, vm.attribute_name(args[1])?, args[2]).map(none)
+    }),
+    native("_slots(class)", |vm, args| Ok(vm.heap.class(vm.expect_class(args[0])?).slots.or(Value::None))),
+    native("_special(value, name)", |vm, args| {
+        Ok(vm.heap.special(args[0], vm.attribute_name(args[1])?).unwrap_or(Value::None))
+    }),
+    native("_attributes(value)", |vm, args| Ok(vm.heap.attributes(args[0]).or(Value::None))),
+    native("_get_fields(object, names)", |vm, args| {
+        let mut values = Vec::new();
+        while let Some(name) = vm.heap.item(args[1], values.len()) {
+            vm.charge(1)?;
+            values.push(vm.attribute(args[0], vm.attribute_name(name)?)?);
+        }
+        Ok(vm.heap.new_tuple(values))
+    }),
+    native("_set_fields(object, names, values, setter)", |vm, args| {
+        let mut index = 0;
+        while let (Some(name), Some(value)) = (vm.heap.item(args[1], index), vm.heap.item(args[2], index)) {
+            vm.call(args[3], &[args[0], name, value])?;
+            index += 1;
+        }
+        Ok(Value::None)
+    }),
+    native("_to_latin1(text)", |vm, args| match vm.scan_str(args[0])? {
+        text if text.chars().all(|character| character <= '\u{ff}') => vm.heap.new_bytes(&text),
+        _ => value_error("bytes must be in range(0, 256)"),
+    }),
+    native("_from_latin1(bytes)", |vm, args| match vm.heap.get(vm.heap.payload(args[0])) {
+        Object::Bytes(text) => vm.heap.new_str(&text.utf8.clone()),
+        _ => vm.wrong_type("a bytes-like object is required, not '{}'", args.all),
+    }),
+    native("_to_utf8(text)", |vm, args| {
+        let text = vm.scan_str(args[0])?;
+        vm.heap.new_bytes(&text.bytes().map(char::from).collect::<String>())
+    }),
+    native("_utf8_chunks(text)", utf8_chunks),
+    native("_index(value)", |vm, args| vm.integer(args[0])),
+    native("_real(value)", |vm, args| vm.float(args[0]).map(Value::Float)),
+    native("_power_modulo(base, exponent, modulus)", |vm, args| {
+        let (base, exponent, modulus) = (vm.big(args[0])?, vm.big(args[1])?, vm.big(args[2])?);
+        if modulus.is_zero() {
+            return value_error("pow() 3rd argument cannot be 0");
+        }
+        let per_bit = 8 + 2 * quadratic_cost(modulus.bits(), modulus.bits());
+        vm.charge((exponent.bits() + 64) * per_bit + quadratic_cost(base.bits(), modulus.bits()))?;
+        vm.heap.new_int(base.modpow(&exponent.abs(), &modulus))
+    }),
+    native("_frexp(number)", |vm, args| {
+        let (fraction, exponent) = libm::frexp(vm.float(args[0])?);
+        Ok(vm.heap.new_tuple(vec![Value::Float(fraction), Value::Int(exponent.into())]))
+    }),
+    native("_math(name, x, y?)", math),
+];
+
+/// Decodes UTF-8 that is given as Latin-1 text. Returns pairs of valid text and the number of invalid bytes after it.
+fn utf8_chunks(vm: &mut Vm, args: &Args) -> Outcome {
+    let bytes: Vec<_> = vm.scan_str(args[0])?.chars().map(|character| character as u8).collect();
+    let mut chunks = Vec::new();
+    for chunk in bytes.utf8_chunks() {
+        vm.charge(2)?;
+        let pair = vec![vm.heap.new_str(chunk.valid())?, chunk.invalid().len().into()];
+        chunks.push(vm.heap.new_tuple(pair));
+    }
+    Ok(vm.heap.new_list(chunks))
+}
+
+fn math(vm: &mut Vm, args: &Args) -> Outcome {
+    let (name, x, y) = (vm.expect_str(args[0])?, vm.float(args[1])?, vm.float(args[2].or(Value::Int(0)))?);
+    vm.charge(if &*name == "sqrt" { 2 } else { elementary::STEPS })?;
+    let Some(result) = elementary::evaluate(&name, x, y) else { return unsupported(&format!("math.{name}")) };
+    let overflows = result.is_infinite() && x.is_finite() && y.is_finite();
+    let is_pole = overflows && (x == 0.0 || matches!(&*name, "log1p" | "atanh"));
+    if is_pole || result.is_nan() && !x.is_nan() && !y.is_nan() {
+        return value_error("math domain error");
+    }
+    if overflows { raise(types::OVERFLOW_ERROR, "math range error") } else { Ok(Value::Float(result)) }
+}

@@ -1,0 +1,214 @@
+//! The instructions of the stack machine. In a stack effect such as `a, b → c`, the top of the stack is on the right.
+
+use crate::heap::Value;
+use crate::names::Name;
+use crate::syntax::ast::{BinaryOp, Collection, Literal, Relation, UnaryOp};
+
+/// An index into a program's code objects.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct CodeId(pub u32);
+
+/// An index into [`Code::labels`].
+#[derive(Clone, Copy, Debug)]
+pub struct Label(pub u32);
+
+/// An index into a frame's local variables.
+pub type Slot = u32;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Access {
+    Load,
+    Store,
+    Delete,
+}
+
+/// The instructions that are frequent or that change the flow of control.
+#[derive(Clone, Copy, Debug)]
+pub enum Op {
+    Constant(Value),
+    Pop,
+    /// Pushes a copy of the value that is this far below the top.
+    Copy(u32),
+    /// Swaps the top with the value that is this far below it.
+    Swap(u32),
+    LoadLocal(Slot),
+    StoreLocal(Slot),
+    LoadCell(Slot),
+    /// Looks in the module, and then in the built-ins.
+    LoadGlobal(Name),
+    LoadAttribute(Name),
+    /// `value, object →`
+    StoreAttribute(Name),
+    /// `object → callable, receiver`, without making a bound method. The receiver may be unset.
+    LoadMethod(Name),
+    LoadItem,
+    /// `value, container, key →`
+    StoreItem,
+    Not,
+    Binary(BinaryOp),
+    InPlace(BinaryOp),
+    Compare(Relation),
+    Is {
+        negated: bool,
+    },
+    In {
+        negated: bool,
+    },
+    Jump(Label),
+    /// Pops a value, and jumps if it has this truth value.
+    JumpIf(bool, Label),
+    /// Jumps and keeps the top if it has this truth value, and pops it otherwise.
+    JumpOrPop(bool, Label),
+    /// `iterator → iterator, item`, or pops the exhausted iterator and jumps.
+    Next(Label),
+    /// `callable, [receiver], arguments → result`. `keywords` indexes [`Code::keyword_lists`] to name the last arguments.
+    Call {
+        count: u32,
+        keywords: u32,
+        is_method: bool,
+    },
+    /// `callable, list, [dict] → result`
+    CallUnpacked {
+        has_keywords: bool,
+    },
+    Return,
+    /// `yielded → sent`
+    Yield,
+    /// `iterator, sent → result`. Repeats itself for as long as the iterator yields.
+    Delegate,
+    Other(OtherOp),
+}
+
+/// The instructions that run outside the main loop, which keeps the loop's native stack frame small.
+#[derive(Clone, Copy, Debug)]
+pub enum OtherOp {
+    /// Allocates one of [`Code::literals`].
+    Literal(u32),
+    DeleteLocal(Slot),
+    StoreCell(Slot),
+    DeleteCell(Slot),
+    /// Accesses a module's variable without falling back on the built-ins.
+    Global(Access, Name),
+    /// Accesses the namespace of a class body, which is in slot 0. A load falls back on the module.
+    ClassVariable(Access, Name),
+    LoadBuiltin(Name),
+    DeleteAttribute(Name),
+    DeleteItem,
+    Unary(UnaryOp),
+    Build(Collection, u32),
+    /// Takes this many pairs of key and value.
+    BuildDict(u32),
+    BuildSlice,
+    BuildString(u32),
+    /// `value, [spec] → string`
+    Format {
+        conversion: Option<char>,
+        has_spec: bool,
+    },
+    /// Pops an item into the list or set that is then this far below the top.
+    Append(u32),
+    /// Pops a key and a value into the dictionary that is then this far below the top.
+    Insert(u32),
+    /// `collection, iterable → collection`
+    Extend,
+    /// `dict, mapping → dict`. In a call, a repeated key is an error.
+    Merge {
+        in_call: bool,
+    },
+    /// `iterable → items`, with the first item on top. The target at index `star` gets a list.
+    Unpack {
+        count: u32,
+        star: Option<u32>,
+    },
+    Iterate,
+    /// `awaitable → iterator`
+    Await,
+    /// `defaults → function`, with one default (possibly unset) for each of the last so many parameters.
+    MakeFunction(CodeId, u32),
+    /// `function, annotator → function`
+    Annotate,
+    /// Until the next `PopBlock`, an exception restores the stack less `consumed` values, pushes itself and jumps. It then
+    /// counts as being handled until another `PopBlock`.
+    Try {
+        handler: Label,
+        consumed: u32,
+    },
+    PopBlock,
+    /// `exception, class → exception, bool`
+    MatchException,
+    /// `exception, [cause] →`
+    Raise {
+        has_cause: bool,
+    },
+    /// Raises the exception that is being handled.
+    Reraise,
+    Import(Name),
+    /// `module → module, value`
+    ImportFrom(Name),
+    /// Takes a step in matching a pattern, and jumps if the step fails.
+    Match(MatchStep, Label),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub enum MatchStep {
+    /// `subject →`
+    Sequence { length: u32, has_star: bool },
+    /// `subject →`
+    Mapping,
+    /// `subject, key → value`
+    Key,
+    /// `subject, class →`
+    Instance,
+    /// `subject, class, name or position → value`
+    Field,
+}
+
+impl From<OtherOp> for Op {
+    fn from(op: OtherOp) -> Self {
+        Self::Other(op)
+    }
+}
+
+/// The parameters occupy the first slots: positional, keyword-only, `*rest`, `**keywords`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Signature {
+    pub positional_only: usize,
+    pub positional: usize,
+    /// The number of positional and keyword-only parameters.
+    pub named: usize,
+    pub has_rest: bool,
+    pub has_keywords: bool,
+}
+
+/// A compiled function, class body or module.
+#[derive(Debug, Default)]
+pub struct Code {
+    pub name: String,
+    pub qualified_name: String,
+    pub doc: Option<Name>,
+    pub first_line: u32,
+    /// Whether the code is from the learner's file.
+    pub is_user: bool,
+    pub is_generator: bool,
+    pub is_async: bool,
+    pub signature: Signature,
+    pub ops: Vec<Op>,
+    /// The source line of each instruction.
+    pub lines: Vec<u32>,
+    /// The instruction that each label stands for.
+    pub labels: Vec<usize>,
+    pub literals: Vec<Literal>,
+    /// The first list is empty.
+    pub keyword_lists: Vec<Vec<Name>>,
+    pub locals: Vec<Name>,
+    /// The variables that inner functions capture.
+    pub cells: Vec<Slot>,
+    pub captures: Vec<Capture>,
+}
+
+/// A cell that a function takes from the frame that defines it.
+#[derive(Clone, Copy, Debug)]
+pub struct Capture {
+    pub outer: Slot,
+    pub inner: Slot,
+}

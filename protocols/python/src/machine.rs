@@ -1,0 +1,232 @@
+//! The embedder's interface: a machine that runs one event at a time, and the host that it calls back.
+
+use std::collections::BTreeSet;
+
+use crate::builtins;
+use crate::error::Error;
+use crate::fault::{Outcome, value_error};
+use crate::heap::{Dict, Handle, Heap, Object, Value};
+use crate::limits::{DEFAULT_RECURSION_LIMIT, Limits, MAX_INT_DIGITS, Meter, Usage, format_bytes};
+use crate::names::name;
+use crate::program::Program;
+use crate::types;
+use crate::vm::Vm;
+
+/// Garbage is collected once this much has been allocated, or as much as is live if that is more.
+const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 64 << 10;
+/// The allowance for the standard library when the top level is checked against the limit on live memory.
+const LIBRARY_BYTES: u64 = 2 << 20;
+
+/// The innermost call in the learner's file, or an empty name and line 0 if there is none.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Location<'a> {
+    pub function: &'a str,
+    pub line: u32,
+}
+
+/// Everything outside the machine that a program can reach.
+pub trait Host {
+    /// Receives the text of one `print` or `write`, including any line ending.
+    fn print(&mut self, text: &str, at: Location) -> Result<(), Error>;
+
+    /// Supplies the `random` module, unless the program has seeded it.
+    fn random(&mut self) -> u64;
+
+    /// Handles `_host(name, *args)` in one of the embedder's modules. It must not run code on `machine` or end the event.
+    fn call(
+        &mut self,
+        machine: &mut Machine,
+        name: &str,
+        args: &[Value],
+        at: Location,
+    ) -> Result<Value, Error>;
+}
+
+/// The host while the embedder builds a value, which runs code only if a key has its own `__hash__`.
+struct Detached;
+
+impl Host for Detached {
+    fn print(&mut self, _: &str, _: Location) -> Result<(), Error> {
+        Err(Error::refusal("printing while a key is hashed"))
+    }
+
+    fn random(&mut self) -> u64 {
+        0
+    }
+
+    fn call(&mut self, _: &mut Machine, name: &str, _: &[Value], _: Location) -> Result<Value, Error> {
+        Err(Error::refusal(&format!("calling {name} while a key is hashed")))
+    }
+}
+
+/// A running program. Between events, a clone shares almost all of its memory with the original.
+#[derive(Clone, Debug)]
+pub struct Machine {
+    pub(crate) program: Program,
+    pub(crate) heap: Heap,
+    /// The dictionary of the `builtins` module.
+    pub(crate) builtins: Value,
+    /// `sys.modules`
+    pub(crate) modules: Value,
+    pub(crate) recursion_limit: usize,
+    pub(crate) lines: Option<BTreeSet<u32>>,
+    live_bytes: u64,
+    /// What earlier events have allocated since the last collection.
+    uncollected_bytes: u64,
+    /// The part of this event's allocations that `end_event` has already counted.
+    counted_bytes: u64,
+}
+
+impl Machine {
+    /// Makes a machine that has run nothing yet, and begins its first event.
+    pub fn new(program: &Program, limits: Limits) -> Self {
+        let (mut heap, module) = builtins::initial_heap(&program.0.names);
+        let (builtins, modules) = (heap.attributes(module), heap.new_dict());
+        heap.store(modules, name!("builtins"), module);
+        heap.meter = Meter::new(limits);
+        Self {
+            program: program.clone(),
+            heap,
+            builtins,
+            modules,
+            recursion_limit: DEFAULT_RECURSION_LIMIT,
+            lines: None,
+            live_bytes: 0,
+            uncollected_bytes: 0,
+            counted_bytes: 0,
+        }
+    }
+
+    fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
+        let program = self.program.clone();
+        let mut vm = Vm::new(&program.0, self, host);
+        task(&mut vm).and_then(|value| vm.charge(0).map(|()| value)).map_err(|fault| vm.report(*fault))
+    }
+
+    /// Runs every module, and the learner's file as the module `name`. What they leave reachable stays valid in every clone.
+    pub fn run_top_level(&mut self, host: &mut dyn Host, name: &str) -> Result<(), Error> {
+        self.run(host, &|vm| vm.run_program(name))?;
+        let constants = types::ALL.len() + self.program.0.names.texts.len();
+        let mut roots: Vec<_> = (0..constants as u32).map(|index| Handle(index).into()).collect();
+        roots.extend([self.builtins, self.modules]);
+        let bytes = self.heap.arena.collect(&roots);
+        self.heap.arena.make_permanent();
+        self.counted_bytes = self.usage().allocated_bytes;
+        // Each clone may copy what the top level made, so that is limited too.
+        self.check_live_bytes(bytes.saturating_sub(LIBRARY_BYTES))
+    }
+
+    pub fn begin_event(&mut self, limits: Limits) {
+        self.count_allocations();
+        (self.heap.meter, self.counted_bytes, self.lines) = (Meter::new(limits), 0, None);
+    }
+
+    fn count_allocations(&mut self) {
+        let allocated = self.usage().allocated_bytes;
+        self.uncollected_bytes += allocated - std::mem::replace(&mut self.counted_bytes, allocated);
+    }
+
+    /// May collect garbage, after which only the values reachable from `roots` or from a module are valid.
+    pub fn end_event(&mut self, roots: &[Value]) -> Result<(), Error> {
+        self.count_allocations();
+        let room = self.heap.meter.limits.max_live_bytes.saturating_sub(self.live_bytes);
+        let interval = room.clamp(self.live_bytes / 8, self.live_bytes).max(MIN_BYTES_BETWEEN_COLLECTIONS);
+        if self.uncollected_bytes > interval {
+            self.live_bytes = self.heap.arena.collect(&[roots, &[self.builtins, self.modules]].concat());
+            self.uncollected_bytes = 0;
+        }
+        self.heap.arena.seal();
+        self.check_live_bytes(self.live_bytes)
+    }
+
+    fn check_live_bytes(&self, bytes: u64) -> Result<(), Error> {
+        let max = self.heap.meter.limits.max_live_bytes;
+        if bytes > max {
+            return Err(Error::limit(format!(
+                "too large: the program's state holds at most {}",
+                format_bytes(max)
+            )));
+        }
+        Ok(())
+    }
+
+    pub fn usage(&self) -> Usage {
+        self.heap.meter.usage()
+    }
+
+    /// The reachable memory at the last collection, not counting what the top level made.
+    pub fn live_bytes(&self) -> u64 {
+        self.live_bytes
+    }
+
+    /// Records which lines of the learner's file run, until the next event begins.
+    pub fn record_lines(&mut self) {
+        self.lines = Some(BTreeSet::new());
+    }
+
+    pub fn recorded_lines(&self) -> Vec<u32> {
+        self.lines.iter().flatten().copied().collect()
+    }
+
+    pub fn call(&mut self, host: &mut dyn Host, callable: Value, args: &[Value]) -> Result<Value, Error> {
+        self.run(host, &|vm| vm.call(callable, args))
+    }
+
+    pub fn call_method(
+        &mut self,
+        host: &mut dyn Host,
+        object: Value,
+        name: &str,
+        args: &[Value],
+    ) -> Result<Value, Error> {
+        let name = self.new_str(name)?;
+        self.run(host, &|vm| vm.call_method(object, vm.attribute_name(name)?, args))
+    }
+
+    /// Builds a value and checks the limits.
+    pub(crate) fn build(&mut self, build: impl FnOnce(&mut Heap) -> Outcome) -> Result<Value, Error> {
+        let built = build(&mut self.heap).and_then(|value| self.heap.meter.charge(0).map(|()| value));
+        built.map_err(|fault| Vm::new(&self.program.clone().0, self, &mut Detached).report(*fault))
+    }
+
+    pub fn charge_steps(&mut self, steps: u64) -> Result<(), Error> {
+        self.build(|heap| heap.meter.charge(steps).map(|()| Value::None)).map(drop)
+    }
+
+    pub fn new_str(&mut self, text: &str) -> Result<Value, Error> {
+        match self.program.0.names.get(text) {
+            Some(name) => Ok(name.value()),
+            None => self.build(|heap| heap.new_str(text)),
+        }
+    }
+
+    pub fn new_int(&mut self, decimal: &str) -> Result<Value, Error> {
+        self.build(|heap| {
+            heap.meter.charge(decimal.len() as u64)?;
+            match (decimal.len() <= MAX_INT_DIGITS).then(|| decimal.parse()) {
+                Some(Ok(number)) => heap.new_int(number),
+                _ => value_error(format!("expected an integer of at most {MAX_INT_DIGITS} digits")),
+            }
+        })
+    }
+
+    pub fn new_list(&mut self, items: Vec<Value>) -> Result<Value, Error> {
+        self.build(|heap| Ok(heap.new_list(items)))
+    }
+
+    pub fn new_tuple(&mut self, items: Vec<Value>) -> Result<Value, Error> {
+        self.build(|heap| Ok(heap.new_tuple(items)))
+    }
+
+    pub fn new_dict(&mut self, entries: &[(Value, Value)]) -> Result<Value, Error> {
+        let dict = self.heap.add(Object::Dict(Dict::with_capacity(entries.len())));
+        for &(key, value) in entries {
+            match self.heap.as_name(key).filter(|name| name.value() == key) {
+                Some(name) => self.heap.store(dict, name, value),
+                None => _ = self.run(&mut Detached, &|vm| vm.dict_insert(dict, key, value).map(|()| dict))?,
+            }
+            self.charge_steps(1)?;
+        }
+        Ok(dict)
+    }
+}

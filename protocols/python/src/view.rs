@@ -1,0 +1,116 @@
+//! Lets the embedder read values without running code or charging the meter.
+
+use crate::heap::{Object, Value};
+use crate::machine::Machine;
+
+/// One level of a value. An instance of a subclass of a built-in class is viewed as the built-in.
+#[derive(Clone, Debug, PartialEq)]
+pub enum View<'a> {
+    None,
+    Bool(bool),
+    Int(i64),
+    /// The decimal digits.
+    BigInt(String),
+    Float(f64),
+    Str(&'a str),
+    Bytes(Vec<u8>),
+    List(&'a [Value]),
+    Tuple(&'a [Value]),
+    Deque(Vec<Value>),
+    Set(Vec<Value>),
+    Dict(Vec<(Value, Value)>),
+    Enum {
+        class: &'a str,
+        name: &'a str,
+        value: Value,
+    },
+    Instance {
+        class: &'a str,
+        fields: Vec<(&'a str, Value)>,
+    },
+    Function {
+        name: &'a str,
+        line: u32,
+        parameters: usize,
+        is_async: bool,
+    },
+    Class {
+        name: &'a str,
+    },
+    Coroutine,
+    Other,
+}
+
+impl Machine {
+    pub fn global(&self, module: &str, name: &str) -> Option<Value> {
+        self.own_attribute(self.heap.lookup_text(self.modules, module)?, name)
+    }
+
+    pub fn globals(&self, module: &str) -> Vec<(&str, Value)> {
+        self.heap.lookup_text(self.modules, module).map(|module| self.fields(module)).unwrap_or_default()
+    }
+
+    /// Looks in the object, and then in its class and the bases. Methods and properties are returned unbound.
+    pub fn attribute(&self, object: Value, name: &str) -> Option<Value> {
+        self.own_attribute(object, name).or_else(|| {
+            let class = self.heap.as_class(object).unwrap_or_else(|| self.heap.class_of(object));
+            self.heap.class(class).mro.iter().find_map(|&class| self.own_attribute(class.into(), name))
+        })
+    }
+
+    fn own_attribute(&self, object: Value, name: &str) -> Option<Value> {
+        self.heap.lookup_text(self.heap.attributes(object), name)
+    }
+
+    fn fields(&self, object: Value) -> Vec<(&str, Value)> {
+        let Object::Dict(dict) = self.heap.get(self.heap.attributes(object)) else { return Vec::new() };
+        dict.iter().filter_map(|entry| Some((self.heap.as_str(entry.key)?, entry.value))).collect()
+    }
+
+    pub fn type_name(&self, value: Value) -> &str {
+        self.heap.type_name(value)
+    }
+
+    pub(crate) fn view_enum(&self, member: Value) -> Option<View<'_>> {
+        let value = self.own_attribute(member, "_value_")?;
+        let name = self.heap.as_str(self.own_attribute(member, "_name_")?).unwrap_or_default();
+        Some(View::Enum { class: self.type_name(member), name, value })
+    }
+
+    pub fn view(&self, value: Value) -> View<'_> {
+        if let Some(member) = self.view_enum(value) {
+            return member;
+        }
+        match self.heap.payload(value) {
+            Value::None => View::None,
+            Value::Bool(truth) => View::Bool(truth),
+            Value::Int(number) => View::Int(number),
+            Value::Float(number) => View::Float(if number.is_nan() { f64::NAN } else { number }),
+            payload => match self.heap.get(payload) {
+                Object::BigInt(number) => View::BigInt(number.to_string()),
+                Object::Str(text) => View::Str(&text.utf8),
+                Object::Bytes(text) => View::Bytes(text.utf8.chars().map(|c| c as u8).collect()),
+                Object::List(items) => View::List(items),
+                Object::Tuple(items) => View::Tuple(items),
+                Object::Deque(deque) => View::Deque(deque.items.iter().copied().collect()),
+                Object::Set(set) => View::Set(set.iter().map(|(_, key)| key).collect()),
+                Object::Dict(dict) => View::Dict(dict.iter().map(|entry| (entry.key, entry.value)).collect()),
+                Object::Instance(_) | Object::Exception(_) => {
+                    View::Instance { class: self.type_name(value), fields: self.fields(value) }
+                }
+                Object::Function(function) => {
+                    let code = self.program.0.code(function.code);
+                    View::Function {
+                        name: &code.name,
+                        line: code.first_line,
+                        parameters: code.signature.positional,
+                        is_async: code.is_async,
+                    }
+                }
+                Object::Class(class) => View::Class { name: &class.name },
+                Object::Generator(generator) if generator.is_coroutine => View::Coroutine,
+                _ => View::Other,
+            },
+        }
+    }
+}

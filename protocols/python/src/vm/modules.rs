@@ -1,0 +1,88 @@
+//! Runs and imports modules, and looks up global names.
+
+use super::Vm;
+use crate::bytecode::CodeId;
+use crate::fault::{Outcome, raise, unsupported};
+use crate::heap::{Function, Object, Value};
+use crate::names::{Name, name};
+use crate::{library, types};
+
+impl Vm<'_> {
+    /// Modules run ahead of the learner's file, so that their classes are the same objects in every clone of the machine.
+    pub fn run_program(&mut self, main_name: &str) -> Outcome {
+        for &part in &self.program.prelude {
+            self.run_in(part, self.machine.builtins)?;
+        }
+        for &(name, _) in &self.program.modules {
+            self.import(name)?;
+        }
+        let name = self.heap.new_str(main_name)?;
+        self.run_module(self.attribute_name(name)?, self.program.main)
+    }
+
+    fn run_in(&mut self, code: CodeId, globals: Value) -> Outcome {
+        let function = Function {
+            code,
+            globals,
+            defaults: Vec::new(),
+            cells: Vec::new(),
+            annotator: Value::Unset,
+            attributes: Value::Unset,
+        };
+        let function = self.heap.add(Object::Function(Box::new(function)));
+        self.call(function, &[])
+    }
+
+    fn run_module(&mut self, name: Name, code: CodeId) -> Outcome {
+        let module = self.heap.new_instance(types::MODULE, Value::Unset);
+        let globals = self.heap.attributes(module);
+        self.heap.store(globals, name!("__name__"), name.value());
+        self.heap.store(self.machine.modules, name, module);
+        self.run_in(code, globals).map(|_| module)
+    }
+
+    pub(super) fn import(&mut self, name: Name) -> Outcome {
+        if let Some(module) = self.heap.lookup(self.machine.modules, name)
+            && !(self.frame.code.is_user && name == name!("builtins"))
+        {
+            return Ok(module);
+        }
+        match self.program.module(self.heap.name_text(name)) {
+            Some(code) => self.run_module(name, code),
+            None => unsupported(&format!("the module '{}'", self.heap.name_text(name))),
+        }
+    }
+
+    pub(super) fn import_from(&mut self, module: Value, name: Name) -> Outcome {
+        self.optional_attribute(module, name)?.map_or_else(
+            || {
+                let (name, module) = (self.heap.name_text(name), self.text_attribute(module, "__name__"));
+                raise(types::IMPORT_ERROR, format!("cannot import name '{name}' from '{module}'"))
+            },
+            Ok,
+        )
+    }
+
+    pub(super) fn global(&mut self, name: Name) -> Outcome {
+        self.heap.lookup(self.frame.globals, name).map_or_else(|| self.builtin(name), Ok)
+    }
+
+    pub(super) fn builtin(&mut self, name: Name) -> Outcome {
+        self.heap.lookup(self.machine.builtins, name).map_or_else(|| self.undefined(name), Ok)
+    }
+
+    /// Calls a function of the prelude.
+    pub fn call_builtin(&mut self, name: Name, args: &[Value]) -> Outcome {
+        let function = self.builtin(name)?;
+        self.call(function, args)
+    }
+
+    #[cold]
+    pub(super) fn undefined(&self, name: Name) -> Outcome {
+        let name = self.heap.name_text(name);
+        if library::owners_lacking(name).contains(&"builtins") {
+            return unsupported(&format!("the built-in '{name}'"));
+        }
+        raise(types::NAME_ERROR, format!("name '{name}' is not defined"))
+    }
+}
