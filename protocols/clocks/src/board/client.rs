@@ -126,7 +126,9 @@ impl Requests for BoardClient {
                 Some(MaxSeenTimestamps { lamport, vector, .. }) => {
                     format!("attaches Lamport timestamp {lamport} and vector {vector} to its post")
                 }
-                None => "attaches no timestamps to its post".to_owned(),
+                None if let Some(MaxSeenTimestamps { lamport, vector, .. }) = self.seen_timestamps() => format!("attaches no timestamps to its post, although it has seen Lamport timestamp {lamport} and \
+                     vector {vector}"),
+None => "attaches no timestamps to its post".to_owned(),
             });
         }
         context.send(node, Message::Request { number, ask, told: seen_timestamps });
@@ -167,6 +169,9 @@ impl Requests for BoardClient {
         };
         context.report_fact(Fact::Answered { text, node: from, post: post.as_ref().map(|post| post.id) });
         if let Some(post) = post {
+            context.rule("request", || {
+                format!("sees the post “{}” and its timestamps in {from}'s response", post.text)
+            });
             client.memory.merge_timestamps(&post.stamps);
         }
         client.complete_request(open.id, OperationOutcome::Ok, output, from, context);

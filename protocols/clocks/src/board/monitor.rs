@@ -220,28 +220,42 @@ impl Monitor {
         node.causal_past.merge(asked);
         node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
         let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.causal_past);
+        let name_earlier = |is_meant: &dyn Fn(&Post) -> bool| {
+            let is_earlier = |it: PostId| {
+                it != *id && it.number <= past.post_counts.counter_at_index(Settings::server_index(it.origin))
+            };
+            let found = self.recent_posts.iter().rfind(|it| is_earlier(it.id) && is_meant(it));
+            found.map_or("a post".to_owned(), |it| format!("the post “{}”", it.text))
+        };
         if let Some(SortKey { id: before, .. }) = past.max_sort_key(order).filter(|before| *before >= key) {
+            let earlier = name_earlier(&|it| it.id == before);
             let sentence = format!(
-                "the board lists {client}'s post “{text}” before an earlier post ({before}) that causally precedes it"
+                "the board lists {client}'s post “{text}” before {earlier} ({before}) that causally precedes it"
             );
             report.violation(CausalOrderRespected, sentence);
         }
-        let mut report_inversion = |invariant, clock: &str, own: &dyn Display, before: &dyn Display| {
-            let sentence = format!(
-                "post {id} has {clock} timestamp {own}, but a post that happened before it has {before}"
-            );
-            report.violation(invariant, sentence);
-        };
+        let mut report_inversion =
+            |invariant, clock: &str, own: &dyn Display, earlier: String, before: &dyn Display| {
+                let sentence = format!(
+                    "post {id} “{text}” has {clock} timestamp {own}, but {earlier} that happened before it \
+                     already has {before}"
+                );
+                report.violation(invariant, sentence);
+            };
         if let Some(before) = past.max_lamport_timestamp.filter(|before| *before >= stamps.lamport) {
-            report_inversion(LamportClockRespectsCausality, "Lamport", &stamps.lamport, &before);
+            let earlier = name_earlier(&|it| it.stamps.lamport == before);
+            report_inversion(LamportClockRespectsCausality, "Lamport", &stamps.lamport, earlier, &before);
         }
         if let Some(before) = past.max_hybrid_timestamp.filter(|before| *before >= stamps.hybrid) {
-            report_inversion(HybridClockRespectsCausality, "hybrid", &stamps.hybrid, &before);
+            let earlier = name_earlier(&|it| it.stamps.hybrid == before);
+            report_inversion(HybridClockRespectsCausality, "hybrid", &stamps.hybrid, earlier, &before);
         }
         let (vector, history) = (&stamps.vector, &past.post_counts);
         let is_wrong = history != vector && !(past.may_be_incomplete && history < vector);
         report.violation_if(is_wrong, VectorClockMatchesCausalPast, || {
-            format!("post {id} has vector timestamp [{vector}], but its causal history is [{history}]")
+            let omitted = name_earlier(&|it| it.id.number > vector.counter_at_index(Settings::server_index(it.id.origin)));
+let gap = if vector < history { format!(", so the timestamp omits {omitted}") } else { String::new() };
+format!("post {id} “{text}” has vector timestamp [{vector}], but its causal history is [{history}]{gap}")
         });
         report.goal_reached_if(past.max_wall_time > Some(stamps.wall), SometimesWallClockInversion);
         let last = node.recent_posts.back().map(|seen| &seen.post);
@@ -285,9 +299,12 @@ impl Monitor {
         let Some(time) = report.reference_actor_time() else { return };
         let is_outside = interval.earliest > time || interval.latest < time;
         report.violation_if(is_outside, TrueTimeBoundsRealTime, || {
+            let error = format_nanos(
+                to_signed_nanos(interval.earliest.since(time).max(time.since(interval.latest))).max(1_000),
+            );
             format!(
-                "post {id} was timestamped at {at}, when the time server's clock read {time}, outside the \
-                 post's TrueTime interval of {interval}"
+                "post {id} was timestamped at {at}, when the true time (the time server's clock) was {time}, \
+                 about {error} outside the post's TrueTime interval of {interval}"
             )
         });
     }
@@ -298,7 +315,7 @@ impl Monitor {
         let Post { id, text, stamps, .. } = post;
         let published = self.max_published_commit_timestamp.as_ref();
         if let Some((commit, earlier)) = published.filter(|it| it.0 >= stamps.commit) {
-            let by = commit.since(stamps.commit);
+            let by = commit.since(stamps.commit).rounded();
             let sentence = format!(
                 "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
                  commit timestamp is {by} later"

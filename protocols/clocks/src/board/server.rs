@@ -211,7 +211,11 @@ impl Server {
     ) {
         let wall = self.read_wall_clock(context);
         let lease = self.lease_state.unexpired_lease_epoch(wall, context);
+        let now = context.monotonic_time();
+        let expired = self.lease_state.held_lease().filter(|it| it.until <= now);
         context.rule("pin", || match lease {
+Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, because its wall clock reads {wall} and lease {epoch} lasts until {}, \
+                 although the lease expired {} ago by its monotonic clock", held.until_wall, now.since(held.until).rounded()),
             Some(epoch) => format!("pins the post, because lease {epoch} is valid by its own clock"),
             None => "redirects the client, because it holds no valid lease".to_owned(),
         });
@@ -233,9 +237,16 @@ impl Server {
 
     /// Reads this server's wall clock, including the correction from synchronising with the time server. The reading can go
     /// backwards only with the `set_back` bug.
-    fn read_wall_clock(&mut self, context: &Context<'_>) -> Time {
+    fn read_wall_clock(&mut self, context: &mut Context<'_>) -> Time {
         let may_go_back = context.settings().potholes.set_back;
-        self.wall_clock.read(context.wall_clock(), context.monotonic_time(), may_go_back)
+        let last = self.wall_clock.last_reading();
+        let now = self.wall_clock.read(context.wall_clock(), context.monotonic_time(), may_go_back);
+        if now < last {
+            context.rule("synchronise", || {
+                format!("lets its wall clock go back from {last} to {now} instead of holding it")
+            });
+        }
+        now
     }
 
     /// The current TrueTime interval, or `None` before the first synchronisation.
@@ -296,6 +307,7 @@ impl Server {
                 self.last_outcome_by_client.insert(client, outcome);
                 return send_rejection_once_durable(client, request, context);
             }
+            explain_excessive_lead(client, seen.hybrid, wall, context);
             self.merge_timestamps(seen, wall);
         }
         self.vector_clock.tick(self.server_index);
@@ -307,15 +319,7 @@ impl Server {
             interval,
             commit: interval.latest.max(self.last_commit_timestamp + Span(1)),
         };
-        let sort_key =
-            if context.settings().potholes.order_by_wall { ", and sorts it by the wall clock" } else { "" };
-        context.rule("stamp", || {
-            let Timestamps { lamport, vector, hybrid, commit, .. } = &stamps;
-            format!(
-                "timestamps the post with wall clock {wall}, Lamport {lamport}, vector {vector}, hybrid {hybrid} and commit \
-                 {commit}{sort_key}"
-            )
-        });
+        self.explain_timestamps(&text, &stamps, context);
         self.last_commit_timestamp = stamps.commit;
         let id =
             PostId { origin: context.me(), number: self.vector_clock.counter_at_index(self.server_index) };
@@ -325,6 +329,26 @@ impl Server {
         context.write(LogEntry::Post(Arc::clone(&post)));
         let sync = Some(context.sync());
         self.unpublished_posts.push_back(UnpublishedPost { post, sync });
+    }
+
+    fn explain_timestamps(&self, text: &str, stamps: &Timestamps, context: &mut Context<'_>) {
+        let Timestamps { wall, lamport, vector, hybrid, interval, commit } = stamps;
+        let Settings { potholes, apart, .. } = *context.settings();
+        let uncertainty = |it: &TimeInterval| fact::format_nanos(fact::to_signed_nanos(it.uncertainty()));
+        if potholes.doubt_stands_still
+            && let Some(wider) = self.truetime.now(context.monotonic_time(), apart)
+        {
+            context.rule("synchronise", || format!("still assumes an uncertainty of ±{} for “{text}”, instead of widening it to ±{} for the drift \
+                     since it synchronised", uncertainty(interval), uncertainty(&wider)));
+        }
+        context.rule("stamp", || {
+let sort_key = match potholes.order_by_wall {
+true if hybrid.latest > *wall => format!(", and sorts it by the wall clock, although it has seen the later time {}", hybrid.latest),
+true => ", and sorts it by the wall clock".to_owned(),
+false => String::new(), };
+format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lamport}, vector {vector}, hybrid \
+                 {hybrid} and commit {commit} (TrueTime: {interval}){sort_key}")
+});
     }
 
     /// Handles a duplicate request. Repeats the response, unless the post is still pending and will be
@@ -410,6 +434,7 @@ impl Server {
             context.report_fact(Fact::Refused { id: post.id, ahead });
             return false;
         }
+        explain_excessive_lead(post.id.origin, post.stamps.hybrid, wall, context);
         self.merge_timestamps(&MaxSeenTimestamps::from_timestamps(&post.stamps), wall);
         context.rule("merge", || {
             let (lamport, vector, hybrid) = self.logical_clocks();
@@ -503,6 +528,20 @@ impl Server {
 fn send_rejection_once_durable(client: ActorId, number: u64, context: &mut Context<'_>) {
     let sync = context.sync();
     context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });
+}
+
+/// Explains the adoption of a hybrid timestamp from `source` if that timestamp should have been rejected.
+fn explain_excessive_lead(source: ActorId, stamp: HybridClock, wall: Time, context: &mut Context<'_>) {
+    let (ahead, limit) = (stamp.latest.since(wall), context.settings().ahead);
+    if ahead > limit {
+        context.rule("merge", || {
+            format!(
+                "accepts hybrid timestamp {stamp} from {source}, although that is {} ahead of its wall clock \
+                 ({wall}) and max_offset is {limit}",
+                ahead.rounded()
+            )
+        });
+    }
 }
 
 crate::deprecated::aliases!(board::server);

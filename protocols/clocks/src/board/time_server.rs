@@ -84,12 +84,15 @@ impl TimeServer {
         }
         let epoch = self.latest_grant.map_or(1, |it| if it.holder == from { it.epoch } else { it.epoch + 1 });
         let grant = Self::new_grant(epoch, from, context);
-        self.latest_grant = Some(grant);
+        let (wall, now) = (context.wall_clock(), context.monotonic_time());
+        let previous = self.latest_grant.replace(grant);
         context.write(LogEntry::Granted { epoch, holder: from });
         let sync = context.sync();
-        context.rule("grant", || {
-            format!("grants lease {epoch} to {from}, because no other lease is valid by its clock")
-        });
+        context.rule("grant", || match previous {
+Some(old) if old.holder == from => format!("renews {from}'s lease {epoch} until {} by its wall clock", grant.until_wall),
+Some(LeaseGrant { holder, until, until_wall, .. }) if until > now => format!("grants lease {epoch} to {from}, because its wall clock reads {wall} and {holder}'s lease ran until \
+                 {until_wall}, although that lease has {} left by its monotonic clock", until.since(now).rounded()),
+_ => format!("grants lease {epoch} to {from}, because no other lease is valid by its clock"), });
         context.report_fact(Fact::Granted { epoch, holder: from });
         context.send_after_sync(sync, from, Message::Lease { number, epoch, until: grant.until_wall });
     }

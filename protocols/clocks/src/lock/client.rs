@@ -256,6 +256,9 @@ impl Requests for LockClient {
                 if self.lease_outlasts(Span::ZERO, context) { "" } else { " after its lease expired" };
             context.rule("write", || format!("resends its unacknowledged write{lease}"));
         }
+        if is_retry && self.step == ReadingList {
+            context.rule("hold", || "keeps the lock and resends its unacknowledged read".to_owned());
+        }
         open.node = Settings::STORE_NODE;
         context.send(open.node, Message::Request { number: self.store_request_number, pass, ask });
         Some(context.settings().timeout)
@@ -303,6 +306,9 @@ fn on_grant(
     if memory.step != AcquiringLock || requested_at < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
         if ![known, memory.unreleased_lease_id].contains(&Some(requested_at)) {
+            context.rule("hold", || {
+                format!("releases the lock in reply to a grant from {from} that it no longer wants")
+            });
             context.send(from, Message::Done { asked: requested_at });
         }
         return;

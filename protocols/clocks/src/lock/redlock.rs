@@ -72,8 +72,10 @@ impl RedlockNode {
             Message::Done { asked: requested_at } => {
                 let any = context.settings().potholes.release_any;
                 let is_own = |key: &RedlockGrant| (key.client, key.requested_at) == (from, requested_at);
-                if let Some(RedlockGrant { client, .. }) = self.held_lock.take_if(|key| any || is_own(key)) {
-                    context.rule("release", || format!("frees {client}'s lock at the request of {from}"));
+                if let Some(key @ RedlockGrant { client, .. }) =
+                    self.held_lock.take_if(|key| any || is_own(key))
+                {
+                    context.rule("release", || super::service::describe_release(client, from, is_own(&key)));
                     context.report_fact(Fact::Freed { by: from, client });
                 }
             }

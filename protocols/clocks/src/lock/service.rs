@@ -41,6 +41,9 @@ pub struct LockService {
     /// The earliest time at which the service may grant the lock again, on the clock that `read_lease_clock` reads. The service
     /// pauses grants after a lease expires or after a restart, in case the previous holder is still active.
     grants_blocked_until: Time,
+    /// When the current lease or the wait for old leases ends on the monotonic clock. Only explanations use it.
+    #[serde(skip)]
+    monotonic_deadline: Time,
 }
 
 /// Reads the clock that leases expire by: the wall clock or the monotonic clock, depending on the settings.
@@ -60,6 +63,7 @@ impl LockService {
             // It cannot know how long it was down, so the lease gets its full length again.
             let ttl = context.settings().ttl;
             let until = read_lease_clock(context) + ttl;
+            service.monotonic_deadline = context.monotonic_time() + ttl;
             service.current_grant = Some(LockGrant { client, requested_at, lock: last_fencing_token, until });
             context.rule("recover", || {
                 let ttl = ttl.rounded();
@@ -108,12 +112,15 @@ impl LockService {
 
     fn block_grants_for(&mut self, span: Span, context: &mut Context<'_>) {
         self.grants_blocked_until = read_lease_clock(context) + span;
+        self.monotonic_deadline = context.monotonic_time() + span;
         context.set_timer(Timer::ServiceLeaseExpiry, span);
     }
 
     /// Changes the holder, and logs the change if leases are durable.
     fn set_holder(&mut self, grant: Option<LockGrant>, context: &mut Context<'_>) {
         self.current_grant = grant;
+        self.monotonic_deadline =
+            grant.map_or(Time::ZERO, |_| context.monotonic_time() + context.settings().ttl);
         if context.settings().durable_leases {
             let holder = grant.map(|grant| (grant.client, grant.requested_at));
             self.unsynced_writes.write_and_sync(DiskRecord::LockHolder(holder), context);
@@ -149,7 +156,9 @@ impl LockService {
                 format!("ignores a release from {sender}, which no longer holds the lock")
             });
         };
-        context.rule("release", || format!("frees {client}'s lock at the request of {sender}"));
+        context.rule("release", || {
+            describe_release(client, sender, self.current_grant.as_ref().is_some_and(is_own))
+        });
         context.report_fact(Fact::Freed { by: sender, client });
         self.set_holder(None, context);
         self.expire_lease_and_regrant(context);
@@ -163,13 +172,22 @@ impl LockService {
             if until > now {
                 return context.set_timer(Timer::ServiceLeaseExpiry, until.since(now));
             }
+            let left = self.monotonic_deadline.since(context.monotonic_time()).rounded();
             self.set_holder(None, context);
-            context.rule("expire", || format!("takes the lock from {client}, because its clock reads {now} and the lease ended at {until}"));
+            context.rule("expire", || match left > Span::ZERO {
+true => format!("takes the lock from {client}, because its wall clock reads {now} and the lease ran until \
+                     {until}, although {left} remain by its monotonic clock"),
+false => format!("takes the lock from {client}, because its clock reads {now} and the lease ended at {until}"), });
             context.report_fact(Fact::Expired { client });
             self.block_grants_for(context.settings().lock_delay, context);
         }
         if self.grants_blocked_until > now {
             return context.set_timer(Timer::ServiceLeaseExpiry, self.grants_blocked_until.since(now));
+        }
+        let left = std::mem::take(&mut self.monotonic_deadline).since(context.monotonic_time()).rounded();
+        if left > Span::ZERO {
+            context.rule("expire", || format!("stops waiting for old leases to expire, because its wall clock reads {now}, although {left} \
+                     remain by its monotonic clock"));
         }
         let ttl = context.settings().ttl;
         let ignores_request_age = context.settings().potholes.grant_after_expiry;
@@ -178,8 +196,10 @@ impl LockService {
             let is_live = age < ttl || ignores_request_age;
             context.rule("grant", || {
                 let decision = if is_live { format!("grants token {token} to") } else { "drops".to_owned() };
+                let link =
+                    if is_live && age >= ttl { ", although a lease lasts only" } else { "; a lease lasts" };
                 let (age, ttl) = (age.rounded(), ttl.rounded());
-                format!("{decision} {client}, whose request is {age} old; a lease lasts {ttl}")
+                format!("{decision} {client}, whose request is {age} old{link} {ttl}")
             });
             if is_live {
                 return self.grant_lock(client, requested_at, context);
@@ -209,8 +229,23 @@ impl LockService {
         } else {
             LockCredential::Number(lock)
         };
+        if matches!(&pass, LockCredential::Token(token) if token.caveats().contains(&Caveat::ReadOnly)) {
+            context.rule("grant", || format!("signs token {lock} for {client} with a read-only caveat"));
+        }
         self.unsynced_writes.send_after_sync(client, Granted { asked: requested_at, pass }, context);
     }
+}
+
+/// Explains why a lock node frees `holder`'s lock. `names_lease` is whether the release was meant for the current lease.
+pub(super) fn describe_release(holder: ActorId, sender: ActorId, names_lease: bool) -> String {
+    let lapse = match (names_lease, holder == sender) {
+        (true, _) => String::new(),
+        (false, true) => {
+            ", although the release is for a different lock request than the current lease".to_owned()
+        }
+        (false, false) => format!(", although {sender} does not hold it"),
+    };
+    format!("frees {holder}'s lock at the request of {sender}{lapse}")
 }
 
 crate::deprecated::aliases!(lock::service);

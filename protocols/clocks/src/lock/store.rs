@@ -150,11 +150,18 @@ pub struct Store {
     /// The store's state, including writes that are not yet durable.
     state_including_unsynced: Durable,
     unsynced_writes: UnsyncedWrites,
+    /// The highest token served since the last restart, whether or not it was recorded. Only explanations use it.
+    #[serde(skip)]
+    highest_served_token: u64,
 }
 
 impl Store {
     pub fn start(durable: &Durable) -> Self {
-        Self { state_including_unsynced: durable.clone(), unsynced_writes: UnsyncedWrites::default() }
+        Self {
+            state_including_unsynced: durable.clone(),
+            unsynced_writes: UnsyncedWrites::default(),
+            highest_served_token: 0,
+        }
     }
 
     pub fn state(&self) -> &StoreState {
@@ -196,6 +203,8 @@ impl Store {
                 StoreResponse::Refused(refusal)
             }
             FencingDecision::Serve => {
+                self.explain_serving(client, pass, ask, context);
+                self.highest_served_token = self.highest_served_token.max(lock);
                 let answer = self.execute_request(client, lock, ask, context);
                 let write = self.state().disk_record_for(client, number, pass, ask, context.settings());
                 self.state_including_unsynced.apply(&write);
@@ -206,6 +215,39 @@ impl Store {
         self.unsynced_writes.send_after_sync(client, Message::Reply { number, answer }, context);
     }
 
+    /// Explains why the store serves a request, and names any check that should have rejected it.
+    fn explain_serving(
+        &self,
+        client: ActorId,
+        credential: &LockCredential,
+        request: &StoreRequest,
+        context: &mut Context<'_>,
+    ) {
+        let is_write = matches!(request, StoreRequest::Write { .. });
+        let is_checked = context.settings().store_checks_token(is_write);
+        let has_tokens = context.settings().store != StoreTokenCheck::Unchecked;
+        context.rule("fence", || {
+            let (token, recorded) = (credential.fencing_token(), self.state().newest);
+            let highest = recorded.max(self.highest_served_token);
+            let kind = if is_write { "write" } else { "read" };
+            let remark = match credential {
+                _ if !has_tokens => {
+                    return format!("serves {client}'s {kind} without checking a fencing token");
+                }
+                LockCredential::Token(it) if !it.has_valid_signature() => {
+                    ", although the token's signature is invalid".to_owned()
+                }
+                LockCredential::Token(it) if is_write && it.caveats().contains(&Caveat::ReadOnly) => {
+                    ", although the token has a read-only caveat".to_owned()
+                }
+                _ if token < highest => format!(", although it has already served token {highest}"),
+                _ if is_checked => format!("; the highest token recorded is {recorded}"),
+                _ => ", which it neither checks nor records".to_owned(),
+            };
+            format!("serves {client}'s {kind} with token {token}{remark}")
+        });
+    }
+
     fn execute_request(
         &self,
         client: ActorId,
@@ -213,14 +255,6 @@ impl Store {
         request: &StoreRequest,
         context: &mut Context<'_>,
     ) -> StoreResponse {
-        let newest = self.state().newest;
-        let is_checked = context.settings().store_checks_token(matches!(request, StoreRequest::Write { .. }));
-        context.rule("fence", || match is_checked {
-            true => {
-                format!("serves {client}, whose token is {fencing_token}; the highest token seen is {newest}")
-            }
-            false => format!("serves {client} without checking a fencing token"),
-        });
         match request {
             StoreRequest::Read => {
                 context.report_fact(Fact::Shown { client, lock: fencing_token });

@@ -97,6 +97,7 @@ impl BankBranch {
             Event::Timer(Timer::Retransmit) => self.resend_unacknowledged(context),
             Event::Timer(Timer::SendPostponedMarkers) => {
                 for snapshot in std::mem::take(&mut self.postponed_markers) {
+                    context.rule("record", || format!("only now sends its markers for snapshot {snapshot}"));
                     self.send_on_all_channels(&Marker(snapshot), context);
                 }
             }
@@ -145,7 +146,14 @@ impl BankBranch {
         let is_short = self.account < coins;
         context.rule("transfer", || {
             let decision = if is_short { "declines to send" } else { "sends" };
-            format!("{decision} {} to {to}, out of a balance of {}", pluralize(coins, "coin"), self.account)
+            let postponed = self.postponed_markers.last().filter(|_| !is_short);
+            let early =
+                postponed.map_or(String::new(), |it| format!(", ahead of its marker for snapshot {it}"));
+            format!(
+                "{decision} {} to {to}, out of a balance of {}{early}",
+                pluralize(coins, "coin"),
+                self.account
+            )
         });
         if is_short {
             context.report_fact(Fact::Short { coins });
@@ -194,9 +202,19 @@ impl BankBranch {
         if !taken {
             return context.rule("deliver", || format!("ignores duplicate message {sequence} from {from}, having already delivered messages up to {upto}"));
         }
-        if sequence > upto {
+        if sequence != upto {
             context.rule("deliver", || {
-                format!("delivers message {sequence} from {from}, although message {} is missing", upto + 1)
+                let content = match &cargo {
+                    Money { coins } => pluralize(*coins, "coin"),
+                    Marker(snapshot) => format!("the marker for snapshot {snapshot}"),
+                    Look(_) => "a balance request".to_owned(),
+                    Part { .. } => "a recorded state".to_owned(),
+                };
+                let order = match sequence > upto {
+                    true => format!("although message {} is missing", upto + 1),
+                    false => format!("which message {upto} has overtaken"),
+                };
+                format!("delivers message {sequence} from {from} ({content}), {order}")
             });
         }
         match cargo {
@@ -263,9 +281,8 @@ impl BankBranch {
         let just_asks = context.settings().potholes.just_ask;
         context.rule("initiate", || {
             let method = if just_asks {
-                "recording its own balance and asking the other branches for theirs"
-            } else {
-                "recording its own state"
+                format!("recording its own balance, {}, and asking the other branches for theirs instead of sending \
+                     markers", self.account) } else { "recording its own state".to_owned()
             };
             format!("starts snapshot {snapshot} by {method}")
         });
@@ -297,7 +314,10 @@ impl BankBranch {
         context.rule("record", || {
             let markers =
                 if is_late { "but postpones its markers" } else { "and sends a marker on every channel" };
-            format!("records a balance of {} {markers}", self.account)
+            format!(
+                "records a balance of {} for snapshot {snapshot} {markers}",
+                pluralize(self.account, "coin")
+            )
         });
         if is_late {
             self.postponed_markers.push(snapshot);

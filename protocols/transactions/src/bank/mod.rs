@@ -169,9 +169,11 @@ pub(crate) fn describe_overdraft(node: ActorId, account: Account, balance: Coins
 /// Returns a sentence that reports that the money in accounts and in transit does not add up to the expected `total`.
 pub(crate) fn describe_wrong_total(in_accounts: Coins, in_transit: Coins, total: Coins) -> String {
     let found = in_accounts + in_transit;
-    format!(
-        "the bank's total is {found} instead of {total} ({in_accounts} in accounts, {in_transit} in transit)"
-    )
+    let pending = match in_transit < Coins(0) {
+        true => format!("less {} still to be debited", -in_transit),
+        false => format!("{in_transit} in transit"),
+    };
+    format!("the bank's total is {found} instead of {total} ({in_accounts} in accounts, {pending})")
 }
 
 /// The names of the invariants that `report` lists as violated, without duplicates and in the order of `all`.

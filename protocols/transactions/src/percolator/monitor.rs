@@ -107,6 +107,9 @@ impl Monitor {
             let (ours, theirs) = ((account, transaction), (*other, &**name));
             let ((one, first), (other, second)) = if is_committed { (ours, theirs) } else { (theirs, ours) };
             let sentence = match first == second {
+                true if one == other => {
+                    format!("transaction “{first}” was both rolled back and committed on account “{one}”")
+                }
                 true => format!(
                     "transaction “{first}” was committed on account “{one}” but rolled back on account “{other}”"
                 ),

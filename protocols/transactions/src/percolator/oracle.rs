@@ -53,8 +53,9 @@ impl TimestampOracle {
         let (limit, last) = (store.bound, Timestamp(store.bound.0.saturating_sub(rewind)));
         context.report_fact(Fact::Tells { above: Timestamp(last.0 + 1) });
         if limit > Timestamp(0) {
-            context.rule("timestamp", || {
-                format!("restarts after timestamp {last}, with a limit of {limit} on its disk")
+            context.rule("timestamp", || match last < limit {
+                true => format!("restarts after timestamp {last} instead of {limit}, the limit on its disk"),
+                false => format!("restarts after timestamp {last}, with a limit of {limit} on its disk"),
             });
         }
         Self {
@@ -155,7 +156,12 @@ impl TimestampOracle {
         }
         context.rule("certify", || {
             let commits = pluralize(seen.len() as u64, "commit");
-            format!("accepts transaction “{transaction}” after checking it against {commits} since timestamp {start}")
+            let mut concurrent = self.recent_commits.range(first_concurrent..);
+            let missed = concurrent.find(|it| overlap(&read_set, &it.write_set));
+            let conflict = missed.map_or(String::new(), |it| format!(": it missed the write of transaction “{}”, and the oracle knows of no reader that missed a \
+                     write of “{transaction}”", it.transaction_name));
+            format!("accepts transaction “{transaction}” after checking it against {commits} since timestamp \
+                 {start}{conflict}")
         });
         for (commit, seen) in self.recent_commits.range_mut(first_concurrent..).zip(seen) {
             (commit.has_outgoing_conflict, commit.has_incoming_conflict) = seen;

@@ -49,8 +49,10 @@ impl Shard {
             }
             Message::Lock { ticket, start, primary, account, cell } => {
                 let what = cell.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
+                let is_held = self.store.row(account).is_some_and(|row| row.lock_held_by(start).is_some());
                 let refused = self.prewrite(account, Lock { what, start, primary, cell }, context);
                 context.rule("prewrite", || match refused {
+                    None if is_held => format!("treats the prewrite of account “{account}” as a duplicate, because it already has a lock from timestamp {start}"),
                     None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
                     Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.describe()),
                 });
@@ -97,7 +99,7 @@ impl Shard {
                 context.rule("read", || format!("blocks the read of account “{account}” at timestamp {start}, because transaction “{what}” has locked it at timestamp {by}"));
                 return Message::Busy { ticket: attempt_id, account, what, by, primary };
             }
-            context.rule("read", || format!("ignores the lock on account “{account}”, although its timestamp {by} is not after the snapshot at {start}"));
+            context.rule("read", || format!("ignores the lock of transaction “{what}” on account “{account}” and returns the previous version, although the lock's timestamp {by} is not after the snapshot at {start}"));
             context.report_fact(Fact::PassesBy { account, holder: what });
         }
         let version = row.and_then(|row| row.version_at(start));
@@ -177,7 +179,16 @@ impl Shard {
             });
             return StillRunning;
         }
-        context.rule("status", || format!("rolls back transaction “{name}”, because its primary lock on account “{primary}” has expired or is missing"));
+        context.rule("status", || {
+            let state = match is_locked {
+                true => format!("has expired after {}", waited.rounded()),
+                false => "is missing".to_owned(),
+            };
+            format!(
+                "rolls back transaction “{name}” for a blocked reader, because its primary lock on account \
+                 “{primary}” {state}"
+            )
+        });
         self.roll_back(primary, start, name, context);
         RolledBack
     }
@@ -191,8 +202,8 @@ impl Shard {
             row.is_some_and(|it| it.rolled_back.contains(&start) || it.commit_timestamp_of(start).is_some());
         if is_held || !is_over {
             context.rule("rollback", || {
-                let record = if remember { "leaves a rollback record" } else { "leaves no rollback record" };
-                format!("removes any lock from timestamp {start} on account “{account}”, and {record}")
+                let record = if remember { "and leaves" } else { "without leaving" };
+                format!("rolls back transaction “{name}” on account “{account}” {record} a rollback record")
             });
         }
         if is_held || remember && !is_over {

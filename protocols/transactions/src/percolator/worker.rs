@@ -11,7 +11,7 @@ use super::settings::{CommitMode, Settings};
 use super::{AbortReason, Context, Event, Fact, Isolation, Message, ReadMode, Timer, Timestamp};
 use crate::bank::{Coins, DeadlineTimer};
 use crate::collections::keys_where;
-use crate::household::{Account, LedgerEntries, TransactionRequest};
+use crate::household::{Account, LedgerEntries, TransactionRequest, balance};
 use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 
@@ -71,20 +71,29 @@ impl OpenTransaction {
         self.order.books.iter().map(|(account, _)| *account).filter(|_| self.lacks.is_none())
     }
 
+    /// The balances read so far, such as "ann 100 and bob 40". Every account starts with `opening`.
+    fn describe_reads(&self, opening: Coins) -> String {
+        join_as_prose_list(
+            self.values_read.iter().map(|(account, it)| format!("{account} {}", balance(it, opening))),
+        )
+    }
+
     /// Describes what the worker does once it has read all accounts, such as "prewrites transaction “milk”, …".
     /// `reports_reads_to_oracle` says whether a transaction that writes nothing still sends its read set to the oracle.
-    fn describe_next_step(&self, reports_reads_to_oracle: bool) -> String {
-        let what = &self.what;
+    fn describe_next_step(&self, reports_reads_to_oracle: bool, opening: Coins) -> String {
+        let (what, reads) = (&self.what, self.describe_reads(opening));
         let oracle = if reports_reads_to_oracle { "and reports" } else { "without reporting" };
         match (self.primary_account(), self.lacks) {
             (Some(primary), _) => {
-                format!("prewrites transaction “{what}”, with the primary lock on account “{primary}”")
+                format!(
+                    "prewrites transaction “{what}” after reading {reads}, with the primary lock on account “{primary}”"
+                )
             }
             (None, Some(left)) => format!(
                 "declines transaction “{what}” at a combined balance of {left}, {oracle} its reads to the oracle"
             ),
             (None, None) => {
-                format!("finishes reading for transaction “{what}” {oracle} its reads to the oracle")
+                format!("finishes reading {reads} for transaction “{what}” {oracle} its reads to the oracle")
             }
         }
     }
@@ -341,10 +350,11 @@ impl Worker {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         let (what, start, text) = (&open.what, open.start, open.order.to_string().into());
         context.report_fact(Fact::Begins { what: Arc::clone(what), start, text });
+        let opening = context.settings().opening;
         context.rule("begin", || match open.values_read.is_empty() {
             true => format!("reads the snapshot at timestamp {start} for transaction “{what}”"),
             false => format!(
-                "restarts transaction “{what}” at timestamp {start} with the values that it read earlier"
+                "restarts transaction “{what}” at timestamp {start} with the values that it read earlier ({})", open.describe_reads(opening)
             ),
         });
         open.phase = Reading;
@@ -385,7 +395,7 @@ impl Worker {
                 // oracle.
                 let is_counted = context.settings().isolation == Isolation::Serializable
                     && !context.settings().potholes.missed_reads;
-                context.rule("write", || open.describe_next_step(is_counted));
+                context.rule("write", || open.describe_next_step(is_counted, opening));
                 open.phase = match open.primary_account() {
                     Some(_) => Prewriting,
                     None if is_counted => AwaitingCommitTimestamp,

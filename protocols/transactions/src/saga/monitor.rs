@@ -148,7 +148,7 @@ impl sim::Monitor<Saga> for Monitor {
                 if let Some(Actor::Shard(shard)) = state {
                     self.check_shard_balances(actor, shard, report);
                 }
-                self.check_conservation(at, report);
+                self.check_conservation(at, fact, report);
             }
 
             MonitorEvent::Started => self.on_node_started(actor, state, report),
@@ -245,19 +245,27 @@ impl Monitor {
         self.shard_totals.insert(node, ShardHoldings { coins, free_seats });
     }
 
-    fn check_conservation(&mut self, at: Time, report: &mut MonitorReport) {
+    fn check_conservation(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
+        let occasion = || match fact {
+            Fact::Did { key, .. } => format!(" once {} has been applied", key.describe()),
+            Fact::Ended { order, .. } => format!(" once order {order} has ended"),
+            _ => String::new(),
+        };
         let in_accounts: Coins = self.shard_totals.values().map(|held| held.coins).sum();
         let on_its_way: Coins = self.orders.values().map(TrackedOrder::money_in_transit).sum();
         let total = self.placement.total_money();
         report.violation_if(in_accounts + on_its_way != total, MoneyAndSeatsConserved, || {
-            describe_wrong_total(in_accounts, on_its_way, total)
+            format!("{}{}", describe_wrong_total(in_accounts, on_its_way, total), occasion())
         });
         let free: u64 = self.shard_totals.values().map(|held| held.free_seats).sum();
         let taken = self.seats_sold_by_evicted_orders
             + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
         let (seats, all) = (free + taken, self.total_seats);
         report.violation_if(seats != all, MoneyAndSeatsConserved, || {
-            format!("the seat count is {seats} instead of {all} ({free} free, {taken} held or sold)")
+            format!(
+                "the seat count is {seats} instead of {all} ({free} free, {taken} held or sold){}",
+                occasion()
+            )
         });
         self.check_deadlines(at, report);
     }

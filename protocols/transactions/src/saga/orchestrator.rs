@@ -51,6 +51,22 @@ impl Orchestrator {
                 format!("resumes {orders} from its saga log, with a new deadline")
             });
         }
+        for (order, open) in &log.open {
+            let key = open.stage.pending_step_idempotency_key(*order);
+            if !log.outbox.contains_key(&key) {
+                context.rule("recover", || {
+                    format!(
+                        "goes back to waiting for {}, and has no logged request to resend",
+                        key.describe()
+                    )
+                });
+            }
+        }
+        if recovery.starts > 0 && log.open.is_empty() {
+            context.rule("recover", || {
+                format!("has no order to resume, and will call the next one order {}", OrderId(log.begun + 1))
+            });
+        }
         let until = context.monotonic_time() + context.settings().patience;
         let order_deadlines = log.open.keys().map(|order| (*order, until)).collect();
         let mut orchestrator = Self { outbox: Outbox::new(log, context), order_deadlines, ..Self::default() };

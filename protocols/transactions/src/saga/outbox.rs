@@ -56,8 +56,7 @@ impl Outbox {
             // The injected bug: the message is not logged. It is sent immediately, and only once.
             if let Some((key, outgoing)) = outgoing {
                 context.rule("outbox", || {
-                    let step = key.describe();
-                    format!("sends its message about {step} at once, and does not log the message")
+                    format!("sends {} at once, and does not log the message", describe_message(key, outgoing))
                 });
                 context.send(outgoing.to, self.build_message(key, outgoing));
             }
@@ -108,9 +107,13 @@ impl Outbox {
         let (now, resend) = (context.monotonic_time(), context.settings().resend);
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
         for key in keys_with_due_deadlines(self.resend_time_by_key.clone(), now) {
+            let Some(&message) = self.log().outbox.get(&key) else { continue };
             if key.undo && context.settings().potholes.undo_once {
                 context.rule("relay", || {
-                    format!("does not resend its unacknowledged message about {}", key.describe())
+                    format!(
+                        "does not resend {}, although it is unacknowledged",
+                        describe_message(key, message)
+                    )
                 });
                 self.resend_time_by_key.remove(&key);
                 continue;
@@ -135,6 +138,12 @@ impl Outbox {
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
         self.resend_timer.set(Timer::OutboxResend, self.resend_time_by_key.values().min().copied(), context);
     }
+}
+
+/// Names a message and its recipient, such as "the refund request for order 1 to n2".
+fn describe_message(key: IdempotencyKey, OutboxMessage { to, what }: OutboxMessage) -> String {
+    let kind = if matches!(what, Do(_)) { "request" } else { "result" };
+    format!("the {} {kind} for order {} to {to}", key.descriptive_action_name(), key.order)
 }
 
 #[cfg(test)]

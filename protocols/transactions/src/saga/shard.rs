@@ -33,6 +33,12 @@ impl Shard {
         let (settings, id) = (context.settings(), context.me());
         let (placement, shows) = (settings.account_placement(), (settings.shows, settings.seats));
         context.report_fact(Fact::Keeps { records: log.records().len() });
+        if recovery.starts > 0 {
+            context.rule("recover", || match log.keys.keys().next_back() {
+                Some(key) => format!("finds no step in its log beyond {}", key.describe()),
+                None => "finds no step in its log".to_owned(),
+            });
+        }
         Self { id, placement, theatre_shows_and_seats: shows, outbox: Outbox::new(log, context) }
     }
 
@@ -93,14 +99,22 @@ impl Shard {
             });
             return self.outbox.resend_now(key, context);
         }
-        context.rule("deduplicate", || match ignores_key {
-            true => format!("handles {} without checking its idempotency key", key.describe()),
+        context.rule("deduplicate", || match self.log().keys.contains_key(&key) {
+            true => format!(
+                "handles {} again, although its idempotency key is already in the log",
+                key.describe()
+            ),
             false => format!("has not seen the idempotency key of {} before", key.describe()),
         });
         let (outcome, change) = self.evaluate_step(key, item, context);
         let parcel = OutboxMessage { to: from, what: OutboxPayload::Came(outcome) };
         if forgets_undo && key.undo && change.is_none() {
-            context.rule("undo", || format!("reports success without recording {}", key.describe()));
+            context.rule("undo", || {
+                format!(
+                    "has nothing to compensate yet, and reports success without recording {}",
+                    key.describe()
+                )
+            });
             return context.send(from, Message::Came { key, outcome });
         }
         if change.is_some() || outcome != Succeeded {

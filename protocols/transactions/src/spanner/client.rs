@@ -87,8 +87,17 @@ impl Requests for HouseholdClient {
                 ReadMode::Strong => now.latest,
                 ReadMode::Stale => Time(now.earliest.0.saturating_sub(settings.ago.0)),
             };
+            let hidden_error = Span(settings.doubt.0 - settings.doubt.0 / 10).rounded();
+            let is_understated = settings.potholes.doubt_too_small && settings.looks == ReadMode::Strong;
             context.rule("snapshot", || {
-                format!("picks read timestamp {at}, while TT.now() is {} to {}", now.earliest, now.latest)
+                let lapse = match is_understated {
+                    true => format!(", although the true time can be up to {hidden_error} later"),
+                    false => String::new(),
+                };
+                format!(
+                    "picks read timestamp {at}, while TT.now() is {} to {}{lapse}",
+                    now.earliest, now.latest
+                )
             });
             let first = order.looks.first().map_or(0, |account| groups.group_storing(*account));
             (SnapshotRead(at), request.node.unwrap_or(groups.member_at_index(first, read_replica_index)))

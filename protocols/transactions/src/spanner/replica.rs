@@ -210,7 +210,10 @@ impl Replica {
         self.highest_round_seen = self.highest_round_seen.max(disk.promised.round) + 1;
         let (ballot, from) = (Ballot::new(self.highest_round_seen, me), disk.applied);
         context.report_fact(Fact::Stands { group: groups.group_of_node(me), ballot });
+        let lease = self.lease_vote_expiry.filter(|until| !truetime_now(context).is_definitely_after(*until));
         context.rule("elect", || match held_ballot {
+None if let Some(until) = lease => format!("hears from no leader and asks for votes in ballot {ballot}, although a lease that it granted can \
+                 last until {until}"),
             None => format!("asks for votes in ballot {ballot}, because it has not heard from a leader"),
             Some(old) => format!(
                 "moves from ballot {old} to ballot {ballot}, because a replica has promised a higher ballot"
@@ -312,8 +315,16 @@ impl Replica {
         }
         candidacy.has_won_election = true;
         context.rule("elect", || {
-            let (ballot, votes) = (candidacy.ballot, pluralize(candidacy.votes.len() as u64 + 1, "vote"));
-            format!("wins ballot {ballot}, because it has {votes} and needs {majority}")
+            let voters = join_as_prose_list(
+                candidacy.votes.keys().map(ToString::to_string).chain(["itself".to_owned()]),
+            );
+            let previous =
+                self.core.disk.accepted.leader().filter(|it| Some(*it) != candidacy.ballot.leader());
+            let takeover = previous.map_or(String::new(), |it| format!(" and takes over from {it}"));
+            format!(
+                "wins ballot {}{takeover}, because it has the votes of {voters} and needs {majority}",
+                candidacy.ballot
+            )
         });
         let (ballot, disk) = (candidacy.ballot, &self.core.disk);
         let best = candidacy.votes.values().max_by_key(|voted| voted.log_recency_key());

@@ -109,7 +109,7 @@ impl ReplicaCore {
             for account in accounts.iter() {
                 context.report_fact(Fact::Shows { account: *account, client, at });
             }
-            context.rule("read", || format!("serves {client}'s read of {}, because its timestamp ({at}) is not after the safe time ({safe})", join_as_prose_list(accounts.iter())));
+            context.rule("read", || format!("serves {client}'s read of {}, because its timestamp ({at}) is not after the safe time ({safe}){}", join_as_prose_list(accounts.iter()), describe_omitted_write(&self.disk, at, &accounts).unwrap_or_default()));
             let answer = AttemptResponse::Seen { cells: self.disk.store.snapshot_at(at, &accounts) };
             context.send(client, Message::Reply { number, answer });
         }
@@ -127,6 +127,21 @@ impl ReplicaCore {
     pub fn pending_read_count(&self) -> usize {
         self.pending_reads.len()
     }
+}
+
+/// A clause that names a write to `accounts` that this replica knows of, but that a read at timestamp `at` does not return.
+fn describe_omitted_write(disk: &DurableState, at: Time, accounts: &[Account]) -> Option<String> {
+    let mut prepared = disk.store.prepared.iter();
+    if let Some((txn, part)) =
+        prepared.find(|(_, it)| it.books.iter().any(|(account, _)| accounts.contains(account)))
+    {
+        return Some(format!(
+            "; the result omits transaction “{txn}”, prepared at timestamp {} and still pending here",
+            part.at
+        ));
+    }
+    let later = accounts.iter().flat_map(|account| disk.store.versions(*account)).find(|it| it.at > at)?;
+    Some(format!("; the result omits transaction “{}”, whose timestamp ({}) is later", later.txn, later.at))
 }
 
 crate::deprecated::aliases!(spanner::replica_core);

@@ -131,6 +131,9 @@ impl TransactionManager {
                     // locks.
                     (None, Some(_)) => {
                         let at = core.disk.commit_timestamp_of(primary, &txn);
+                        if at.is_none() {
+                            explain_presumed_abort(&txn, by, context);
+                        }
                         context.send(by, Message::Settled { txn, at });
                     }
                     _ => {}
@@ -269,6 +272,7 @@ impl TransactionManager {
                 it.last_client_message_at = heard
             }
             _ => {
+                explain_presumed_abort(&txn, txn.client, context);
                 self.end_attempt(&txn);
                 reply_to_client(&txn, Aborted, context);
             }
@@ -435,13 +439,21 @@ impl TransactionManager {
         let first = prepared.chain(open).min().map_or(Time::MAX, |at| Time(at.0.saturating_sub(1)));
         let passed = if potholes.idle_says_nothing { core.last } else { truetime_now(context).latest };
         let safe = passed.min(first).min(term.lease);
+        for (txn, part) in
+            core.disk.store.prepared.iter().filter(|(_, it)| core.safe < it.at && it.at <= safe)
+        {
+            context.rule("safe", || format!("advances its safe time to {safe}, although it does not know the outcome of transaction “{txn}”, \
+                     which was prepared at timestamp {} under an earlier lease", part.at));
+        }
         // Safe time moves in almost every event, so it is explained only while a read is waiting for it.
         if core.pending_read_count() > 0 {
             context.rule("safe", || {
                 let limit = match safe {
                     _ if safe == first => "a transaction that has not finished committing",
                     _ if safe == term.lease => "the end of its lease",
-                    _ if potholes.idle_says_nothing => "the last timestamp that it assigned",
+                    _ if potholes.idle_says_nothing => {
+                        "the last timestamp that it assigned instead of following its clock"
+                    }
                     _ => "TT.now().latest",
                 };
                 format!("has a safe time of {}, limited by {limit}", safe.max(core.safe))
@@ -465,6 +477,11 @@ fn assign_timestamp(min_timestamp: Time, term: LeaderTerm, core: &mut ReplicaCor
 /// The response that grants these locks, with the latest values of the accounts.
 fn lock_granted_response(locks: &LockSet, term: LeaderTerm, core: &ReplicaCore) -> AttemptResponse {
     Locked { held: term.ballot, cells: core.disk.store.snapshot_at(Time::MAX, &locks.looks) }
+}
+
+fn explain_presumed_abort(txn: &TransactionAttempt, asker: ActorId, context: &mut Context<'_>) {
+    context.rule("timestamp", || format!("tells {asker} that transaction “{txn}” aborted, because it has neither that attempt's locks nor its \
+             commit record"));
 }
 
 fn reply_to_client(txn: &TransactionAttempt, answer: AttemptResponse, context: &mut Context<'_>) {

@@ -408,7 +408,9 @@ impl Coordinator {
             context.report_fact(Fact::Logged { id });
             self.cache_response(client, number, BankResponse::Succeeded);
             if context.settings().potholes.forget_before_acks {
-                context.rule("forget", || format!("forgets transaction {id} without waiting for any ACK"));
+                context.rule("forget", || {
+                    format!("sends COMMIT once and forgets transaction {id} without waiting for any ACK")
+                });
                 self.forget_transaction(id, context);
             }
         }
@@ -467,6 +469,9 @@ impl Coordinator {
             known => {
                 context.rule("answer", || match known {
                     None => format!("has no record of transaction {id}, so it answers ABORT"),
+                    Some(Logging(_)) => {
+                        format!("is still logging its commit of transaction {id}, but answers ABORT")
+                    }
                     Some(_) => format!("has not decided transaction {id} yet, but answers ABORT"),
                 });
                 context.report_fact(Fact::Presumed { id, shard: from });

@@ -139,7 +139,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
                 if let Some(Actor::Shard(shard)) = state {
                     self.check_balances_and_locks(actor, shard, report);
                 }
-                self.check_conservation(at, report);
+                self.check_conservation(at, actor, fact, report);
             }
             MonitorEvent::Crashed => self.on_crashed(actor, report),
             MonitorEvent::Started => self.on_node_started(at, actor, state, report),
@@ -283,8 +283,8 @@ impl Monitor {
         self.check_aborted_or_lost_vote(node, id, report);
         report.violation_if(is_unilateral, YesVoteIsBinding, || {
             format!(
-                "participant {node} voted yes on transaction {id} and then aborted it without a decision \
-                 from the coordinator"
+                "participant {node} voted yes on transaction {id} and then aborted it, although the \
+                 coordinator had not decided to abort"
             )
         });
         self.remove_if_finished(id);
@@ -466,14 +466,23 @@ impl Monitor {
         }
     }
 
-    fn check_conservation(&mut self, at: Time, report: &mut MonitorReport) {
+    fn check_conservation(&mut self, at: Time, node: ActorId, fact: &Fact, report: &mut MonitorReport) {
         self.check_time_in_doubt(at, report);
         let in_accounts: Coins = self.total_balance_by_shard.values().copied().sum();
         let committed = self.transactions.values().filter(|tracked| tracked.is_committed);
         let in_doubt = committed.flat_map(|it| it.participants.values()).filter(|part| part.is_in_doubt());
         let on_its_way: Coins = in_doubt.flat_map(|part| part.changes.iter()).map(BalanceChange::delta).sum();
         let total = self.placement.total_money();
-        let describe = || describe_wrong_total(in_accounts, on_its_way, total);
+        let describe = || {
+            let wrong = describe_wrong_total(in_accounts, on_its_way, total);
+            match fact {
+                Fact::Aborted { id, .. } => {
+                    format!("{wrong} once participant {node} has aborted transaction {id}")
+                }
+                Fact::Logged { id } => format!("{wrong} once transaction {id} has committed"),
+                _ => wrong,
+            }
+        };
         report.violation_if(in_accounts + on_its_way != total, MoneyConserved, describe);
     }
 }

@@ -12,13 +12,14 @@
 //! gets a new ticket.
 
 use self::ParticipantStage::{Executed, InDoubt, Preparing, WaitingForLock};
-use super::fact::AbortCause;
+use super::fact::{AbortCause, format_changes};
 use super::locks::{AcquireResult, LockMode, LockRequest, LockTable};
 use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
 use super::{BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer};
 use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
+use crate::bank::response::format_balances;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
 use sim::prelude::*;
@@ -116,6 +117,11 @@ impl Shard {
         }
         let (records, in_doubt) = (log.records().len(), log.prepared.len() as u64);
         context.report_fact(Fact::Keeps { records, in_doubt });
+        if recovery.starts > 0 && in_doubt == 0 {
+            context.rule("recover", || {
+                "finds no pending prepare record in its log, so it has no changes to commit".to_owned()
+            });
+        }
         // After a restart, inquire at once instead of waiting for the timer.
         shard.inquire_about_outcomes(true, context);
         shard.rearm_timers_and_report_blocked(context);
@@ -313,11 +319,26 @@ impl Shard {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         (task.stage, task.changes) = (Executed, changes.into());
         context.report_fact(Fact::Worked { id, locked });
+        let (part, changes) = (task.part, Arc::clone(&task.changes));
         context.rule("execute", || {
             let how = if locked { "while holding its locks" } else { "without taking locks" };
-            format!("executes its part of transaction {id} ({}) {how}", task.part.label())
+            let work = match part.is_write() {
+                true => format_changes(&changes),
+                false => format!("reading {}", format_balances(&self.balances().collect::<Vec<_>>())),
+            };
+            let conflict = self.describe_pending_write(part).unwrap_or_default();
+            format!("executes its part of transaction {id} ({work}) {how}{conflict}")
         });
         self.send_execution_result(id, context);
+    }
+
+    /// A clause that names a prepared transaction whose changes `part` misses. Locking normally rules that out.
+    fn describe_pending_write(&self, part: ParticipantOperation) -> Option<String> {
+        let accounts = part.accounts(self.id, &self.placement);
+        let overlaps = |it: &PreparedTransaction| it.changes.iter().any(|it| accounts.contains(&it.account));
+        let (id, prepared) = self.log().prepared.iter().find(|(_, it)| overlaps(it))?;
+        let changes = format_changes(&prepared.changes);
+        Some(format!(", although it has yet to apply the prepared transaction {id} ({changes})"))
     }
 
     fn send_execution_result(&self, id: TransactionId, context: &mut Context<'_>) {
@@ -433,13 +454,25 @@ impl Shard {
     // --- the decision ---
 
     fn on_commit(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
-        if self.log().prepared.contains_key(&id) {
+        if let Some(changes) = self.log().prepared.get(&id).map(|it| Arc::clone(&it.changes)) {
+            for &BalanceChange { account, before, after } in changes.iter() {
+                let balance = self.balance(account);
+                if balance != before {
+                    context.rule("outcome", || {
+                        format!(
+                            "overwrites the balance of {balance} in account “{account}” with {after}, which \
+                             transaction {id} computed from the old balance of {before}"
+                        )
+                    });
+                }
+            }
             self.write_ahead_log.append_and_sync(LogRecord::Committed(id), context);
             context.report_fact(Fact::Committed { id, by: from });
             let early = context.settings().potholes.ack_before_durable;
             context.rule("outcome", || {
                 let when = if early { "before" } else { "once" };
-                format!("commits transaction {id} on COMMIT from {from}, and sends ACK {when} its commit record is durable")
+                let changes = format_changes(&changes);
+                format!("commits transaction {id} ({changes}) on COMMIT from {from}, and sends ACK {when} its commit record is durable")
             });
             self.drop_transaction(id, context);
         } else {
@@ -458,9 +491,10 @@ impl Shard {
 
     fn on_abort(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
-        context.rule("outcome", || {
-            format!("aborts transaction {id} on ABORT from {from}, and releases its locks")
-        });
+        context.rule("outcome", || match task.is_in_doubt() {
+true => format!("aborts transaction {id} and discards its changes ({}), because ABORT from {from} arrives while it \
+                 is in doubt about the outcome", format_changes(&task.changes)),
+false => format!("aborts transaction {id} on ABORT from {from}, and releases its locks"), });
         match task.can_abort() {
             true => self.abort_unprepared(id, AbortCause::AbortReceivedFrom(from), context),
             false => self.abort_prepared(id, AbortCause::AbortReceivedFrom(from), context),
@@ -488,8 +522,10 @@ impl Shard {
         let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
         for id in keys_with_due_deadlines(in_doubt, if includes_not_yet_due { Time::MAX } else { now }) {
             if context.settings().potholes.abort_in_doubt {
+                let timeout = context.settings().ask;
                 context.rule("inquire", || {
-                    format!("has no decision for transaction {id} and aborts it, although it voted yes")
+let when = if includes_not_yet_due { "its restart".to_owned() } else { format!("waiting {timeout}") };
+format!("has no decision for transaction {id} after {when} and aborts it, although it voted yes")
                 });
                 self.abort_prepared(id, AbortCause::TimedOutInDoubt, context);
                 continue;
@@ -497,7 +533,12 @@ impl Shard {
             let Some(task) = self.transactions.get_mut(&id) else { continue };
             task.abort_or_inquire_at = again;
             context.report_fact(Fact::Inquires { id });
-            context.rule("inquire", || format!("voted yes on transaction {id} and has no decision, so it keeps its locks and asks for the outcome"));
+            let locks = if context.settings().potholes.unlock_at_vote { "" } else { "keeps its locks and " };
+            context.rule("inquire", || {
+                format!(
+                    "voted yes on transaction {id} and has no decision, so it {locks}asks for the outcome"
+                )
+            });
             context.send(id.coordinator, Message::Inquire { id });
             let peers = task.writer_shards.iter().copied().filter(|peer| *peer != self.id);
             if context.settings().cooperative {
