@@ -121,6 +121,8 @@ pub enum OtherOp {
         star: Option<u32>,
     },
     Iterate,
+    /// Pops the iterator of a loop that ends early.
+    DropIterator,
     /// `awaitable → iterator`
     Await,
     /// `defaults → function`, with one default (possibly unset) for each of the last so many parameters.

@@ -26,9 +26,10 @@ const WELL_KNOWN: &[&str] = &[
     "__radd__", "__rand__", "__repr__", "__reversed__", "__rfloordiv__", "__rlshift__", "__rmatmul__",
     "__rmod__", "__rmul__", "__ror__", "__round__", "__rpow__", "__rrshift__", "__rshift__", "__rsub__",
     "__rtruediv__", "__rxor__", "__set__", "__setattr__", "__setitem__", "__str__", "__sub__",
-    "__subclasscheck__", "__truediv__", "__wrapped__", "__xor__", "_call_until", "_match_field", "_new_bytes",
-    "_refuse_abstract", "_repeated_keyword", "_round_to_tens", "_subscript_class", "_zip_strictly",
-    "builtins", "chr", "decode", "fget", "keys", "send", "stdout", "strict", "sys", "throw", "value", "write",
+    "__subclasscheck__", "__truediv__", "__wrapped__", "__xor__", "_bad_star_argument", "_call_until",
+    "_match_field", "_new_bytes", "_refuse_abstract", "_repeated_keyword", "_round_to_tens",
+    "_subscript_class", "_zip_strictly", "builtins", "chr", "close", "decode", "fget", "keys", "send",
+    "stdout", "strict", "sys", "throw", "value", "write",
 ];
 
 /// A string on the heap together with its hash.

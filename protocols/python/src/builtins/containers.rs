@@ -109,10 +109,11 @@ pub fn sort(vm: &mut Vm, iterable: Value, args: &Args) -> Outcome<Vec<Value>> {
 /// A stable bottom-up merge sort. The standard library's sort cannot fail, and its comparisons may change between releases.
 fn merge_sort(vm: &mut Vm, ranked: &mut [(Value, Value)]) -> Outcome<()> {
     let mut precedes = |a: Value, b: Value| vm.charge(1).and_then(|()| vm.holds(Relation::Lt, a, b));
-    let (mut width, mut left) = (1, Vec::new());
+    let (mut width, mut left) = (64, Vec::new());
+    ranked.chunks_mut(width).try_for_each(|run| insertion_sort(run, &mut precedes))?;
     while width < ranked.len() {
         for run in ranked.chunks_mut(2 * width).filter(|run| run.len() > width) {
-            if width > 2 && !precedes(run[width].0, run[width - 1].0)? {
+            if !precedes(run[width].0, run[width - 1].0)? {
                 continue;
             }
             run[..width].clone_into(&mut left);
@@ -127,6 +128,31 @@ fn merge_sort(vm: &mut Vm, ranked: &mut [(Value, Value)]) -> Outcome<()> {
             }
         }
         width *= 2;
+    }
+    Ok(())
+}
+
+/// Makes the same comparisons as CPython does on a short list: it finds the leading run, and inserts the rest by binary search.
+fn insertion_sort(
+    run: &mut [(Value, Value)],
+    precedes: &mut dyn FnMut(Value, Value) -> Outcome<bool>,
+) -> Outcome<()> {
+    let [first, second, ..] = *run else { return Ok(()) };
+    let (descends, mut sorted) = (precedes(second.0, first.0)?, 2);
+    while sorted < run.len() && precedes(run[sorted].0, run[sorted - 1].0)? == descends {
+        sorted += 1;
+    }
+    if descends {
+        run[..sorted].reverse();
+    }
+    for next in sorted..run.len() {
+        let (entry, mut low, mut high) = (run[next], 0, next);
+        while low < high {
+            let middle = low.midpoint(high);
+            if precedes(entry.0, run[middle].0)? { high = middle } else { low = middle + 1 }
+        }
+        run.copy_within(low..next, low + 1);
+        run[low] = entry;
     }
     Ok(())
 }

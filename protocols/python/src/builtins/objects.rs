@@ -175,7 +175,10 @@ pub const CELL: &[Native] = &[
 ];
 
 pub const EXCEPTION: &[Native] = &[
-    native("__init__(*)", |vm, args| {
+    native("__init__(**)", |vm, args| {
+        if !args.keywords.is_empty() {
+            return vm.wrong_type("{}() takes no keyword arguments", &[args.receiver]);
+        }
         vm.heap.exception_mut(args.this).args = vm.heap.new_tuple(args.all.to_vec());
         Ok(Value::None)
     }),

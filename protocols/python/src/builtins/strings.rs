@@ -5,15 +5,22 @@ use std::sync::Arc;
 
 use super::containers::update_dict;
 use super::native::{Args, Native, native};
-use crate::fault::{Outcome, unsupported, value_error};
+use crate::fault::{Outcome, type_error, unsupported, value_error};
 use crate::heap::{Object, Value};
 use crate::limits::check_string_size;
+use crate::names::name;
 use crate::vm::Vm;
 use crate::vm::repr::is_printable;
 
 pub const STR: &[Native] = &[
     native("__str__()", |_, args| Ok(args.this)),
     native("join(iterable)", |vm, args| {
+        if ![name!("__iter__"), name!("__getitem__")]
+            .iter()
+            .any(|&method| vm.heap.special(args[0], method).is_some())
+        {
+            return type_error("can only join an iterable");
+        }
         vm.collect(args[0]).and_then(|parts| vm.join(&vm.expect_str(args.this)?, &parts))
     }),
     native("format(**)", |vm, args| {
@@ -41,10 +48,10 @@ pub const STR: &[Native] = &[
         vm.charge((count + window.text().len() / 4) as u64).map(|()| count.into())
     }),
     native("startswith(prefix, start?, end?)", |vm, args| {
-        has_affix(vm, args, |text, prefix| text.starts_with(prefix))
+        has_affix(vm, args, "startswith", |text, prefix| text.starts_with(prefix))
     }),
     native("endswith(suffix, start?, end?)", |vm, args| {
-        has_affix(vm, args, |text, suffix| text.ends_with(suffix))
+        has_affix(vm, args, "endswith", |text, suffix| text.ends_with(suffix))
     }),
     native("isspace()", |vm, args| consists_of(vm, args, is_space)),
     native("isalpha()", |vm, args| consists_of(vm, args, |c| c.is_alphabetic() && !c.is_numeric())),
@@ -129,6 +136,10 @@ fn split(vm: &mut Vm, args: &Args) -> Outcome {
 }
 
 fn replace(vm: &mut Vm, args: &Args) -> Outcome {
+    if let Some(index) = (0..2).find(|&index| vm.heap.as_str(args[index]).is_none()) {
+        return vm
+            .wrong_type(&format!("replace() argument {} must be str, not {{}}", index + 1), &[args[index]]);
+    }
     let (text, old, new) = (vm.scan_str(args.this)?, vm.scan_str(args[0])?, vm.expect_str(args[1])?);
     let count = text.matches(&*old).take(max_count(vm, args[2])?).count();
     vm.charge(2 * count as u64)?;
@@ -179,7 +190,11 @@ fn found(index: Value) -> Outcome {
     if index == NOT_FOUND { value_error("substring not found") } else { Ok(index) }
 }
 
-fn has_affix(vm: &mut Vm, args: &Args, test: fn(&str, &str) -> bool) -> Outcome {
+fn has_affix(vm: &mut Vm, args: &Args, method: &str, test: fn(&str, &str) -> bool) -> Outcome {
+    if !matches!(vm.heap.get(vm.heap.payload(args[0])), Object::Str(_) | Object::Tuple(_)) {
+        return vm
+            .wrong_type(&format!("{method} first arg must be str or a tuple of str, not {{}}"), &[args[0]]);
+    }
     let Some(window) = Window::new(vm, args)? else { return Ok(Value::Bool(false)) };
     let matches = |vm: &mut Vm, affix| Ok(test(window.text(), &vm.scan_str(affix)?));
     let found = if let Object::Tuple(_) = vm.heap.get(args[0]) {

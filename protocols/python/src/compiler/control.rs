@@ -122,7 +122,7 @@ impl<'a> Compiler<'a> {
             self.emit(OtherOp::PopBlock);
         }
         match enclosure {
-            Enclosure::Loop { has_iterator: true, .. } => self.emit(Op::Pop),
+            Enclosure::Loop { has_iterator: true, .. } => self.emit(OtherOp::DropIterator),
             Enclosure::Handler(Some(name)) => {
                 self.emit(Op::Constant(Value::None));
                 self.variable(Access::Store, name);
@@ -168,12 +168,7 @@ impl<'a> Compiler<'a> {
             return self.at.error("'return' outside function");
         }
         self.expression_or(value, Value::None)?;
-        if self
-            .scope()
-            .enclosures
-            .iter()
-            .any(|enclosure| matches!(enclosure, Enclosure::Finally(_) | Enclosure::With { .. }))
-        {
+        if !self.scope().enclosures.is_empty() {
             let result = self.save();
             self.unwind(0)?;
             self.emit(Op::LoadLocal(result));

@@ -312,6 +312,8 @@ pub struct Generator {
     pub code: CodeId,
     pub globals: Value,
     pub is_coroutine: bool,
+    /// Whether the generator was made in the header of a `for` loop, so that nothing else refers to it.
+    pub is_temporary: bool,
     pub state: GeneratorState,
     pub next_op: usize,
     pub stack: Vec<Value>,

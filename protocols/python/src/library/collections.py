@@ -2,6 +2,8 @@
 
 import collections.abc as abc
 
+__all__ = ["ChainMap", "Counter", "OrderedDict", "UserDict", "defaultdict", "deque", "namedtuple"]
+
 deque = _deque
 
 

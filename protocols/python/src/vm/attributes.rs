@@ -251,6 +251,12 @@ impl Vm<'_> {
             } else if self.heap.remove(attributes, name).is_some() {
                 return Ok(());
             }
+        } else if self.heap.inherited(class, 0, name).is_some() {
+            let (class, name) = (self.heap.type_name(object), self.heap.name_text(name));
+            return raise(
+                types::ATTRIBUTE_ERROR,
+                format!("'{class}' object attribute '{name}' is read-only"),
+            );
         }
         self.no_attribute(object, name).map(drop)
     }

@@ -162,6 +162,7 @@ impl Vm<'_> {
             code: id,
             globals,
             is_coroutine: code.is_async,
+            is_temporary: self.is_starting_loop(),
             state: GeneratorState::Suspended,
             next_op: 0,
             stack,
@@ -206,9 +207,7 @@ impl Vm<'_> {
         self.charge(2 + (signature.named as u64 / 4 + 1) * (keywords.len() as u64 + 1))?;
         let keyword_values = self.pop_many(keywords.len() as u32);
         let given = self.stack.len() - base;
-        if given > signature.positional && !signature.has_rest {
-            return self.too_many_arguments(code, function, given);
-        }
+
         let rest = self.stack.split_off(base + given.min(signature.positional));
         self.stack.resize(base + signature.named, Value::Unset);
         self.stack.extend(signature.has_rest.then(|| self.heap.new_tuple(rest)));
@@ -227,10 +226,13 @@ impl Vm<'_> {
                     self.heap.store(self.peek(0), keyword, value);
                     continue;
                 }
-                Some(_) => "some positional-only arguments passed as keyword arguments:",
+                Some(_) => return self.misplaced_keywords(code, keywords),
                 None => "an unexpected keyword argument",
             };
             return type_error(format!("{}() got {problem} '{text}'", code.qualified_name));
+        }
+        if given > signature.positional && !signature.has_rest {
+            return self.too_many_arguments(code, function, given, keywords.len());
         }
         let parameters = &mut self.stack[base..base + signature.named];
         for (parameter, &default) in
@@ -245,15 +247,42 @@ impl Vm<'_> {
     }
 
     #[cold]
-    fn too_many_arguments(&self, code: &Code, function: Value, given: usize) -> Outcome<()> {
+    fn too_many_arguments(
+        &self,
+        code: &Code,
+        function: Value,
+        given: usize,
+        by_keyword: usize,
+    ) -> Outcome<()> {
         let (min, max) =
             (code.signature.named - self.heap.function(function).defaults.len(), code.signature.positional);
         let (count, ending) =
             if min < max { (format!("from {min} to {max}"), "s") } else { (max.to_string(), plural(max)) };
-        let verb = if given == 1 { "was" } else { "were" };
+        let given = match (given, if code.signature.has_keywords { 0 } else { by_keyword }) {
+            (1, 0) => "1 was".to_owned(),
+            (_, 0) => format!("{given} were"),
+            (_, more) => format!(
+                "{given} positional argument{} (and {more} keyword-only argument{}) were",
+                plural(given),
+                plural(more)
+            ),
+        };
         type_error(format!(
-            "{}() takes {count} positional argument{ending} but {given} {verb} given",
+            "{}() takes {count} positional argument{ending} but {given} given",
             code.qualified_name
+        ))
+    }
+
+    #[cold]
+    fn misplaced_keywords(&self, code: &Code, keywords: &[Name]) -> Outcome<()> {
+        let misplaced = code.locals[..code.signature.positional_only]
+            .iter()
+            .filter(|name| keywords.iter().any(|keyword| keyword.hash == name.hash));
+        let names: Vec<_> = misplaced.map(|&name| self.heap.name_text(name)).collect();
+        type_error(format!(
+            "{}() got some positional-only arguments passed as keyword arguments: '{}'",
+            code.qualified_name,
+            names.join(", ")
         ))
     }
 

@@ -62,6 +62,24 @@ impl Spec {
         rest.chars().nth(1).is_none().then_some(spec)
     }
 
+    /// Rejects the options that do not go with the presentation type `kind`.
+    fn check(&self, kind: char, class: &str) -> Outcome<()> {
+        let option = match (kind, self.grouping, class) {
+            ('s' | 'c' | 'n', Some(mark), _) | ('b' | 'o' | 'x' | 'X', Some(mark @ ','), _) => {
+                return value_error(format!("Cannot specify '{mark}' with '{kind}'."));
+            }
+            ('d' | 'b' | 'o' | 'x' | 'X', _, "int" | "bool") if self.precision.is_some() => "Precision",
+            ('s', _, "str") if self.sign.is_some() => "Sign",
+            ('s', _, "str") if self.is_alternate => "Alternate form (#)",
+            ('s', _, "str") if self.align == Some('=') => "'=' alignment",
+            _ => return Ok(()),
+        };
+        value_error(format!(
+            "{option} not allowed in {} format specifier",
+            if kind == 's' { "string" } else { "integer" }
+        ))
+    }
+
     fn fill(&self) -> char {
         self.fill.unwrap_or(if self.pads_with_zeros { '0' } else { ' ' })
     }
@@ -192,21 +210,18 @@ impl Vm<'_> {
     #[inline(never)]
     pub(super) fn format_builtin(&mut self, value: Value, spec: &str) -> Outcome<String> {
         let class = self.heap.type_name(value);
-        match Spec::parse(spec) {
-            None => value_error(format!("Invalid format specifier '{spec}' for object of type '{class}'")),
-            Some(Spec { precision: Some(_), kind: None | Some('d' | 'b' | 'o' | 'x' | 'X'), .. })
-                if self.is_integer(value) =>
-            {
-                value_error("Precision not allowed in integer format specifier")
-            }
-            Some(Spec { sign: Some(_), kind: None | Some('s'), .. }) if class == "str" => {
-                value_error("Sign not allowed in string format specifier")
-            }
-            Some(Spec { grouping: Some(mark), kind: None | Some('s'), .. }) if class == "str" => {
-                value_error(format!("Cannot specify '{mark}' with 's'."))
-            }
-            Some(spec) => self.apply_spec(value, &spec),
-        }
+        let Some(spec) = Spec::parse(spec) else {
+            return value_error(format!("Invalid format specifier '{spec}' for object of type '{class}'"));
+        };
+        spec.check(
+            spec.kind.unwrap_or(match class {
+                "str" => 's',
+                "float" => 'g',
+                _ => 'd',
+            }),
+            class,
+        )?;
+        self.apply_spec(value, &spec)
     }
 
     /// Formats a string or a number. For an integer, the precision is the least number of digits.

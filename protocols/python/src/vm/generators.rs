@@ -2,7 +2,7 @@
 
 use super::Vm;
 pub use super::interpreter::Exit;
-use crate::bytecode::Op;
+use crate::bytecode::{Op, OtherOp};
 use crate::fault::{Fault, Outcome, raise, value_error};
 use crate::heap::{Generator, GeneratorState, Object, Value};
 use crate::limits::ITEM_BYTES;
@@ -142,6 +142,25 @@ impl Vm<'_> {
             Exit::Yielded(value) => Ok(value),
             Exit::Returned(result) => self.raise_with(types::STOP_ITERATION, result.if_given().as_slice()),
         }
+    }
+
+    /// Whether the current instruction gets the iterator for a loop, or is the call just before that.
+    pub(super) fn is_starting_loop(&self) -> bool {
+        matches!(
+            self.frame.code.ops[self.frame.next_op.saturating_sub(1)..],
+            [Op::Call { .. }, Op::Other(OtherOp::Iterate), Op::Next(_), ..]
+                | [Op::Other(OtherOp::Iterate), Op::Next(_), ..]
+        )
+    }
+
+    /// CPython closes a generator when the last reference to it goes. This is the one case in which that moment is known here.
+    pub(super) fn drop_iterator(&mut self) -> Outcome<()> {
+        let iterator = self.pop();
+        if matches!(self.heap.get(iterator), Object::Generator(generator) if generator.is_temporary && !generator.blocks.is_empty())
+        {
+            self.call_method(iterator, name!("close"), &[])?;
+        }
+        Ok(())
     }
 
     pub(super) fn awaitable(&mut self, value: Value) -> Outcome {

@@ -1,7 +1,7 @@
 //! The less frequent instructions.
 
 use super::Vm;
-use crate::bytecode::{Access, CodeId, MatchStep, OtherOp};
+use crate::bytecode::{Access, CodeId, MatchStep, Op, OtherOp};
 use crate::fault::{Fault, Outcome, raise, type_error, value_error};
 use crate::heap::{Block, Dict, Function, Object, Value};
 use crate::names::{Name, name};
@@ -41,6 +41,9 @@ impl Vm<'_> {
             },
             OtherOp::Extend => match (self.pop(), self.peek(0)) {
                 (items, set) if self.heap.class_of(set) == types::SET => self.set_update(set, items)?,
+                (scalar @ (Value::None | Value::Bool(_) | Value::Int(_) | Value::Float(_)), _) => {
+                    return self.not_spreadable(scalar);
+                }
                 (items, list) => self.extend(list, items)?,
             },
             OtherOp::Insert(depth) => {
@@ -61,6 +64,7 @@ impl Vm<'_> {
                 let (annotator, function) = (self.pop(), self.peek(0));
                 self.heap.function_mut(function).annotator = annotator;
             }
+            OtherOp::DropIterator => self.drop_iterator()?,
             OtherOp::PopBlock => _ = self.blocks.pop(),
             OtherOp::Raise { has_cause } => {
                 let (cause, raised) = (has_cause.then(|| self.pop()), self.pop());
@@ -183,6 +187,16 @@ impl Vm<'_> {
         }
         self.stack.truncate(first);
         Ok(dict)
+    }
+
+    #[cold]
+    fn not_spreadable(&mut self, value: Value) -> Outcome<()> {
+        if matches!(self.frame.code.ops[self.frame.next_op], Op::CallUnpacked { .. })
+            && self.heap.list(self.peek(0)).is_empty()
+        {
+            return self.call_builtin(name!("_bad_star_argument"), &[self.peek(1), value]).map(drop);
+        }
+        self.wrong_type("Value after * must be an iterable, not {}", &[value])
     }
 
     fn merge(&mut self, in_call: bool) -> Outcome<()> {

@@ -13,6 +13,7 @@ struct Fields<'a> {
     named: Value,
     /// The index of the next positional value that is taken without a number.
     next: usize,
+    has_numbered_field: bool,
 }
 
 impl Fields<'_> {
@@ -45,7 +46,7 @@ impl Vm<'_> {
         self.charge_scan(template.len())?;
         let is_tuple = self.heap.is_instance(operand, types::TUPLE);
         let values = if is_tuple { self.collect(self.heap.payload(operand))? } else { vec![operand] };
-        let mut fields = Fields { positional: &values, named: operand, next: 0 };
+        let mut fields = Fields { positional: &values, named: operand, next: 0, has_numbered_field: false };
         let mut out = String::new();
         while let Some((text, rest)) = template.split_once('%') {
             self.write(&mut out, text)?;
@@ -121,7 +122,13 @@ impl Vm<'_> {
                     );
                 }
             },
-            ('c' | 'o' | 'x' | 'X', _) => (self.integer(value)?, kind),
+            ('c' | 'o' | 'x' | 'X', _) => match self.try_integer(value)? {
+                Some(integer) => (integer, kind),
+                None => {
+                    return self
+                        .wrong_type(&format!("%{kind} format: an integer is required, not {{}}"), &[value]);
+                }
+            },
             _ => (Value::Float(self.float(value)?), kind),
         };
         self.apply_spec(value, &Spec { kind: Some(kind), ..spec })
@@ -130,7 +137,7 @@ impl Vm<'_> {
     /// `str.format`, with the keyword arguments in the mapping `named`.
     pub fn brace_format(&mut self, template: Value, positional: &[Value], named: Value) -> Outcome {
         let template = self.expect_str(template)?;
-        self.fill_braces(&template, &mut Fields { positional, named, next: 0 })
+        self.fill_braces(&template, &mut Fields { positional, named, next: 0, has_numbered_field: false })
     }
 
     fn fill_braces(&mut self, mut template: &str, fields: &mut Fields) -> Outcome {
@@ -173,6 +180,12 @@ impl Vm<'_> {
         let (first, mut accessors) = split_accessor(path);
         let key = if first.is_empty() { fields.next.into() } else { self.field_key(first)? };
         fields.next += usize::from(first.is_empty());
+        fields.has_numbered_field |= !first.is_empty() && matches!(key, Value::Int(_));
+        if fields.has_numbered_field && fields.next > 0 {
+            let mut styles = ["automatic field numbering", "manual field specification"];
+            styles.swap(0, usize::from(first.is_empty()));
+            return value_error(format!("cannot switch from {}", styles.join(" to ")));
+        }
         let mut value = match key {
             Value::Int(index) if let Some(&value) = fields.positional.get(index as usize) => value,
             Value::Int(index) => {

@@ -42,9 +42,16 @@ def _count(number: int, noun: str) -> str:
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
+def _label(function) -> str:
+    return f"{function.__module__}.{function.__qualname__}" if type(function) is _function else function.__name__
+
+
+def _bad_star_argument(function, value) -> None:
+    raise TypeError(f"{_label(function)}() argument after * must be an iterable, not {type(value).__name__}")
+
+
 def _repeated_keyword(function, name: str) -> None:
-    label = f"{function.__module__}.{function.__qualname__}" if type(function) is _function else function.__name__
-    raise TypeError(f"{label}() got multiple values for keyword argument {name!r}")
+    raise TypeError(f"{_label(function)}() got multiple values for keyword argument {name!r}")
 
 
 async def _next_async(iterator) -> tuple:

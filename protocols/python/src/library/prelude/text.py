@@ -258,7 +258,11 @@ class bytearray:
         return self._data > other
 
     def __getitem__(self, index):
-        return bytearray(self._codes[index]) if type(index) is slice else self._codes[index]
+        if type(index) is slice:
+            return bytearray(self._codes[index])
+        if not -len(self._codes) <= index < len(self._codes):
+            raise IndexError("bytearray index out of range")
+        return self._codes[index]
 
     def __setitem__(self, index, value) -> None:
         self._codes[index] = bytes(value) if type(index) is slice else _byte(value)

@@ -18,6 +18,8 @@ def divmod(a, b, /) -> tuple:
         return a.__divmod__(b)
     if _special(b, "__rdivmod__"):
         return b.__rdivmod__(a)
+    if b == 0 and float in (type(a), type(b)):
+        raise ZeroDivisionError("float divmod()")
     return a // b, a % b
 
 
