@@ -8,7 +8,7 @@
   const TICK_MS = 300;
   const ADDRESS_MS = 500;
   const PROGRESS_MS = 150;
-  const READING_TIMEOUT_MS = 60000;
+  const DOWNLOAD_TIMEOUT_MS = 60000;
   const PIECE_BYTES = 512 * 1024;
   // How many ticks to wait for the app to follow a history navigation. A frame can take seconds on a busy CPU.
   const LOOKS = 20;
@@ -141,13 +141,15 @@
     return new Response(counted, { headers: { 'Content-Type': 'application/wasm' } });
   }
 
-  // The download of the reading matter (lessons, rule cards and other text), until its result has been given to the program.
+  // The download of the reading matter (lessons, rule cards and other text) and the labs, until the program has the result.
   let download = null;
+
+  class DownloadError extends Error {}
 
   // Resolves to the text of one of the page's files, or to an empty string if the download fails. A retry bypasses the browser's cache.
   async function fetchText(name, cache) {
     const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), READING_TIMEOUT_MS);
+    const timer = setTimeout(() => timeout.abort(), DOWNLOAD_TIMEOUT_MS);
     try {
       const response = await fetch(`${name}?v=${VERSION}`, { cache, signal: timeout.signal });
       return response.ok ? await response.text() : '';
@@ -158,20 +160,110 @@
     }
   }
 
-  // Whether the first screen is likely to show reading matter: returning visitors see the list of lessons.
-  function startsWithReading() {
-    if (location.hash.includes('lesson=')) return true;
-    try { return !location.hash && localStorage.getItem(SAVED_KEY) !== null; } catch { return false; }
+  // The second WebAssembly module, which runs every lab except the first. Instantiating it completes the main module.
+  const labs = {
+    url: `labs.wasm?v=${VERSION}`,
+    // The main module's exports.
+    main: null,
+    isInstalled: false,
+    // Whether the server has sent the module of another version, so that only a reload helps.
+    isOutdated: false,
+    // Aborts the download that is in progress.
+    request: null,
+
+    // Resolves to the module's bytes, or to null if the download fails or stalls.
+    async download(cache) {
+      if (this.isInstalled) return null;
+      const request = this.request = new AbortController();
+      let timer;
+      const restartTimer = () => {
+        clearTimeout(timer);
+        timer = setTimeout(() => request.abort(), DOWNLOAD_TIMEOUT_MS);
+      };
+      try {
+        restartTimer();
+        const response = await fetch(this.url, { cache, signal: request.signal });
+        if (!response.ok) return null;
+        const [next, chunks] = [pieces(response.body), []];
+        for (;;) {
+          const { value, done } = await next();
+          if (value) chunks.push(value);
+          if (done) return await new Blob(chunks).arrayBuffer();
+          restartTimer();
+        }
+      } catch {
+        return null;
+      } finally {
+        clearTimeout(timer);
+      }
+    },
+
+    // Installs the result of `download`, and resolves to whether the labs can run.
+    async install(bytes) {
+      if (this.isInstalled || !bytes) return this.isInstalled;
+      try {
+        await WebAssembly.instantiate(bytes, { main: this.main });
+        this.isInstalled = true;
+      } catch (error) {
+        this.isOutdated = error instanceof WebAssembly.LinkError;
+      }
+      return this.isInstalled;
+    },
+
+    // Downloads and installs the module for a caller that cannot wait, which freezes the page. Returns whether the labs can run.
+    installNow() {
+      if (this.isInstalled) return true;
+      // The browser's cache would make this request wait for the earlier one, which a frozen page cannot finish.
+      this.request?.abort();
+      try {
+        const request = new XMLHttpRequest();
+        request.open('GET', this.url, false);
+        // A synchronous request can only return text. In this encoding, each character's low byte is a byte of the file.
+        request.overrideMimeType('text/plain; charset=x-user-defined');
+        request.send();
+        const text = request.responseText;
+        const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index));
+        new WebAssembly.Instance(new WebAssembly.Module(bytes), { main: this.main });
+        this.isInstalled = true;
+      } catch (error) {
+        this.isOutdated = error instanceof WebAssembly.LinkError;
+      }
+      return this.isInstalled;
+    },
+
+    error() {
+      return new DownloadError(this.isOutdated
+        ? 'Potholes has been updated since this page was opened, and must be reloaded. Your saved progress is safe.'
+        : 'The lessons and labs could not be downloaded. Check your connection. Your saved progress is safe.');
+    },
+  };
+
+  // Called by the main module when it needs a lab that has not arrived. Throwing stops the app in the middle of a frame.
+  function requireLabs() {
+    while (!labs.installNow()) {
+      if (labs.isOutdated || !confirm('Could not download the lab. Check your connection, then press OK to try again.')) throw labs.error();
+    }
   }
 
-  // Returns a function that downloads the reading matter and gives it to the program. That function resolves to whether it
-  // succeeded, and calls that overlap share one download.
+  const fetchRest = (cache) => Promise.all([fetchText('reading.txt', cache), labs.download(cache)]);
+
+  // Whether the first screen is likely to need more than the first lesson, as it does for links and for returning visitors.
+  function startsWithReading() {
+    if (location.hash) return true;
+    try { return localStorage.getItem(SAVED_KEY) !== null; } catch { return false; }
+  }
+
+  // Returns a function that downloads the reading matter and the labs, and gives them to the program. That function resolves to
+  // whether it succeeded, and calls that overlap share one download.
   function readingLoader(program) {
     let pending = null;
     let cache = 'default';
-    return () => pending ??= (download ?? fetchText('reading.txt', cache)).then((text) => {
+    return () => pending ??= (download ?? fetchRest(cache)).then(async ([text, module]) => {
+      // The program starts other labs as soon as it has the text.
+      const hasLabs = await labs.install(module);
       [pending, download, cache] = [null, null, 'reload'];
-      return program.deliver_reading(text);
+      if (labs.isOutdated) notLoaded(labs.error());
+      return program.deliver_reading(hasLabs ? text : '');
     });
   }
 
@@ -191,7 +283,7 @@
   }
 
   function notLoaded(error) {
-    const offline = navigator.onLine === false;
+    const offline = navigator.onLine === false && !(error instanceof DownloadError);
     at('not-loaded-why').textContent = offline
       ? 'You are offline, and this browser has no cached copy of Potholes.'
       : String(error && error.message || error);
@@ -217,10 +309,11 @@
   // Installs `window.potholes`. `run` maps text to text or an object to an object, `locate` returns an object or null, and
   // `state` returns text.
   function offer(program) {
+    const runJson = (request) => labs.installNow() ? program.run_json(request) : JSON.stringify({ schema: 1, error: labs.error().message });
     window.potholes = Object.freeze({
       run(request) {
-        if (typeof request === 'string') return program.run_json(request);
-        return JSON.parse(program.run_json(JSON.stringify(request ?? null)));
+        if (typeof request === 'string') return runJson(request);
+        return JSON.parse(runJson(JSON.stringify(request ?? null)));
       },
       locate(name) { return JSON.parse(program.locate_json(String(name))); },
       state() { return program.state_json(); },
@@ -307,11 +400,11 @@
     let stopped = false;
     const followRun = followRuns(program);
     const loadSource = sourceLoader(program);
-    const stop = (crash) => {
+    const stop = (cause) => {
       if (stopped) return;
       stopped = true;
       clearInterval(timer);
-      crashed(crash);
+      if (cause instanceof DownloadError) notLoaded(cause); else crashed(cause);
     };
     const timer = setInterval(() => {
       const crash = program.crash_json();
@@ -330,6 +423,7 @@
     })), true);
     // Traps such as running out of memory stop the app without a panic.
     addEventListener('error', (event) => {
+      if (event.error instanceof DownloadError) stop(event.error);
       if (!(event.error instanceof WebAssembly.RuntimeError)) return;
       const crash = program.crash_json();
       const link = program.saved_link();
@@ -367,7 +461,7 @@
   const compiled = hasWasm() ? WebAssembly.compileStreaming(fetchProgram()) : null;
   // The error is reported where the promise is awaited.
   compiled?.catch(() => {});
-  if (compiled && startsWithReading()) download = fetchText('reading.txt', 'default');
+  if (compiled && startsWithReading()) download = fetchRest('default');
 
   async function start() {
     if (!compiled) { show('no-wasm'); return; }
@@ -379,14 +473,13 @@
         import(`./mirror.js?v=${VERSION}`),
         checkDevicePixels(at('app')),
       ]);
-      await program.default({ module_or_path: compiled });
+      program.pageImports.load = requireLabs;
+      labs.main = await program.default({ module_or_path: compiled });
       offer(program);
       if (webgl) {
         const loadReading = readingLoader(program);
         if (download) loadReading();
-        if (program.start_needs_reading(location.hash) && !await loadReading()) {
-          throw new Error('The lessons could not be downloaded. Check your connection. Your saved progress is safe.');
-        }
+        if (program.start_needs_reading(location.hash) && !await loadReading()) throw labs.error();
         await program.start(at('app'));
         takeCtrlK(program);
         offerCopying();

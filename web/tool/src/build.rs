@@ -1,4 +1,4 @@
-//! `cargo web build`: compile, bind, optimise, write the page, measure it.
+//! `cargo web build`: compile, bind, optimise, split, write the page, measure it.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -9,6 +9,7 @@ use std::{env, fs};
 use crate::dist::{self, DistFile};
 use crate::error::{Error, Result};
 use crate::optimise::{self, WasmOpt};
+use crate::split::{self, Modules};
 use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
 use crate::workspace::Workspace;
 use crate::{deferred_text, function_order, sources};
@@ -23,30 +24,43 @@ pub enum BuildProfile {
 }
 
 /// Builds the web app into the `dist` folder of the workspace. `base_url` is the URL at which the app will be hosted, or empty if
-/// it is unknown; see [`dist::assemble_dist_files`].
+/// it is unknown; see [`dist::assemble_dist_files`]. If `compiled` names a module, the compiler is not run.
 ///
 /// # Errors
 /// Fails if a build step fails, or if a release build exceeds [`dist::MAX_FIRST_LOAD_BYTES`].
-pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_url: &str) -> Result<()> {
+pub fn build_web_app(
+    workspace: &Workspace,
+    build_profile: BuildProfile,
+    base_url: &str,
+    compiled: Option<&Path>,
+) -> Result<()> {
     let began = Instant::now();
-    let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
-    println!("{}", toolchain.build_log_line());
-    let compiled_wasm = compile_wasm(workspace, &toolchain, build_profile)?;
-    let (wasm, script) = generate_module_with_js_bindings(workspace, &compiled_wasm)?;
-    let wasm = match build_profile {
-        BuildProfile::Release => optimise_wasm(workspace, wasm)?,
-        BuildProfile::Development => wasm,
+    let compiled = match compiled {
+        Some(path) => path.to_owned(),
+        None => {
+            let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
+            println!("{}", toolchain.build_log_line());
+            compile_wasm(workspace, &toolchain, build_profile)?
+        }
     };
-    let wasm = optimise::strip_name_section(&wasm).map_err(Error::WasmBindgenFailed)?;
-    let mut texts = vec![DistFile {
+    let linked = fs::read(&compiled).map_err(Error::for_file_operation("reading", &compiled))?;
+    let (wasm, script) = generate_module_with_js_bindings(workspace, &linked)?;
+    let modules = match build_profile {
+        BuildProfile::Release => split::split(&linked, &optimise_wasm(workspace, wasm)?)?,
+        BuildProfile::Development => {
+            Modules::unsplit(optimise::strip_name_section(&wasm).map_err(Error::WasmBindgenFailed)?)
+        }
+    };
+    let mut later = vec![DistFile {
         name: dist::LAZY_LOADED_TEXTS_FILE.to_owned(),
         bytes: deferred_text::bundle_downloadable_texts(&workspace.root)?,
     }];
-    texts.extend(sources::collect_lab_sources(&workspace.root)?);
-    let files = dist::assemble_dist_files(wasm, script, texts, base_url);
+    later.push(DistFile { name: dist::DEFERRED_WASM_FILE.to_owned(), bytes: modules.deferred });
+    later.extend(sources::collect_lab_sources(&workspace.root)?);
+    let files = dist::assemble_dist_files(modules.main, split::add_page_imports(&script)?, later, base_url);
     let small = |file: &DistFile| {
         load_or_compute_bytes(workspace, "br", dist::BROTLI_SETTINGS_CACHE_KEY, &file.bytes, || {
-            Ok(dist::compress_brotli(&file.bytes))
+            Ok(dist::compress_brotli(file))
         })
     };
     let sizes = match build_profile {
@@ -132,19 +146,19 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
     }
     flags.sort();
     flags.push("-Ctarget-feature=+simd128".to_owned());
+    // These names include type arguments, so the errors of `split` can say which lab a generic function belongs to.
+    flags.push("-Csymbol-mangling-version=v0".to_owned());
     cargo.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
 }
 
-/// Runs `wasm-bindgen` on `compiled_wasm`. Returns the contents of its two output files: `(WebAssembly module, JavaScript
+/// Runs `wasm-bindgen` on the module `linked`. Returns the contents of its two output files: `(WebAssembly module, JavaScript
 /// bindings)`.
-fn generate_module_with_js_bindings(
-    workspace: &Workspace,
-    compiled_wasm: &Path,
-) -> Result<(Vec<u8>, Vec<u8>)> {
+fn generate_module_with_js_bindings(workspace: &Workspace, linked: &[u8]) -> Result<(Vec<u8>, Vec<u8>)> {
     let folder = workspace.target_dir.join("bound");
+    let input = optimise::strip_relocations(linked).map_err(Error::WasmBindgenFailed)?;
     let mut bindgen = wasm_bindgen_cli_support::Bindgen::new();
     bindgen
-        .input_path(compiled_wasm)
+        .input_bytes("potholes", input)
         .out_name("potholes")
         .web(true)
         .map_err(bindgen_error)?

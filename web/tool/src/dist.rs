@@ -11,10 +11,12 @@ use brotli::enc::backward_references::BrotliEncoderMode as Mode;
 
 use crate::error::{Error, Result};
 
-/// The maximum download for the first screen, in bytes after Brotli compression: 2.4 s at 10 Mbit/s. A larger build fails.
-pub const MAX_FIRST_LOAD_BYTES: usize = 3_000_000;
-/// The file name of the WebAssembly module.
+/// The maximum download for the first screen, in bytes after Brotli compression: 2 s at 10 Mbit/s. A larger build fails.
+pub const MAX_FIRST_LOAD_BYTES: usize = 2_500_000;
+/// The file name of the main WebAssembly module.
 pub const WASM_FILE: &str = "potholes_bg.wasm";
+/// The file name of the module that runs the other labs, which the page downloads after showing its first screen.
+pub const DEFERRED_WASM_FILE: &str = "labs.wasm";
 /// The file name of the module's JavaScript bindings.
 pub const JS_BINDINGS_FILE_NAME: &str = "potholes.js";
 /// The name of the file with the lessons, rule cards and other texts, which the page downloads after showing its first screen.
@@ -45,18 +47,18 @@ pub struct DistFile {
 }
 
 /// Returns all the files of the web app, with the placeholders `{{hash}}`, `{{wasm_bytes}}`, `{{files}}` and `{{url}}` in its
-/// templates filled in. `js_bindings` is the module's JavaScript bindings, and `text_files` are the files with the lesson texts and the
-/// labs' source code. `base_url` is the base URL with a trailing `/`, or empty if it is unknown.
+/// templates filled in. `js_bindings` is the module's JavaScript bindings, and `later_files` are the files that the page downloads
+/// after its first screen. `base_url` is the base URL with a trailing `/`, or empty if it is unknown.
 pub fn assemble_dist_files(
     wasm: Vec<u8>,
     js_bindings: Vec<u8>,
-    text_files: Vec<DistFile>,
+    later_files: Vec<DistFile>,
     base_url: &str,
 ) -> Vec<DistFile> {
     let wasm_bytes = wasm.len().to_string();
     let file = |name: &str, bytes: Vec<u8>| DistFile { name: name.to_owned(), bytes };
     let mut files = vec![file(WASM_FILE, wasm), file(JS_BINDINGS_FILE_NAME, js_bindings)];
-    files.extend(text_files);
+    files.extend(later_files);
     files.extend(PAGE_TEMPLATE_FILES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
     files.push(file(PREVIEW_IMAGE_FILE, include_bytes!("../../page/card.png").to_vec()));
     for script in files.iter_mut().filter(|file| file.name.ends_with(".js")) {
@@ -70,7 +72,7 @@ pub fn assemble_dist_files(
         .filter(|file| !file.name.starts_with(LAB_SOURCE_FILE_PREFIX))
         .map(|file| {
             let versioned = file.name.ends_with(".js")
-                || [WASM_FILE, LAZY_LOADED_TEXTS_FILE].contains(&file.name.as_str());
+                || [WASM_FILE, DEFERRED_WASM_FILE, LAZY_LOADED_TEXTS_FILE].contains(&file.name.as_str());
             if versioned { format!("{}?v={hash}", file.name) } else { file.name.clone() }
         })
         .collect();
@@ -117,21 +119,21 @@ pub fn content_hash(files: &[DistFile]) -> u64 {
 }
 
 /// Identifies the Brotli settings in the cache key for compressed files. Change it whenever [`compress_brotli`] changes.
-pub const BROTLI_SETTINGS_CACHE_KEY: &str = "brotli 11, MSB6 for wasm";
+pub const BROTLI_SETTINGS_CACHE_KEY: &str = "brotli 11, 10 for labs, MSB6 for wasm";
 
-/// Compresses with Brotli's best settings.
-pub fn compress_brotli(bytes: &[u8]) -> Vec<u8> {
+/// Compresses a file with Brotli's best settings. The deferred module gets the second-best quality, which is much faster.
+pub fn compress_brotli(DistFile { name, bytes }: &DistFile) -> Vec<u8> {
     // The encoder mistakes WebAssembly for text. Predicting each byte from the high bits of the one before saves over 1 %.
     let is_wasm = bytes.starts_with(b"\0asm");
     let parameters = brotli::enc::BrotliEncoderParams {
         mode: if is_wasm { Mode::BROTLI_FORCE_MSB_PRIOR } else { Mode::BROTLI_MODE_GENERIC },
-        quality: 11,
+        quality: if name == DEFERRED_WASM_FILE { 10 } else { 11 },
         lgwin: 24,
         size_hint: bytes.len(),
         ..Default::default()
     };
     let mut small = Vec::new();
-    let mut input = bytes;
+    let mut input = bytes.as_slice();
     // Reading from a slice and writing to a vector cannot fail.
     let _ = brotli::BrotliCompress(&mut input, &mut small, &parameters);
     small
@@ -192,7 +194,7 @@ pub fn replace_dist_folder_contents(
 /// Filters `sizes` down to the files that a new visitor must download before the first screen appears.
 fn first_load_files(sizes: &[FileSizes]) -> impl Iterator<Item = &FileSizes> {
     sizes.iter().filter(|size| {
-        ![PREVIEW_IMAGE_FILE, LAZY_LOADED_TEXTS_FILE].contains(&size.name.as_str())
+        ![PREVIEW_IMAGE_FILE, DEFERRED_WASM_FILE, LAZY_LOADED_TEXTS_FILE].contains(&size.name.as_str())
             && !size.name.starts_with(LAB_SOURCE_FILE_PREFIX)
     })
 }
@@ -336,16 +338,17 @@ mod tests {
         );
         let error = check_first_load_size(&[size(MAX_FIRST_LOAD_BYTES), size(1)]).unwrap_err();
         assert_eq!(error.exit_code(), 1);
-        assert!(error.to_string().contains("3000001 bytes"));
+        assert!(error.to_string().contains("2500001 bytes"));
     }
 
     #[test]
     fn brotli_and_gzip_make_it_smaller() {
         let words = "the road to a distributed system ".repeat(200).into_bytes();
-        assert!(compress_brotli(&words).len() < 100);
+        let file = DistFile { name: "words.txt".to_owned(), bytes: words.clone() };
+        assert!(compress_brotli(&file).len() < 100);
         assert!(gzip_size(&words) < 200);
         let mut back = Vec::new();
-        brotli::BrotliDecompress(&mut compress_brotli(&words).as_slice(), &mut back).unwrap();
+        brotli::BrotliDecompress(&mut compress_brotli(&file).as_slice(), &mut back).unwrap();
         assert_eq!(back, words);
     }
 }

@@ -43,6 +43,9 @@ pub enum Error {
     /// `wasm-bindgen` rejected the compiled module.
     #[error("cannot generate the JavaScript bindings: {0}")]
     WasmBindgenFailed(String),
+    /// The module could not be split into the first load and the rest.
+    #[error("cannot split the WebAssembly module: {0}")]
+    SplitFailed(String),
     /// The files needed for the first screen exceed the download size limit.
     #[error("the bundle is {brotli} bytes after brotli compression, which exceeds the limit of {limit}")]
     BundleTooLarge {

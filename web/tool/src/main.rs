@@ -1,6 +1,6 @@
 //! `cargo web`: builds, serves, tests and screenshots the web app, and packages it with the desktop app.
 //!
-//! - [`build`] compiles, binds, optimises ([`toolchain`], [`optimise`]) and writes the page ([`dist`]).
+//! - [`build`] compiles, binds, optimises and splits the module ([`toolchain`], [`optimise`], [`split`]), and writes the page ([`dist`]).
 //! - [`server`] serves it locally.
 //! - [`browser`] drives it in Chromium with real mouse, touch and key events, and [`scenarios`] holds the tests.
 //! - [`package`] builds the installable packages.
@@ -19,6 +19,7 @@ mod package;
 mod scenarios;
 mod screenshot;
 mod sources;
+mod split;
 mod toolchain;
 mod workspace;
 
@@ -91,6 +92,9 @@ struct BuildArguments {
     /// Also write a static page for each lesson. This builds the desktop app, which draws their pictures
     #[arg(long)]
     lessons: bool,
+    /// Assemble the web app from this compiled potholes_web.wasm instead of running the compiler
+    #[arg(long, value_name = "FILE")]
+    module: Option<PathBuf>,
 }
 
 /// Validates a base URL and gives it a trailing slash.
@@ -106,7 +110,7 @@ fn parse_base_url(text: &str) -> std::result::Result<String, String> {
 
 impl BuildArguments {
     fn run(&self, workspace: &Workspace) -> Result<()> {
-        build::build_web_app(workspace, self.profile(), self.base_url())?;
+        build::build_web_app(workspace, self.profile(), self.base_url(), self.module.as_deref())?;
         if self.lessons {
             build::write_lesson_pages(workspace, "dev", &workspace.dist_dir, self.base_url(), &[])?;
         }

@@ -132,15 +132,28 @@ impl WasmOpt {
 /// # Errors
 /// Fails if the bytes are not a module.
 pub fn strip_name_section(module: &[u8]) -> std::result::Result<Vec<u8>, String> {
+    strip_custom_sections(module, |name| name == "name")
+}
+
+/// Removes the linker's symbol table and relocations, which any change to the module would invalidate.
+///
+/// # Errors
+/// Fails if the bytes are not a module.
+pub fn strip_relocations(module: &[u8]) -> std::result::Result<Vec<u8>, String> {
+    strip_custom_sections(module, |name| name == "linking" || name.starts_with("reloc."))
+}
+
+fn strip_custom_sections(
+    module: &[u8],
+    is_unwanted: fn(&str) -> bool,
+) -> std::result::Result<Vec<u8>, String> {
     let mut rest = Vec::with_capacity(module.len());
     // The end of the previous section, which is where the next one begins.
     let mut seen = 0;
     for part in wasmparser::Parser::new(0).parse_all(module) {
         let part = part.map_err(|error| error.to_string())?;
         let Some((_, section)) = part.as_section() else { continue };
-        let has_names =
-            matches!(&part, wasmparser::Payload::CustomSection(section) if section.name() == "name");
-        if !has_names {
+        if !matches!(&part, wasmparser::Payload::CustomSection(section) if is_unwanted(section.name())) {
             rest.extend_from_slice(&module[seen..section.end]);
         } else if seen == 0 {
             rest.extend_from_slice(&module[..WASM_HEADER_BYTES]);

@@ -65,7 +65,7 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         )
     })?;
     if !arguments.no_build {
-        build::build_web_app(workspace, BuildProfile::Release, "")?;
+        build::build_web_app(workspace, BuildProfile::Release, "", None)?;
     }
     let page = collect_brotli_files(&workspace.dist_dir)?;
     let metadata = third_party_notices::cargo_metadata(&workspace.root)?;

@@ -1,16 +1,10 @@
 //! The reading matter that the page downloads after its first screen: while it loads, when it fails, and offline. The labs'
 //! source code is downloaded in the same way, on demand.
 
-use std::net::Ipv4Addr;
-use std::rc::Rc;
-use std::sync::{Arc, Mutex, PoisonError};
-use std::thread;
-use std::time::Duration;
-
 use serde_json::{Value, json};
-use server::{GeneratedResponse, PageRequest, Server, StaticFiles, Website};
 
-use super::{BrowserTestScenario, ErrorMonitoredPage, TestEnvironment, ensure};
+use super::faulty_host::{DownloadBehaviour, FaultyStaticHost};
+use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, Page, UI_RESPONSE_TIMEOUT};
 use crate::dist::{LAB_SOURCE_FILE_PREFIX, LAZY_LOADED_TEXTS_FILE};
@@ -53,83 +47,6 @@ const SAMPLE_LESSON_URL_FRAGMENT: &str = "lesson=leader-nobody-hears.2";
 const JS_IS_SAMPLE_STEP_OPEN: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
 const SAMPLE_LESSON_TITLE: &str = "Raft: a partitioned leader";
 
-/// How a [`FaultyStaticHost`] responds to a request for the file whose download is being tested.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum TextDownloadBehaviour {
-    Stall,
-    NotFound,
-    /// Sends a web page instead, as a captive portal does.
-    CaptivePortal,
-    ServeNormally,
-}
-
-/// A static web server for the app that can stall or fail the download of one file, by default the lesson texts. It serves an
-/// empty service worker, because the real one would hide the failure.
-struct FaultyStaticHost {
-    server: Rc<Server>,
-    download_behaviour: Arc<Mutex<TextDownloadBehaviour>>,
-}
-
-impl FaultyStaticHost {
-    fn start(env: &TestEnvironment<'_>, behaviour: TextDownloadBehaviour) -> Result<FaultyStaticHost> {
-        FaultyStaticHost::start_for_file(env, LAZY_LOADED_TEXTS_FILE, behaviour)
-    }
-
-    /// Starts a host that applies `behaviour` to requests for `file`. It serves the app's other files normally, except that the
-    /// service worker is empty.
-    fn start_for_file(
-        env: &TestEnvironment<'_>,
-        file: &'static str,
-        behaviour: TextDownloadBehaviour,
-    ) -> Result<FaultyStaticHost> {
-        let (files, behaviour) = (StaticFiles::in_folder(env.dist_dir()), Arc::new(Mutex::new(behaviour)));
-        let shared = Arc::clone(&behaviour);
-        let maker = move |asked: PageRequest<'_>| {
-            let behaviour = || *shared.lock().unwrap_or_else(PoisonError::into_inner);
-            let name = Some(&asked.path[1..]).filter(|name| !name.is_empty()).unwrap_or("index.html");
-            while name == file && behaviour() == TextDownloadBehaviour::Stall {
-                thread::sleep(Duration::from_millis(20));
-            }
-            let bytes = match behaviour() {
-                _ if name == "sw.js" => Vec::new(),
-                TextDownloadBehaviour::NotFound if name == file => return None,
-                TextDownloadBehaviour::CaptivePortal if name == file => {
-                    b"<!doctype html><title>Sign in</title>".to_vec()
-                }
-                _ => files.read(name)?,
-            };
-            Some(GeneratedResponse { name: name.to_owned(), bytes })
-        };
-        let site = Website {
-            maker: Box::new(maker),
-            ..Website::static_only(StaticFiles::in_folder(env.dist_dir().join("none")))
-        };
-        let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
-            .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-        Ok(FaultyStaticHost {
-            server: env.retain_server_until_teardown(server),
-            download_behaviour: behaviour,
-        })
-    }
-
-    fn set_behaviour(&self, behaviour: TextDownloadBehaviour) {
-        *self.download_behaviour.lock().unwrap_or_else(PoisonError::into_inner) = behaviour;
-    }
-
-    fn open_app(&self, env: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorMonitoredPage> {
-        let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
-        page.navigate_to(&format!("{}#{url_fragment}", self.server.url()))?;
-        page.wait_until_app_started()?;
-        Ok(page)
-    }
-}
-
-impl Drop for FaultyStaticHost {
-    fn drop(&mut self) {
-        self.set_behaviour(TextDownloadBehaviour::ServeNormally);
-    }
-}
-
 fn follow_link(page: &Page, link: &str) -> Result<()> {
     page.eval_js(&format!("location.hash = {}; true", json!(link))).map(drop)
 }
@@ -141,7 +58,7 @@ fn wait_for_text_on_screen(page: &Page, text: &str) -> Result<()> {
 }
 
 fn starts_before_lesson_text_downloads(env: &TestEnvironment<'_>) -> Result<()> {
-    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::Stall)?;
+    let host = FaultyStaticHost::start(env, DownloadBehaviour::Stall)?;
     let searcher = host.open_app(env, "")?;
     searcher.click_on("Lessons")?;
     searcher.find_element("Loading the lessons…")?;
@@ -157,24 +74,24 @@ fn starts_before_lesson_text_downloads(env: &TestEnvironment<'_>) -> Result<()> 
     learner.find_element("Loading the lesson…")?;
     learner.wait_until_app_state_satisfies("s.lesson?.name === 'lost-write'")?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
     learner.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
     wait_for_text_on_screen(&searcher, SAMPLE_LESSON_TITLE)
 }
 
 fn retries_failed_text_download(env: &TestEnvironment<'_>) -> Result<()> {
-    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::NotFound)?;
+    let host = FaultyStaticHost::start(env, DownloadBehaviour::NotFound)?;
     let browser = host.open_app(env, "")?;
     browser.click_on("Lessons")?;
     browser.find_element("Could not download the lessons. Check your connection.")?;
     env.save_screenshot(&browser, "home")?;
 
-    host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
+    host.set_behaviour(DownloadBehaviour::CaptivePortal);
     let learner = host.open_app(env, "")?;
     follow_link(&learner, SAMPLE_LESSON_URL_FRAGMENT)?;
     learner.find_element("Could not download the lesson. Check your connection.")?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
     learner.click_on("Try again")?;
     learner.wait_until_app_state_satisfies(JS_IS_SAMPLE_STEP_OPEN)?;
     browser.click_on("Try again")?;
@@ -184,14 +101,14 @@ fn retries_failed_text_download(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     let saved = |page: &Page| -> Result<Value> { page.eval_js("localStorage.getItem('potholes')") };
-    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::ServeNormally)?;
+    let host = FaultyStaticHost::start(env, DownloadBehaviour::ServeNormally)?;
     let page = host.open_app(env, SAMPLE_LESSON_URL_FRAGMENT)?;
     let lesson = page.app_state()?["lesson"].clone();
     ensure(lesson["step"] == json!(1), || format!("the app started with the lesson {lesson}"))?;
     let is_saved = "JSON.parse(localStorage.getItem('potholes')).lesson?.[1] === 1";
     page.wait_until(is_saved, UI_RESPONSE_TIMEOUT, "the lesson to be saved")?;
 
-    host.set_behaviour(TextDownloadBehaviour::NotFound);
+    host.set_behaviour(DownloadBehaviour::NotFound);
     page.navigate_to(&format!("{}index.html", host.server.url()))?;
     page.wait_until(
         "document.getElementById('not-loaded').hidden === false",
@@ -208,7 +125,7 @@ fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     ensure(saved(&page)? == before, || "a failed start changed the saved state".to_owned())?;
 
-    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
     let (x, y) = serde_json::from_value(page.eval_js(
         "((box) => [box.x + box.width / 2, box.y + box.height / 2])\
          (document.getElementById('not-loaded-again').getBoundingClientRect())",
@@ -242,7 +159,7 @@ fn text_is_available_offline(env: &TestEnvironment<'_>) -> Result<()> {
 fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     const RAFT_SOURCE_FILE: &str = "source-raft.txt";
     const EXPECTED_SOURCE_TEXT: &str = "checks whether this bug is switched on";
-    let host = FaultyStaticHost::start_for_file(env, RAFT_SOURCE_FILE, TextDownloadBehaviour::Stall)?;
+    let host = FaultyStaticHost::start_for_file(env, RAFT_SOURCE_FILE, DownloadBehaviour::Stall)?;
     let run = host
         .open_app(env, "")?
         .eval_js("potholes.run({ lab: 'raft', for: '2s', set: { ack_before_fsync: 'on' } }).link")?;
@@ -250,9 +167,9 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     let page = host.open_app(env, &link)?;
     page.click_on("Show the code")?;
     page.find_element("Loading the source code…")?;
-    host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
+    host.set_behaviour(DownloadBehaviour::CaptivePortal);
     page.find_element("Could not download the source code. Check your connection.")?;
-    host.set_behaviour(TextDownloadBehaviour::ServeNormally);
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
     page.click_on("Try again")?;
     wait_for_text_on_screen(&page, EXPECTED_SOURCE_TEXT)?;
     env.save_screenshot(&page, "code")?;

@@ -4,15 +4,17 @@ use std::time::Duration;
 
 use serde_json::json;
 
+use super::faulty_host::{DownloadBehaviour, FaultyStaticHost};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::browser::page::Page;
+use crate::dist::DEFERRED_WASM_FILE;
 use crate::error::Result;
 
 pub const SCENARIOS: [BrowserTestScenario; 2] = [
     BrowserTestScenario {
         name: "lost-write",
-        description: "the first lesson is finished by doing its steps, from the first screen",
+        description: "the first lesson is finished by doing its steps, from the first screen, without the other labs",
         chromium_flags: &[],
         run: completes_lost_write_lesson,
     },
@@ -94,7 +96,9 @@ fn raise_playback_speed(page: &Page) -> Result<()> {
 }
 
 fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
-    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
+    // A call into the deferred module would freeze the page.
+    let host = FaultyStaticHost::start_for_file(env, DEFERRED_WASM_FILE, DownloadBehaviour::Stall)?;
+    let page = host.open_app(env, "")?;
     // Like a real learner, wait until the write of milk is acknowledged before partitioning.
     page.wait_until(
         "(({ playing, moment }) => !playing || moment.time_ns > 6e8)(JSON.parse(window.potholes.state()))",
@@ -116,8 +120,8 @@ fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
             &[LearnerAction::ChooseAnswer("Three")],
         ],
     )?;
-    let next = page.is_element_shown("Next: Replication and fault tolerance")?;
-    ensure(next, || "the end of the first lesson does not lead to the second".to_owned())
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
+    page.find_element("Next: Replication and fault tolerance").map(drop)
 }
 
 fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> {

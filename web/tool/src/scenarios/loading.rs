@@ -52,7 +52,7 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
 const EMULATED_BYTES_PER_SECOND: u32 = 1_250_000;
 /// The latency of a typical home connection.
 const EMULATED_LATENCY: Duration = Duration::from_millis(40);
-/// The most that loading the first screen may cost. At 10 Mbit/s, downloading the permitted bytes takes 2.4 s, which leaves 0.6 s
+/// The most that loading the first screen may cost. At 10 Mbit/s, downloading the permitted bytes takes 2 s, which leaves 1 s
 /// of the 3 s target for the app to start.
 const FIRST_LOAD_BUDGET: FirstLoadCost = FirstLoadCost {
     transferred_bytes: crate::dist::MAX_FIRST_LOAD_BYTES as u64,
@@ -128,10 +128,10 @@ fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     let work = page.cpu_seconds()?;
     page.wait_until_app_started()?;
-    // The scenario `text-late` shows that the first screen does not need the reading matter.
+    // The scenarios `text-late` and `lost-write` show that the first screen needs neither the reading matter nor the other labs.
     let transfers = page.eval_js(
         "['navigation', 'resource'].flatMap((kind) => performance.getEntriesByType(kind)) \
-         .filter((entry) => !entry.name.includes('/reading.txt')).map((entry) => entry.transferSize)",
+         .filter((entry) => !/reading[.]txt|labs[.]wasm/.test(entry.name)).map((entry) => entry.transferSize)",
     )?;
     let transfers: Vec<u64> = serde_json::from_value(transfers).map_err(|error| {
         Error::BrowserTestFailed(format!("the browser did not report transfer sizes: {error}"))

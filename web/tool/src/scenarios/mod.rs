@@ -8,7 +8,9 @@ mod analysis_tools;
 mod article;
 mod classroom;
 mod crash;
+mod deferred_labs;
 mod deferred_text;
+mod faulty_host;
 mod headless_runs;
 mod lessons;
 mod loading;
@@ -43,7 +45,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 14] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 15] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -58,6 +60,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 14] = [
     &crash::SCENARIOS,
     &offline::SCENARIOS,
     &deferred_text::SCENARIOS,
+    &deferred_labs::SCENARIOS,
 ];
 
 /// The names of the scenarios that need WebGL drawing, because they inspect pixels or measure drawing. Other scenarios skip it,
